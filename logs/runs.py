@@ -193,7 +193,7 @@ def _step(system: System, event: Event, later: Sequence[Event]) -> Step:
             return Step(Kind.ACTION, attempt.method, event.who, attempt.given)
         return Step(Kind.CRASH, Crash.title, event.who)
     next_use = next((e for e in later if e.envelope == event.envelope or event.envelope in _sent(e)), None)
-    again = next_use is not None and next_use.envelope == event.envelope
+    again = next_use is not None and next_use.envelope == event.envelope and not system.stays(event.envelope)
     keeps = again and isinstance(type(system.protocol).network, Bag) and event.envelope not in _sent(event)
     kind = Kind.DUPLICATE if keeps else Kind.RECEIVE
     return Step(kind, attempt.method, event.who, attempt.given, event.envelope)

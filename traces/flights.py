@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 
-from ..models.language import Fifo, MessageSet
+from ..models.language import Fifo
 from ..models.semantics import Envelope, Kind, State, System
 from .states import in_order
 from .trace import Moment, Trace
@@ -47,7 +47,6 @@ class _Airspace:
 
     def __init__(self, system: System) -> None:
         self._system = system
-        self._keeps = isinstance(type(system.protocol).network, MessageSet)
         self._queues = isinstance(type(system.protocol).network, Fifo)
         self._up: list[Flight] = []
         self.all: list[Flight] = []
@@ -61,7 +60,7 @@ class _Airspace:
         """Follow one step: what it received, then what it sent, then what the network still holds."""
         kind, envelope = moment.step.kind, moment.step.envelope
         if envelope is not None and kind in (Kind.RECEIVE, Kind.DUPLICATE):
-            self._land(number, envelope, leaves=kind is Kind.RECEIVE and not self._keeps)
+            self._land(number, envelope, leaves=kind is Kind.RECEIVE and not self._system.stays(envelope))
         started = [Flight(e, number) for e in in_order(self._system, moment.sent)]
         self.all += started
         self._up += started

@@ -26,7 +26,7 @@ def missing(system: System, state: State | None, step: Step) -> Impossible:
     held = "" if step.envelope is None else _held_back(system, state, step.kind, step.envelope)
     if held:
         return Impossible(held)
-    has_copies = system.carrier.kept(state.network) is not None
+    has_copies = system.carrier.kept(state.network) is not None and not (step.envelope and system.stays(step.envelope))
     if step.kind in (Kind.ACTION, Kind.RECEIVE) or (step.kind is Kind.DUPLICATE and has_copies):
         return _guard(system, state, step)
     if step.process is not None and _may_crash(system, state, step):

@@ -8,7 +8,7 @@ from types import FunctionType, MappingProxyType
 from typing import Any
 
 from ...models.language import ModelError, Protocol
-from ...models.language.marks import Mark, helps
+from ...models.language.marks import Mark, helps, keeps_message
 from ...models.semantics.properties import interface
 from ...models.semantics.shape import marked
 from .. import ir
@@ -17,6 +17,7 @@ from .collect import Collector, declared_fields, definer, handled_message
 from .constants import default
 from .declarations import (
     check_bounds,
+    check_kept,
     check_marks,
     check_names,
     check_network,
@@ -65,7 +66,7 @@ def compile_model(model: Protocol | type[Protocol]) -> ir.Program:
 
 CHECKS: tuple[Callable[[ir.Program], Iterable[ModelError]], ...]
 CHECKS = (
-    *(check_results, check_network, check_names, check_effects, check_quorums, check_rules),
+    *(check_results, check_network, check_kept, check_names, check_effects, check_quorums, check_rules),
     *(check_ghosts, check_guards, check_identities, check_order_free),
 )
 """What is asked of a whole program, once every function of it has types."""
@@ -176,7 +177,9 @@ class Builder:
         compiled = None if message is None else self._method(cls, name, owner)
         if message is not None and compiled is not None:
             type_ = self.compiler.annotations.record(message)
-            yield ir.Handler(compiled.place, type_, compiled.name, len(compiled.parameters) == 2)
+            yield ir.Handler(
+                compiled.place, type_, compiled.name, len(compiled.parameters) == 2, keeps_message(cls, name)
+            )
 
     def _methods(self, cls: type, mark: Mark, owner: ir.Type) -> tuple[str, ...]:
         made = [self._method(cls, name, owner, mark in _CHOOSING) for name in marked(cls, mark)]

@@ -118,6 +118,13 @@ def check_network(program: ir.Program) -> Iterator[ModelError]:
         yield mistake("no-network", program.place, protocol=program.name)
 
 
+def check_kept(program: ir.Program) -> Iterator[ModelError]:
+    """Handlers that leave their message at the head of a queue."""
+    for handler in (handler for process in program.processes for handler in process.handlers):
+        if handler.keeps and isinstance(program.network, Fifo):
+            yield mistake("kept-in-queue", handler.place, message=str(handler.message), protocol=program.name)
+
+
 def check_names(program: ir.Program) -> Iterator[ModelError]:
     """Properties of one name."""
     seen: dict[str, ir.Property] = {}

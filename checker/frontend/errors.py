@@ -146,6 +146,11 @@ KINDS: Mapping[str, Kind] = MappingProxyType(
             "",
             "write def {property}({signature}) -> bool",
         ),
+        "kept-in-queue": Kind(
+            "this handler leaves its {message} in the network, and that of {protocol} is a Fifo",
+            "nothing that stands behind it in the queue would ever be received",
+            "use a Bag; or keep the message in a field, and write an @action that reads it",
+        ),
         "derived-message": Kind(
             "{call} would give every {derived}, too, which derives from {message}",
             "elsewhere a message is known by its own class, and handled as that",

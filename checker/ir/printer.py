@@ -70,7 +70,7 @@ def _process(process: ir.ProcessClass) -> Iterator[str]:
     yield from _fields(process.fields)
     yield from _named("action", process.actions)
     for handler in process.handlers:
-        yield f"  receive {handler.message}: {handler.function}"
+        yield f"  receive {'and keep ' * handler.keeps}{handler.message}: {handler.function}"
     yield from _named("restart", [process.restart] if process.restart else [])
 
 

@@ -45,11 +45,15 @@ class Field(Node):
 
 
 class Handler(Node):
-    """What a process does with a message; the function takes the message and, if it wants, the sender."""
+    """What a process does with a message; the function takes the message and, if it wants, the sender.
+
+    One that `keeps` the message leaves it in the network.
+    """
 
     message: RecordT
     function: str
     takes_sender: bool
+    keeps: bool
 
 
 class ProcessClass(Node):

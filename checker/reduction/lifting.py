@@ -63,13 +63,13 @@ def _carried(trace: Trace, system: System, network: Bag) -> tuple[Sequence[Step]
     """The steps where a message is gone once it is received, and the least that each bound must be for them."""
     boundless = replace(network, duplicates=trace.length, capacity=None)
     bag = carrier(boundless, system.key, system.shape.resolver.count)
-    steps, under_way = zip(*_in_bag(trace, bag), strict=True)
+    steps, under_way = zip(*_in_bag(trace, system, bag), strict=True)
     duplicates = sum(step.kind is Kind.DUPLICATE for step in steps)
     capacity = [] if network.capacity is None else [(network.capacity, max(under_way))]
     return steps, [(network.duplicates, duplicates), *capacity]
 
 
-def _in_bag(trace: Trace, bag: Carrier) -> Iterator[tuple[Step, int]]:
+def _in_bag(trace: Trace, system: System, bag: Carrier) -> Iterator[tuple[Step, int]]:
     """Each step with how many messages are under way after it.
 
     Only a copy that is needed once more is kept, and no sooner than the last: nothing leaves fewer duplicates, nor
@@ -77,7 +77,7 @@ def _in_bag(trace: Trace, bag: Carrier) -> Iterator[tuple[Step, int]]:
     """
     held = bag.empty()
     for number, (step, sent) in enumerate((moment.step, moment.sent) for moment in trace.moments):
-        if step.envelope is not None:
+        if step.envelope is not None and not system.stays(step.envelope):
             keeps = _keeps_copy(trace.moments[number:], Counter(bag.contents(held)))
             held = bag.kept(held) if keeps else bag.received(held, step.envelope)
             step = step._replace(kind=Kind.DUPLICATE if keeps else Kind.RECEIVE)

@@ -151,7 +151,7 @@ class Moves:
         title = f"{route.target.cluster}.{self._plain(handler.function)}"
         yield Move(title, self._receipt(route, handler, kept=False), (route,))
         network = self.setting.program.network
-        if isinstance(network, Bag) and self.setting.bound(network.duplicates) != 0:
+        if isinstance(network, Bag) and self.setting.bound(network.duplicates) != 0 and not handler.keeps:
             yield Move(f"{title} (duplicate)", self._receipt(route, handler, kept=True), (route,))
 
     def _receipt(self, route: Route, handler: ir.Handler, kept: bool) -> Callable[[World, str], Transition | None]:
@@ -166,7 +166,8 @@ class Moves:
             )
             message, there, after = found
             arguments = [message, v.constant(route.source)] if handler.takes_sender else [message]
-            world, possible = replace(before, network=after), conj(there, neg(blocked))
+            world = before if handler.keeps else replace(before, network=after)
+            possible = conj(there, neg(blocked))
             return self._acted(before, world, route.target, handler.function, arguments, possible, source)
 
         return take

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from enum import Enum
-from typing import Any, TypeVar
+from typing import Any, TypeVar, overload
 
 F = TypeVar("F", bound=Callable[..., Any])
 
@@ -31,6 +31,7 @@ def mark_of(method: object) -> Mark | None:
 
 
 _HELPS = "__quorate_helps__"
+_KEEPS = "__quorate_keeps__"
 
 
 def _marked(method: F, mark: Mark) -> F:
@@ -46,12 +47,28 @@ def action(method: F) -> F:
     return _marked(method, Mark.ACTION)
 
 
-def receive(method: F) -> F:
+@overload
+def receive(method: F, /) -> F: ...
+@overload
+def receive(*, keeps: bool) -> Callable[[F], F]: ...
+def receive(method: F | None = None, /, *, keeps: bool = False) -> F | Callable[[F], F]:
     """The handler of a message: `def on_vote(self, m: Vote, sender: Ref[Server])`; the sender may be left out.
 
-    An unmet `require` leaves the message in the network.
+    An unmet `require` leaves the message in the network. With `@receive(keeps=True)` so does the step: the message can
+    be received again, any number of times. Errors: that is a model error with a `Fifo`, whose queue it would block.
     """
-    return _marked(method, Mark.RECEIVE)
+
+    def mark(handler: F) -> F:
+        vars(handler)[_KEEPS] = bool(keeps)
+        return _marked(handler, Mark.RECEIVE)
+
+    return mark if method is None else mark(method)
+
+
+def keeps_message(cls: type, name: str) -> bool:
+    """Whether a handler leaves its message in the network; an override that is not marked again does as it did."""
+    said = (getattr(vars(base).get(name), _KEEPS, None) for base in cls.__mro__)
+    return next((keeps for keeps in said if keeps is not None), False)
 
 
 def restart(method: F) -> F:

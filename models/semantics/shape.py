@@ -11,7 +11,7 @@ from typing import Any
 from ..language import ModelError, Process, Protocol, Ref
 from ..language.errors import place_of
 from ..language.fields import Field, Keeping
-from ..language.marks import Mark, mark_of
+from ..language.marks import Mark, keeps_message, mark_of
 from ..language.protocol import cluster_classes
 from ..language.records import MESSAGES
 from .domains import Named, Records, Stray
@@ -27,12 +27,16 @@ class Method:
 
 
 class Handler:
-    """How a process class receives a message class: the method, and whether it wants to know the sender."""
+    """How a process class receives a message class: the method, and whether it wants to know the sender.
 
-    def __init__(self, name: str, message: Records, wants_sender: bool) -> None:
+    One that `keeps` the message leaves it in the network.
+    """
+
+    def __init__(self, name: str, message: Records, wants_sender: bool, keeps: bool) -> None:
         self.name = name
         self.message = message
         self.wants_sender = wants_sender
+        self.keeps = keeps
 
 
 class ProcessShape:
@@ -184,4 +188,4 @@ def _handler(cls: type[Process], name: str, resolver: Resolver) -> tuple[type, H
             place=place_of(getattr(cls, name)),
             instead=f"write def {name}(self, m: Vote, sender: Ref[Server]) -> None, with Vote a @message",
         )
-    return hints[0], Handler(name, resolver.record(hints[0]), len(hints) == 2)
+    return hints[0], Handler(name, resolver.record(hints[0]), len(hints) == 2, keeps_message(cls, name))

@@ -187,11 +187,19 @@ class System:
         move = self.moves.receipt(number, state.processes[number], envelope)
         if move is None:
             return
+        if self.stays(envelope):
+            yield self._moved(state, number, move, state.network)
+            return
         yield self._moved(state, number, move, self.carrier.received(state.network, envelope))
         kept = self.carrier.kept(state.network)
         if kept is not None:
             again = (move[0]._replace(kind=Kind.DUPLICATE), move[1])
             yield self._moved(state, number, again, kept)
+
+    def stays(self, envelope: Envelope) -> bool:
+        """Whether a message is still under way once it is received: by the network's nature, or its handler's wish."""
+        handler = self.shape.shapes[envelope.target.cluster].handlers[type(envelope.message)]
+        return handler.keeps or isinstance(type(self.protocol).network, MessageSet)
 
     def _is_blocked(self, state: State, envelope: Envelope) -> bool:
         faults = zip(self.breakages, state.faults, strict=True)

@@ -119,6 +119,23 @@ class HeardAgain(InSet):
     network: Network = Bag(copies=2, duplicates=1)
 
 
+class Rereader(Listener):
+    @receive(keeps=True)
+    def on_word(self, m: Word) -> None:
+        super().on_word(m)
+
+
+@shows(
+    "20 states, 28 steps, most cuts 17, one_at_a_time after 2, in_order after 4, at_most_twice after 4, "
+    "nothing_is_lost by induction"
+)
+class LeftThere(InSet):
+    """Words stay in a bag, for the listener leaves them there: the figures of a set, and no duplicate is used."""
+
+    listeners: Cluster[Rereader] = cluster(1)
+    network: Network = Bag(copies=1, duplicates=1)
+
+
 @shows("10 states, 13 steps, capacity cuts 2, nothing_is_lost after 2, deadlock after 4, one_at_a_time by induction")
 class Lossy(InSet):
     network: Network = Bag(copies=1, capacity=1, loses=True)

@@ -85,10 +85,11 @@ def handler(context: Context, name: str, cluster: str, handled: ir.Handler, kind
     of_function(made, handled.function, Flat(Actor((cluster,)), ("record", "me")), given)
     _check_fields(made, cluster, context.system.shape.shapes[cluster].fields, "record")
     _check_mail(made)
-    with made.writer.under("if kept:"):
-        made.writer.emit("keep(m, place)")
-    with made.writer.otherwise():
-        made.writer.emit("take(m, place)")
+    if not handled.keeps:
+        with made.writer.under("if kept:"):
+            made.writer.emit("keep(m, place)")
+        with made.writer.otherwise():
+            made.writer.emit("take(m, place)")
     made.writer.emit("return post(m, me)" if made.posts else f"return {DONE}")
     return _made(made, name, ("record", "me", "sender", *names, "place", "kept"))
 

@@ -295,7 +295,8 @@ class Steps:
                 given = ("m", base + self._context.after, me, source, *fields, "at")
                 status = self._f.writer.variable(call(name, *given, 0))
                 self._outcome(status, self._title(title), changed)
-                self._duplicate(call(name, *given, 1), f"{title}{DUPLICATE}", changed)
+                if not handled.keeps:
+                    self._duplicate(call(name, *given, 1), f"{title}{DUPLICATE}", changed)
 
     def _duplicate(self, again: Cell, title: str, changed: frozenset[int]) -> None:
         network = self._context.layout.network

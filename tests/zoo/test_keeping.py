@@ -1,0 +1,32 @@
+"""What is made of a run in which a handler leaves its message in the network."""
+
+from __future__ import annotations
+
+from quorate.checker import check
+from quorate.checker.reduction.lifting import grounded
+from quorate.models.language import Bag, receive
+from quorate.models.language.marks import keeps_message
+from quorate.models.semantics import Kind
+from quorate.traces.flights import flights
+
+from .networks import InSet, LeftThere, Rereader, Word
+
+
+def test_a_message_that_stays_is_one_flight_and_needs_no_duplicate() -> None:
+    (found,) = check(InSet(), properties=["at_most_twice"], engine="reference").violations
+    trace = grounded(found.trace, LeftThere.with_network(Bag(copies=1))())
+    assert trace is not None
+    assert [moment.step.kind for moment in trace.moments[2:]] == [Kind.RECEIVE] * 3
+    assert [flight.received for flight in flights(trace)] == [[2, 3, 4]]
+
+
+def test_an_override_keeps_the_message_unless_it_is_marked_again() -> None:
+    class Unmarked(Rereader):
+        def on_word(self, m: Word) -> None: ...
+
+    class Marked(Rereader):
+        @receive
+        def on_word(self, m: Word) -> None: ...
+
+    assert keeps_message(Unmarked, "on_word")
+    assert not keeps_message(Marked, "on_word")
