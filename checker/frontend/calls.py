@@ -16,7 +16,8 @@ from .collections import collection_method
 from .errors import close
 from .facts import method
 from .scope import Scope, Signature
-from .static import MISSING, outside, static
+from .static import MISSING, outside, spelled_type, static
+from .types import is_finite
 
 _ONLY_STATEMENTS = {
     "send": "sending gives no value",
@@ -194,17 +195,27 @@ def _of_language(scope: Scope, node: ast.Call, owner: ir.Expr, name: str) -> ir.
 
 
 def _of_protocol(scope: Scope, node: ast.Call, owner: ir.Expr, name: str) -> ir.Expr:
+    if name == "domain":
+        return _domain(scope, node)
     cls = class_argument(scope, node, object)
     type_ = scope.session.annotations.find(cls)
     asked = _OF_MESSAGES.get(name)
     if asked is not None and isinstance(type_, ir.RecordT) and type_.is_message:
         _check_heirs(scope, node, cls)
         return asked(scope.place(node), ir.SetT(ir.SentT(type_)), owner)
-    if name == "domain" and isinstance(type_, ir.SymbolT | ir.ProcessT | ir.EnumT):
-        item = ir.RefT(type_.classes[0]) if isinstance(type_, ir.ProcessT) else type_
-        return ir.Domain(scope.place(node), ir.SeqT(item))
-    wanted = "a message class" if asked is not None else "a Symbol or a Process class"
-    raise scope.fail("wrong-arguments", node, function=name, wanted=wanted, actual=ast.unparse(node.args[0]))
+    raise scope.fail("wrong-arguments", node, function=name, wanted="a message class", actual=ast.unparse(node.args[0]))
+
+
+def _domain(scope: Scope, node: ast.Call) -> ir.Expr:
+    """`self.domain(T)`. Errors: `wrong-arguments`, `no-domain`."""
+    type_ = spelled_type(scope, node.args[0]) if len(node.args) == 1 and not node.keywords else None
+    if type_ is None:
+        words = {"wanted": "one type that a field may have, or a Process class", "actual": _given(node)}
+        raise scope.fail("wrong-arguments", node, function="domain", **words)
+    item = ir.RefT(type_.classes[0]) if isinstance(type_, ir.ProcessT) else type_
+    if not is_finite(item):
+        raise scope.fail("no-domain", node.args[0], type=ast.unparse(node.args[0]))
+    return ir.Domain(scope.place(node), ir.SeqT(item))
 
 
 def _check_heirs(scope: Scope, node: ast.Call, message: type) -> None:
@@ -224,9 +235,8 @@ def class_argument(scope: Scope, node: ast.Call, of: type) -> type:
     found = static(scope, node.args[0]) if len(node.args) == 1 and not node.keywords else MISSING
     if isinstance(found, type) and issubclass(found, of):
         return found
-    words = {
-        "function": ast.unparse(node.func),
-        "wanted": "one class",
-        "actual": ast.unparse(node)[len(ast.unparse(node.func)) :],
-    }
-    raise scope.fail("wrong-arguments", node, **words)
+    raise scope.fail("wrong-arguments", node, function=ast.unparse(node.func), wanted="one class", actual=_given(node))
+
+
+def _given(node: ast.Call) -> str:
+    return ast.unparse(node)[len(ast.unparse(node.func)) :]

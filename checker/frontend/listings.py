@@ -74,7 +74,8 @@ class Lister:
         match expr:
             case ir.Domain() | ir.Processes():
                 names = self.names(expr)
-                return Listing((expr,), names) if names else Listing()
+                one_each = not ir.parts(expr.type.item)  # several records or subsets name the same member
+                return Listing((expr,), names if one_each else None) if names else Listing()
             case ir.Local(name=name):
                 return self.locals.get(name, Listing())
             case ir.Call(functions=functions):

@@ -35,6 +35,16 @@ def static(scope: Scope, node: ast.expr) -> object:
     return MISSING
 
 
+def spelled_type(scope: Scope, node: ast.expr) -> ir.Type | None:
+    """The type that an argument such as `frozenset[Key]` names, None if it names none, or depends on the state."""
+    if any(static(scope, name) is MISSING for name in ast.walk(node) if isinstance(name, ast.Name)):
+        return None
+    try:
+        return scope.session.annotations.find(eval(ast.unparse(node), dict(scope.unit.names)))
+    except (TypeError, AttributeError, LookupError):
+        return None
+
+
 def _global(scope: Scope, name: str) -> object:
     code = scope.unit.function.__code__
     if name in (*code.co_varnames, *code.co_cellvars) and name in _stored(scope.unit.definition):

@@ -85,7 +85,7 @@ class ProcessAt(Expr):
 
 
 class Domain(Expr):
-    """Every member of the item type (an enum, a symbol, or the identities of a class), in order: a sequence."""
+    """Every value of the item type, in the order of its domain: a sequence."""
 
 
 class Sent(Expr):

@@ -9,7 +9,7 @@ from ...models.language import Bag, Crash, Fifo, MessageSet, Partition
 from ...models.language.arithmetic import names_in
 from ...models.language.domains import Bound
 from ...models.language.parameters import Derived
-from .expressions import Parameter
+from .expressions import Domain, Parameter
 from .fits import parts
 from .program import Program
 from .types import Int, SeqT, SymbolT, Type
@@ -55,7 +55,8 @@ def on_messages(network: MessageSet | Bag | Fifo) -> set[str]:
 
 def only_on_messages(program: Program) -> tuple[str, ...]:
     """The parameters that bound messages, and nothing else."""
-    types = set(_types(program))
+    listed = (node.type for node in walk(*program.functions.values()) if isinstance(node, Domain))
+    types = {*_types(program), *_inside(listed)}
     faults = (fault.times for fault in program.faults if isinstance(fault, Crash | Partition))
     sizes = (type_.cls.size for type_ in types if isinstance(type_, SymbolT))
     bounds = (bound for type_ in types for bound in _bounds(type_))

@@ -112,8 +112,15 @@ def _members(f: Frame, e: ir.Members) -> Value:
 
 def _domain(f: Frame, e: ir.Domain) -> Value:
     item = _item_type(e)
-    if f.setting.is_open(item):
+    if f.setting.is_free(item):
         return v.Predicate(lambda x: True, lambda: everything(f.setting, item))
+    if f.setting.is_open(item):
+        raise no_meaning(
+            e.place,
+            f"this goes through every {t.describe(item)}, and they have no bound here",
+            because="what is true of values without end may be false within each bound: that none is the last, say",
+            instead="go through the values that the state holds, or keep the bound",
+        )
     known = f.setting.values(item)
     return v.Sequence(v.constant(len(known)), tuple(lift(f.setting, item, plain) for plain in known))
 

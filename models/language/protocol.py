@@ -190,7 +190,10 @@ class Protocol:
         return _again, (written(cls), _changes(cls)), vars(self)
 
     def domain(self, of: type[T]) -> tuple[T, ...]:
-        """Every member of a `Symbol`, every identity of a `Process` class, in a fixed order."""
+        """Every value of a type that a field may have, or every identity of a `Process` class, in a fixed order.
+
+        `self.domain(Ballot)` is a range, `self.domain(frozenset[Acceptor])` all subsets, small ones first.
+        """
         return self._domain(of)
 
     def sent(self, kind: type[M]) -> frozenset[Sent[M]]:

@@ -27,7 +27,7 @@ class View:
         self._sent = sent
         self._under_way = under_way
         self._shown: State | None = None
-        self._domains: dict[type, tuple[Any, ...]] = {}
+        self._domains: dict[object, tuple[Any, ...]] = {}
         self._names = tuple(f.name for f in shape.fields)
         self.processes = [self._process(i) for i in range(len(shape.refs))]
         self._process_names = [tuple(f.name for f in shape.shapes[r.cluster].fields) for r in shape.refs]
@@ -57,10 +57,10 @@ class View:
         """What is under way, found out only if somebody asks: few properties do."""
         return frozenset() if self._shown is None else self._under_way(self._shown)
 
-    def _domain(self, of: type) -> tuple[Any, ...]:
+    def _domain(self, of: Any) -> tuple[Any, ...]:
         known = self._domains.get(of)
         if known is None:
-            process = issubclass(of, Process)
+            process = isinstance(of, type) and issubclass(of, Process)
             known = self._shape.members(of) if process else tuple(self._shape.resolver.domain(of).values())
             self._domains[of] = known
         return known

@@ -337,3 +337,37 @@ class Numbers(Protocol):
     @invariant
     def are_three(self) -> bool:
         return len(tuple(self.nodes)) == 3
+
+
+@shows(
+    "22 states (15 by symmetry), 133 steps, subset_is_left after 2, number_is_left after 3, "
+    "items_add_up by induction, small_ones_first by induction"
+)
+class Listed(Protocol):
+    """Goes through every number, record and subset."""
+
+    top: int = 2
+    seen: frozenset[Number] = shared(frozenset())
+    met: frozenset[Person] = shared(frozenset())
+
+    @action
+    def see(self, number: Number, who: Person) -> None:
+        self.seen |= {number}
+        self.met |= {who}
+
+    @invariant
+    def number_is_left(self) -> bool:
+        return any(number not in self.seen for number in self.domain(Number))
+
+    @invariant
+    def subset_is_left(self) -> bool:
+        return any(self.met < some for some in self.domain(frozenset[Person]))
+
+    @invariant
+    def items_add_up(self) -> bool:
+        known = sum(item.number in self.seen and item.who in self.met for item in self.domain(Item))
+        return known == 2 * len(self.seen) * len(self.met)
+
+    @invariant
+    def small_ones_first(self) -> bool:
+        return len(self.domain(frozenset[Number])[len(self.seen)]) <= 1

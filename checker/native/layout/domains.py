@@ -93,6 +93,10 @@ class Reps:
             self._types[type_] = self.of(self._instance.domain(type_)) if self._has_cells(type_) else None
         return self._types[type_]
 
+    def values(self, type_: ir.Type) -> tuple[Any, ...]:
+        """Every value of a type, in the order of the semantics; that of their indices is another for sets."""
+        return tuple(self._instance.domain(type_).values())
+
     def _has_cells(self, type_: ir.Type) -> bool:
         """Whether values of a type have a fixed number of cells: for that, members and keys have to have numbers."""
         match type_:

@@ -17,6 +17,7 @@ from ..operations.access import at_memory
 from ..operations.bits import only_bit
 from ..operations.branches import merged
 from ..operations.coerce import flat
+from ..operations.loops import listed
 from ..operations.messages import messages_under_way, sent_messages
 from ..operations.snapshot import snapshot
 from ..status import FAILED
@@ -171,16 +172,16 @@ def _parameter(f: Frame, e: ir.Parameter) -> Value:
     return Known(value, e.type)
 
 
+MOST_LISTED = 2**16
+"""The most values of a domain that is gone through: the code has a table of them."""
+
+
 def _domain(f: Frame, e: ir.Domain) -> Value:
-    item = ir.item_of(e.type)
-    rep = f.context.reps.of_type(item) if item is not None else None
-    if not isinstance(rep, Scalar) or rep.size is None:
-        raise NotNative("a domain has no fixed number of values", e.place)
-    lo = rep.cell_ranges()[0][0]
-    numbers = list(range(lo, lo + rep.size))
-    if isinstance(item, ir.RefT):
-        numbers = [f.context.system.number(r) for r in f.context.system.shape.members(item.cls)]
-    return Run(len(numbers), len(numbers), lambda i: Flat(rep, (f.context.looked_up(numbers, i),)), True)
+    (item,) = ir.parts(e.type)
+    rep = f.context.reps.of_type(item)
+    if rep is None or rep.size is None or rep.size > MOST_LISTED:
+        raise NotNative(f"a domain has more than {MOST_LISTED:,} values", e.place)
+    return listed(f, rep, f.context.reps.values(item))
 
 
 def _sent(f: Frame, e: ir.Sent) -> Value:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Any
 
@@ -52,15 +52,20 @@ def items_of(f: Frame, value: Flat, rep: Rep) -> Run:
         case Array(most=most):
             return Run(value.cells[0], most, lambda i: array_item(f, value, i))
         case Table(keys=keys):
-            return Run(len(keys), len(keys), lambda i: _key(f, rep, i), True)
+            return listed(f, rep.key, keys)
     raise NotNative("a loop goes through what has no fixed number of bits", f.place)
 
 
-def _key(f: Frame, rep: Table, place: Cell) -> Flat:
-    keys = [rep.key.flatten(key) for key in rep.keys]
-    place = f.writer.named(place)
-    columns = [[key[n] for key in keys] for n in range(rep.key.cells)]
-    return Flat(rep.key, tuple(f.context.looked_up(column, place) for column in columns))
+def listed(f: Frame, rep: Rep, values: Sequence[Any]) -> Run:
+    """Constants as a sequence, each of whose cells is looked up."""
+    rows = [rep.flatten(value) for value in values]
+    columns = [[row[n] for row in rows] for n in range(rep.cells)]
+
+    def get(place: Cell) -> Flat:
+        place = f.writer.named(place)
+        return Flat(rep, tuple(f.context.looked_up(column, place) for column in columns))
+
+    return Run(len(rows), len(rows), get, True)
 
 
 def _known(f: Frame, items: Any, type_: Any, body: Body, stop: str, leaves: bool) -> None:
