@@ -5,9 +5,10 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass, replace
 from functools import singledispatch
+from typing import cast
 
 from ..models.semantics import Domain
-from ..models.semantics.domains import Integers, Maps, Optional, Records, Sequences, Sets, Symbols, Tuples
+from ..models.semantics.domains import Integers, Maps, Optional, Records, Sequences, Sets, Symbols, Tuples, Unions
 from ..traces.errors import Json, unexpected
 from ..traces.values import decode
 
@@ -75,6 +76,11 @@ def _(domain: Optional | Sets | Maps) -> Domain:
 @unbounded.register(Records)
 def _(domain: Tuples | Records) -> Domain:
     return replace(domain, items=tuple(map(unbounded, domain.items)))
+
+
+@unbounded.register
+def _(domain: Unions) -> Domain:
+    return Unions(tuple(cast(Records, unbounded(item)) for item in domain.items))
 
 
 def is_collection(domain: Domain) -> bool:

@@ -1,7 +1,8 @@
 """How a value of each domain is written in a trace, and read back.
 
 The text is the one that a reader of the model expects: identities as `"servers[0]"`, symbols as `"Value[0]"`,
-members of an enumeration by name, records as objects; sets and maps in the order of their domain.
+members of an enumeration by name, records as objects, in a union with their `type` beside their `fields`; sets and
+maps in the order of their domain.
 """
 
 from __future__ import annotations
@@ -26,6 +27,7 @@ from ..models.semantics.domains import (
     Sets,
     Symbols,
     Tuples,
+    Unions,
 )
 from .errors import Json, TraceError, as_array, as_object, below, unexpected
 
@@ -146,6 +148,21 @@ def _(domain: Records, data: Json, at: str) -> Any:
     return domain.cls(*decode_fields(fields_of(domain), data, at))
 
 
+@encode.register
+def _(domain: Unions, value: Any) -> Json:
+    return {"type": type(value).__name__, "fields": encode(domain.of(value), value)}
+
+
+@decode.register
+def _(domain: Unions, data: Json, at: str) -> Any:
+    found = as_object(data, at)
+    require_names(("type", "fields"), found, at)
+    for item in domain.items:
+        if item.cls.__name__ == found["type"]:
+            return decode(item, found["fields"], below(at, "fields"))
+    raise unexpected(below(at, "type"), str(domain), found["type"])
+
+
 def fields_of(domain: Records) -> tuple[Named, ...]:
     """The fields of a record with their domains."""
     return tuple(Named(name, item) for name, item in zip(domain.field_names, domain.items, strict=True))
@@ -156,6 +173,8 @@ def fits(domain: Domain, data: Json) -> bool:
     match domain, data:
         case Records(), dict():
             return all(fits(field.domain, data[field.name]) for field in fields_of(domain) if field.name in data)
+        case Unions(), {"type": name, "fields": fields}:
+            return any(item.cls.__name__ == name and fits(item, fields) for item in domain.items)
         case Optional(), _:
             return data is None or fits(domain.item, data)
         case ((Sequences() | Sets()), list()):

@@ -15,6 +15,8 @@ def say(value: Json) -> str:
         return printable(value)
     if isinstance(value, list):
         return "[" + ", ".join(map(say, value)) + "]"
+    if isinstance(value, dict) and value.keys() == {"type", "fields"} and isinstance(value["fields"], dict):
+        return say_call(say(value["type"]), value["fields"])
     if isinstance(value, dict):
         return "{" + ", ".join(f"{name}: {say(v)}" for name, v in value.items()) + "}"
     return str(value)

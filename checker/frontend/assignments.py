@@ -121,7 +121,7 @@ def _local(scope: Scope, target: ast.Name, value: ir.Expr) -> tuple[ir.ToLocal, 
     if name == self_name(scope):
         raise scope.fail("not-assignable", target, target=name)
     known = scope.widened.get(name) or scope.locals.get(name) or _unbounded(value.type)
-    joined = known if ir.fits(value.type, known) else ir.join(known, value.type)
+    joined = known if ir.admits(known, value.type) else ir.join(known, value.type)
     if joined is None:
         described = {"wanted": ir.describe(known), "actual": ir.describe(value.type)}
         raise scope.fail("type-mismatch", target, name=name, **described)

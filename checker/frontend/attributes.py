@@ -13,6 +13,7 @@ from .errors import close
 from .facts import is_property, method
 from .scope import Scope
 from .static import MISSING, constant, static
+from .unions import common_field
 
 
 def attribute(scope: Scope, node: ast.Attribute, hint: ir.Type | None) -> ir.Expr:
@@ -34,6 +35,10 @@ def member(scope: Scope, node: ast.Attribute, owner: ir.Expr, name: str) -> ir.E
             item = owner.type.item(name)
             if item is not None:
                 return ir.RecordItem(scope.place(node), item, owner, name)
+        case ir.UnionT(items=records):
+            names = tuple(dict.fromkeys(name for record in records for name in record.names))
+            if name in names:
+                return ir.RecordItem(scope.place(node), common_field(scope, node, records), owner, name)
         case ir.SentT(message=message):
             names = ("sender", "to", "message")
             if name in names:

@@ -21,6 +21,7 @@ from .convert import convert, count
 from .operators import condition
 from .scope import Scope
 from .static import outside
+from .unions import instance_test
 
 Builtin = Callable[[Scope, ast.Call, ir.Type | None], ir.Expr]
 _ITEM = "item$"
@@ -248,6 +249,11 @@ def _field(scope: Scope, type_: ir.RecordT, keyword: ast.keyword) -> ir.Expr:
     return scope.of(keyword.value, type_.item(name) or ir.Never(), f"{name} of {type_}")
 
 
+def _isinstance(scope: Scope, node: ast.Call, hint: ir.Type | None) -> ir.Expr:
+    _arguments(scope, node, 2, 2)
+    return instance_test(scope, node)
+
+
 def _cast(scope: Scope, node: ast.Call, hint: ir.Type | None) -> ir.Expr:
     _arguments(scope, node, 2, 2)
     return scope.expr(node.args[1], hint)
@@ -273,6 +279,7 @@ BUILTINS: MappingProxyType[object, Builtin] = MappingProxyType(
         zip: _zip,
         bool: _bool,
         int: _int,
+        isinstance: _isinstance,
         Map: _map,
         rank: _rank,
         dataclasses.replace: _replace,

@@ -127,7 +127,10 @@ def _argument(scope: Scope, node: ast.Call, signature: Signature, name: str, giv
     if given is None:
         value: ir.Expr = ir.Literal(scope.place(node), type_ or ir.NoneT(), signature.defaults[name])
         return value
-    return scope.expr(given) if type_ is None else scope.of(given, type_, f"{name} of {signature.name}")
+    value = scope.expr(given, type_)
+    if type_ is None or (signature.takes_heirs and ir.derives(value.type, type_)):
+        return value
+    return scope.as_type(value, type_, f"{name} of {signature.name}")
 
 
 def _super(scope: Scope, node: ast.Call, func: ast.Attribute) -> ir.Expr:
@@ -201,8 +204,7 @@ def _of_protocol(scope: Scope, node: ast.Call, owner: ir.Expr, name: str) -> ir.
     type_ = scope.session.annotations.find(cls)
     asked = _OF_MESSAGES.get(name)
     if asked is not None and isinstance(type_, ir.RecordT) and type_.is_message:
-        _check_heirs(scope, node, cls)
-        return asked(scope.place(node), ir.SetT(ir.SentT(type_)), owner)
+        return asked(scope.place(node), ir.SetT(ir.SentT(_with_heirs(scope, cls))), owner)
     raise scope.fail("wrong-arguments", node, function=name, wanted="a message class", actual=ast.unparse(node.args[0]))
 
 
@@ -218,13 +220,10 @@ def _domain(scope: Scope, node: ast.Call) -> ir.Expr:
     return ir.Domain(scope.place(node), ir.SeqT(item))
 
 
-def _check_heirs(scope: Scope, node: ast.Call, message: type) -> None:
-    """Errors: `derived-message`, for in Python those that derive from a message are of its class, too."""
-    received = frozenset().union(*scope.session.facts.handled.values())
-    heirs = sorted(cls.__name__ for cls in received if cls is not message and issubclass(cls, message))
-    if heirs:
-        words = {"call": ast.unparse(node), "derived": heirs[0], "message": message.__name__}
-        raise scope.fail("derived-message", node, **words)
+def _with_heirs(scope: Scope, message: type) -> ir.RecordT | ir.UnionT:
+    """A class of messages, and those that derive from it and that somebody receives."""
+    received = frozenset({message}).union(*scope.session.facts.handled.values())
+    return ir.union_of(scope.session.annotations.record(cls) for cls in received if issubclass(cls, message))
 
 
 _OF_MESSAGES = {"sent": ir.Sent, "under_way": ir.UnderWay}

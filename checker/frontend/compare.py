@@ -40,17 +40,23 @@ def _negated(scope: Scope, node: ast.expr, value: ir.Expr, negated: bool) -> ir.
 
 
 def _identical(left: ir.Type, right: ir.Type) -> bool:
-    return isinstance(left, ir.NoneT) or isinstance(right, ir.NoneT) or isinstance(left, _BY_IDENTITY)
+    return ir.NoneT() in (left, right) or (isinstance(left, _BY_IDENTITY) and not ir.variants(left))
 
 
 def _equal(scope: Scope, node: ast.expr, left: ir.Expr, right: ir.Expr) -> ir.Expr:
-    joined = ir.join(left.type, right.type)
+    joined = _common(left.type, right.type)
     if joined is None:
         words = {"left": ir.describe(left.type), "right": ir.describe(right.type)}
         raise scope.fail("never-equal", node, **words)
     check_comparable(scope, node, joined)
     sides = [convert(side, joined) or side for side in (left, right)]
     return ir.Equal(scope.place(node), ir.Bool(), *sides)
+
+
+def _common(a: ir.Type, b: ir.Type) -> ir.Type | None:
+    """The type in which two values are compared, None if no two can be equal."""
+    related = ir.admits(a, b) or ir.admits(b, a) or set(ir.variants(a)) & set(ir.variants(b))
+    return ir.unite(a, b) if related else ir.join(a, b)
 
 
 def check_comparable(scope: Scope, node: ast.expr, type_: ir.Type) -> None:
@@ -67,20 +73,23 @@ def _membership(scope: Scope, node: ast.Compare, left: ast.expr, right: ast.expr
     inside = ir.item_of(collection.type)
     if inside is None:
         raise scope.fail("not-a-collection", right, actual=ir.describe(collection.type))
-    joined = ir.join(item.type, inside)
+    joined = _common(item.type, inside)
     if joined is None:
         words = {"left": ir.describe(item.type), "right": ir.describe(inside)}
         raise scope.fail("never-equal", node, **words)
     check_comparable(scope, node, joined)
     if isinstance(collection.type, ir.TupleT):
         collection = convert(collection, ir.SeqT(inside)) or collection
+    if not ir.fits(inside, joined):
+        wider = ir.SeqT(joined) if isinstance(collection.type, ir.SeqT) else ir.SetT(joined)
+        collection = scope.as_type(collection, wider, "in")
     return ir.Contains(scope.place(node), ir.Bool(), convert(item, joined) or item, collection)
 
 
 def _order(scope: Scope, node: ast.Compare, left: ast.expr, op: ir.OrderOp, right: ast.expr) -> ir.Expr:
     first = scope.some(left)
     second = scope.some(right, first.type)
-    joined = ir.join(first.type, second.type)
+    joined = _common(first.type, second.type)
     if joined is None:
         words = {"left": ir.describe(first.type), "right": ir.describe(second.type)}
         raise scope.fail("never-equal", node, **words)

@@ -138,9 +138,9 @@ def _items(
 ) -> tuple[ir.Type, list[ir.Expr]]:
     wanted = None if isinstance(hint, ir.Never) else hint
     values = [scope.expr(item, wanted) for item in nodes]
-    if wanted is not None and all(ir.fits(value.type, wanted) for value in values):
+    if wanted is not None and all(ir.admits(wanted, value.type) for value in values):
         return wanted, [hinted(value, wanted) for value in values]
-    item = ir.join_all([value.type for value in values])
+    item = ir.unite(*(value.type for value in values))
     if item is None:
         words = {"left": ir.describe(values[0].type), "right": ir.describe(values[-1].type)}
         raise scope.fail("no-common-type", node, **words)
@@ -195,7 +195,7 @@ def _part(scope: Scope, node: ast.Set | ast.Tuple, item: ast.expr, hint: ir.Type
 
 
 def _joined(scope: Scope, node: ast.Set | ast.Tuple, left: ir.Expr, right: ir.Expr) -> ir.Expr:
-    joined = ir.join(left.type, right.type)
+    joined = ir.unite(left.type, right.type)
     if joined is None:
         words = {"left": ir.describe(left.type), "right": ir.describe(right.type)}
         raise scope.fail("no-common-type", node, **words)

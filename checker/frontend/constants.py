@@ -45,11 +45,11 @@ def _collection_type(
         return None
     if isinstance(value, tuple):
         return ir.TupleT(tuple(known))
-    joined = ir.join_all(known)
+    joined = ir.unite(*known)
     if not isinstance(value, Map):
         return joined and ir.SetT(joined)
     inside = [constant_type(item, annotations, clusters) for item in value.values()]
-    of = ir.join_all([item for item in inside if item is not None])
+    of = ir.unite(*(item for item in inside if item is not None))
     return ir.MapT(joined, of) if joined and of and None not in inside else None
 
 

@@ -5,12 +5,15 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from .. import ir
+from .errors import mistake
 
 
 def convert(value: ir.Expr, wanted: ir.Type) -> ir.Expr | None:
     """The value as one of the wanted type, None if it is not one; an optional is unwrapped where that is needed."""
     if ir.fits(value.type, wanted):
         return _widen(value, wanted)
+    if ir.admits(wanted, value.type):
+        return _recast(value, wanted)
     if isinstance(value.type, ir.OptionalT):
         return convert(ir.Unwrap(value.place, value.type.item, value), wanted)
     if isinstance(value, ir.MakeSet) and isinstance(wanted, ir.SetT):
@@ -30,7 +33,36 @@ def _converted(values: Sequence[ir.Expr], wanted: ir.Type) -> tuple[ir.Expr, ...
 
 def hinted(value: ir.Expr, hint: ir.Type | None) -> ir.Expr:
     """The value as one of a type that is only guessed: nothing is unwrapped for the sake of a guess."""
-    return value if hint is None or not ir.fits(value.type, hint) else _widen(value, hint)
+    return value if hint is None or not ir.admits(hint, value.type) else _recast(value, hint)
+
+
+def _recast(value: ir.Expr, wanted: ir.Type) -> ir.Expr:
+    """A value as one of a type that admits it. Errors: `union-inside`."""
+    place = value.place
+    match value, wanted:
+        case _ if ir.fits(value.type, wanted):
+            return _widen(value, wanted)
+        case ir.Literal(), _:
+            return value.replaced(type=wanted)
+        case _ if ir.variants(wanted):
+            return ir.Recast(place, wanted, value)
+        case _, ir.OptionalT(item=item) if not isinstance(value.type, ir.OptionalT):
+            return ir.Widen(place, wanted, _recast(value, item))
+        case ir.MakeTuple(items=items), ir.TupleT(items=types):
+            return ir.MakeTuple(place, wanted, tuple(map(_recast, items, types)))
+        case ir.MakeTuple(items=items), ir.SeqT(item=item):
+            return ir.MakeSeq(place, wanted, tuple(_recast(each, item) for each in items))
+    return _each_recast(value, wanted)
+
+
+def _each_recast(value: ir.Expr, wanted: ir.Type) -> ir.Expr:
+    place = value.place
+    if not isinstance(value.type, ir.SetT | ir.SeqT):
+        raise mistake("union-inside", place, wanted=ir.describe(wanted), actual=ir.describe(value.type))
+    each = ir.Local(place, value.type.item, "item$")
+    generator = ir.Generator(place, ir.Pattern(place, each.type, each.name), value, ())
+    made = ir.SetOf if isinstance(wanted, ir.SetT) else ir.SeqOf
+    return made(place, wanted, _recast(each, *ir.parts(wanted)), (generator,))
 
 
 def _widen(value: ir.Expr, wanted: ir.Type) -> ir.Expr:

@@ -59,7 +59,7 @@ KINDS: Mapping[str, Kind] = MappingProxyType(
         "no-such-type": Kind(
             "{type} is not a type of the language",
             "a model computes with finite, immutable values",
-            "use bool, int, an Enum, Ref, a Symbol, a record, tuple, frozenset, Map or X | None",
+            "use bool, int, an Enum, Ref, a Symbol, a record, A | B of records, tuple, frozenset, Map or X | None",
         ),
         "handwritten-equality": Kind(
             "{owner} writes {method} by hand",
@@ -146,15 +146,20 @@ KINDS: Mapping[str, Kind] = MappingProxyType(
             "",
             "write def {property}({signature}) -> bool",
         ),
+        "union-inside": Kind(
+            "this is a {actual}, where a {wanted} is wanted",
+            "records are taken for those of a union by themselves, in a set and in a sequence, not in other values",
+            "annotate it where it is made, with the union",
+        ),
+        "not-in-each": Kind(
+            "{value} may be of class {record} here, which has no field {name} as {other} has it",
+            "of a union one can ask what all of its classes have",
+            "ask first which it is: isinstance({value}, {other})",
+        ),
         "kept-in-queue": Kind(
             "this handler leaves its {message} in the network, and that of {protocol} is a Fifo",
             "nothing that stands behind it in the queue would ever be received",
             "use a Bag; or keep the message in a field, and write an @action that reads it",
-        ),
-        "derived-message": Kind(
-            "{call} would give every {derived}, too, which derives from {message}",
-            "elsewhere a message is known by its own class, and handled as that",
-            "let neither derive from the other",
         ),
         "two-properties": Kind(
             "{protocol} has two properties named {property}, one of them at {other}",

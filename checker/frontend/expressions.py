@@ -15,6 +15,7 @@ from .comprehensions import display, make_map, map_comprehension, set_comprehens
 from .operators import binary, boolean, conditional, unary
 from .scope import Scope
 from .static import constant, outside, static
+from .unions import of_known_class
 
 _CONSTANTS: MappingProxyType[type, str] = MappingProxyType(
     {str: "a string", bytes: "a string", float: "a float", complex: "a complex number", type(...): "..."}
@@ -41,7 +42,7 @@ def lower(scope: Scope, node: ast.expr, hint: ir.Type | None) -> ir.Expr:
     meaning = MEANING.get(type(node))
     if meaning is None:
         raise outside(scope, node, _OUTSIDE.get(type(node), type(node).__name__))
-    return meaning(scope, node, hint)
+    return of_known_class(scope, node, meaning(scope, node, hint))
 
 
 def _constant(scope: Scope, node: ast.Constant, hint: ir.Type | None) -> ir.Expr:

@@ -77,7 +77,7 @@ class Compiler:
         names = tuple(p.name for p in parameters)
         types = tuple(self.parameter(hints.get(name), None) for name in names)
         defaults = {p.name: p.default for p in parameters if p.default is not inspect.Parameter.empty}
-        return Signature(function.__name__, names, types, defaults)
+        return Signature(function.__name__, names, types, defaults, takes_heirs=True)
 
     def _without_self(self, function: FunctionType) -> ModelError:
         """The mistake of a method that nothing can be given to, not even the process that it is called for."""
@@ -86,14 +86,15 @@ class Compiler:
         return mistake("outside-subset", place, construct="a method without self", **words)
 
     def parameter(self, hint: Hint, given: ir.Type | None) -> ir.Type | None:
-        """The type of a parameter: what its annotation says, or else that of the argument."""
+        """The type of a parameter: what its annotation says, or that of an argument which says more."""
         asked = has_interface(hint)
         if asked is not None:
             return ir.ProtocolT(self.facts.protocol, self.facts.offering(interface(asked)))
         found = None if hint is None else self.annotations.find(hint)
         if isinstance(found, ir.ProtocolT):
             return ir.ProtocolT(self.facts.protocol)
-        return given if found is None or isinstance(found, ir.ProcessT) else found
+        is_open = found is None or isinstance(found, ir.ProcessT) or (given is not None and ir.derives(given, found))
+        return given if is_open else found
 
     # -- compilation ----------------------------------------------------------------------------------------------
 
@@ -127,9 +128,12 @@ class Compiler:
     def _key(self, function: FunctionType, owner: ir.Type | None, arguments: tuple[ir.Type, ...], place: Place) -> Key:
         signature = self.signature(function, owner is not None)
         hints = self.hints(function)
-        open_ = [t is None for t in signature.types]
         types = [self.parameter(hints.get(n), a) for n, a in zip(signature.names, arguments, strict=False)]
-        return function, owner, tuple(t if o else None for t, o in zip(types, open_, strict=False))
+        return (
+            function,
+            owner,
+            tuple(None if t == named else t for t, named in zip(types, signature.types, strict=False)),
+        )
 
     def _compiled(self, key: Key) -> ir.Function:
         function, owner, extra = key

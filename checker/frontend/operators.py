@@ -116,7 +116,7 @@ def _sets(scope: Scope, node: ast.expr | ast.stmt, left: ir.Expr, op: ir.SetOp, 
     match left.type, right.type:
         case ir.SetT(item=item), ir.SetT(item=ir.OptionalT()) if within and not isinstance(item, ir.OptionalT):
             right = _without_none(right, item)
-    joined = ir.join(left.type, right.type)
+    joined = ir.unite(left.type, right.type)
     if joined is None:
         words = {"left": ir.describe(left.type), "right": ir.describe(right.type)}
         raise scope.fail("no-common-type", node, **words)
@@ -139,7 +139,7 @@ def _concat(left: ir.Expr, right: ir.Expr, place_of: ir.Place) -> ir.Expr | None
         case ir.MakeTuple(type=ir.TupleT(items=a)), ir.MakeTuple(type=ir.TupleT(items=b)):
             return ir.MakeTuple(place_of, ir.TupleT(a + b), left.items + right.items)
     first, second = ir.item_of(left.type), ir.item_of(right.type)
-    item = first and second and ir.join(first, second)
+    item = first and second and ir.unite(first, second)
     if item is None:
         return None
     sides = [convert(side, ir.SeqT(item)) or side for side in (left, right)]
@@ -207,8 +207,10 @@ def _only_bool(scope: Scope, node: ast.expr, value: ir.Expr) -> ir.Expr:
 
 
 def not_none(test: ast.expr, outcome: bool) -> frozenset[str]:
-    """The expressions, as text, that are not None when `test` has this outcome."""
+    """The expressions, as text, that are not None when `test` has this outcome; and what it says of classes."""
     match test:
+        case ast.Call(func=ast.Name(id="isinstance"), args=[value, _]):
+            return frozenset((ast.unparse(test), ast.unparse(value)) if outcome else (f"not {ast.unparse(test)}",))
         case ast.UnaryOp(op=ast.Not(), operand=operand):
             return not_none(operand, not outcome)
         case ast.BoolOp(op=op, values=values) if isinstance(op, ast.And) == outcome:
@@ -224,7 +226,7 @@ def conditional(scope: Scope, node: ast.IfExp, hint: ir.Type | None) -> ir.Expr:
     test = condition(scope, node.test)
     then = scope.knowing(not_none(node.test, True)).expr(node.body, hint)
     other = scope.knowing(not_none(node.test, False)).expr(node.orelse, hint or then.type)
-    joined = ir.join(then.type, other.type)
+    joined = ir.unite(then.type, other.type)
     if joined is None:
         words = {"left": ir.describe(then.type), "right": ir.describe(other.type)}
         raise scope.fail("no-common-type", node, **words)

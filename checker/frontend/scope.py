@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import re
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 from types import FunctionType
@@ -24,12 +25,16 @@ Arguments = Callable[["Scope", "Signature"], tuple[ir.Expr, ...]]
 
 @dataclass(frozen=True)
 class Signature:
-    """What a function takes: the name and type of each parameter, None where the argument decides."""
+    """What a function takes: the name and type of each parameter, None where the argument decides.
+
+    One that `takes_heirs` is compiled once more for records that derive from those which it names.
+    """
 
     name: str
     names: tuple[str, ...]
     types: tuple[ir.Type | None, ...]
     defaults: Mapping[str, object]
+    takes_heirs: bool = False
 
 
 @dataclass(frozen=True)
@@ -74,7 +79,10 @@ class Widened(Exception):
 
 @dataclass
 class Scope:
-    """The names in sight; `narrowed` holds the expressions, as text, that are known not to be None here."""
+    """The names in sight; `narrowed` holds the expressions, as text, that are known not to be None here.
+
+    It also holds the tests of classes that are known to be true: `isinstance(m, A)`, `not isinstance(m, B)`.
+    """
 
     unit: Unit
     session: Session
@@ -94,7 +102,7 @@ class Scope:
 
     def forget(self, text: str) -> None:
         """What depends on an expression that was assigned to is no longer known."""
-        self.narrowed = frozenset(known for known in self.narrowed if text not in known)
+        self.narrowed = frozenset(known for known in self.narrowed if not re.search(rf"\b{re.escape(text)}\b", known))
 
     def place(self, node: ast.stmt | ast.expr | ast.arg | ast.keyword) -> Place:
         """Where a node stands."""

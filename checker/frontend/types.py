@@ -11,7 +11,7 @@ from typing import Any
 
 from ...models.language import AtMost, Map, Place, Process, Protocol, Ref, Sent, Symbol
 from ...models.language import Range as Bounds
-from ...models.language.records import MESSAGES
+from ...models.language.records import MESSAGES, RECORDS
 from .. import ir
 from .errors import mistake
 
@@ -37,7 +37,7 @@ class Annotations:
         if origin is typing.Annotated:
             return self._annotated(arguments[0], arguments[1:])
         if origin in (typing.Union, types.UnionType):
-            return self._optional(arguments)
+            return self._union(arguments)
         if origin is tuple:
             return self._tuple(arguments)
         if origin in _GENERIC:
@@ -89,11 +89,15 @@ class Annotations:
                 return ir.SeqT(inner.item, bound.length)
         return inner
 
-    def _optional(self, arguments: tuple[Hint, ...]) -> ir.Type | None:
-        found = [self.find(a) for a in arguments if a is not types.NoneType]
-        if len(found) == 1 and len(arguments) == 2 and found[0] is not None:
-            return ir.OptionalT(found[0])
-        return None
+    def _union(self, arguments: tuple[Hint, ...]) -> ir.Type | None:
+        some = [a for a in arguments if a is not types.NoneType]
+        found = self.find(some[0]) if len(some) == 1 else self._records_of(some)
+        return found and (found if len(some) == len(arguments) else ir.OptionalT(found))
+
+    def _records_of(self, classes: list[Hint]) -> ir.Type | None:
+        """A union of records; no two of one name, by which a trace tells them apart."""
+        names = {cls.__name__ for cls in classes if cls in RECORDS}
+        return ir.union_of(map(self.record, classes)) if len(names) == len(classes) else None
 
     def _tuple(self, arguments: tuple[Hint, ...]) -> ir.Type | None:
         items = [self.find(a) for a in arguments if a is not Ellipsis]
@@ -132,7 +136,7 @@ def _map(annotations: Annotations, arguments: tuple[Hint, ...]) -> ir.Type | Non
 
 def _sent(annotations: Annotations, arguments: tuple[Hint, ...]) -> ir.Type | None:
     message = annotations.find(arguments[0])
-    return ir.SentT(message) if isinstance(message, ir.RecordT) else None
+    return ir.SentT(message) if isinstance(message, ir.RecordT | ir.UnionT) else None
 
 
 _GENERIC: types.MappingProxyType[object, Callable[[Annotations, tuple[Hint, ...]], ir.Type | None]]

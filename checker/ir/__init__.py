@@ -10,4 +10,5 @@ from .frozen import Node as Node
 from .program import *
 from .statements import *
 from .types import *
+from .unions import *
 from .walk import *

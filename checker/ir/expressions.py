@@ -191,6 +191,19 @@ class Widen(Expr):
     value: Expr
 
 
+class Recast(Expr):
+    """The same record, or None, as a value of a type with other classes; a model error if its own is not among them."""
+
+    value: Expr
+
+
+class IsInstance(Expr):
+    """Whether a value is a record of one of these very classes."""
+
+    value: Expr
+    classes: tuple[type, ...]
+
+
 class Rank(Expr):
     """`rank(ref)`: the number of a process in its cluster."""
 
@@ -226,7 +239,7 @@ class MakeRecord(Expr):
 
 
 class RecordItem(Expr):
-    """A field of a record or message; `sender`, `to` or `message` of one that was sent."""
+    """A field of a record, or of all in a union; `sender`, `to` or `message` of what was sent."""
 
     value: Expr
     name: str

@@ -21,6 +21,7 @@ from .types import (
     SetT,
     TupleT,
     Type,
+    UnionT,
 )
 
 
@@ -67,8 +68,8 @@ def plain(type_: Type) -> Type:
             return TupleT(tuple(map(plain, items)))
         case MapT(key=key, value=value):
             return MapT(plain(key), plain(value))
-        case SentT(message=message):
-            return SentT(RecordT(message.cls, (), (), True))
+        case SentT(message=RecordT(cls=cls)):
+            return SentT(RecordT(cls, (), (), True))
     return type_
 
 
@@ -136,7 +137,7 @@ def parts(type_: Type) -> tuple[Type, ...]:
             return (item,)
         case MapT(key=key, value=value):
             return (key, value)
-        case TupleT(items=items) | RecordT(items=items):
+        case TupleT(items=items) | RecordT(items=items) | UnionT(items=items):
             return items
         case SentT(message=message):
             return (message,)

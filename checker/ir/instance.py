@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 from functools import cached_property
-from typing import Any
+from typing import Any, cast
 
 from ...models.language import Process, Ref, Sent
 from ...models.semantics import domains as d
@@ -93,6 +93,8 @@ class Instance:
                 return d.Tuples(items)
             case t.RecordT(cls=cls):
                 return d.Records(cls, items)
+            case t.UnionT():
+                return d.Unions(cast("tuple[d.Records, ...]", items))
             case t.SentT():
                 ends = d.Identities(self.refs)
                 return SentMessages(Sent, (ends, ends, *items))

@@ -216,6 +216,8 @@ EXPRESSIONS: MappingProxyType[type[ir.Expr], Callable[[Any], str]] = MappingProx
         ir.Equal: lambda e: _infix(e.left, "==", e.right),
         ir.Order: lambda e: _infix(e.left, e.op.value, e.right),
         ir.Conditional: lambda e: f"({show_expr(e.then)} if {show_expr(e.test)} else {show_expr(e.other)})",
+        ir.Recast: lambda e: f"recast({show_expr(e.value)}, {e.type})",
+        ir.IsInstance: lambda e: f"isinstance({show_expr(e.value)}, ({', '.join(c.__name__ for c in e.classes)}))",
         ir.Unwrap: lambda e: f"{show_expr(e.value)}!",
         ir.Widen: lambda e: f"({show_expr(e.value)} as {e.type})",
         ir.Rank: lambda e: f"rank({show_expr(e.ref)})",

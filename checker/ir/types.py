@@ -107,6 +107,15 @@ class RecordT(Type):
         return self.cls.__name__
 
 
+class UnionT(Type):
+    """The records of two classes or more; made by `union_of`, which puts them in order."""
+
+    items: tuple[RecordT, ...]
+
+    def __str__(self) -> str:
+        return " | ".join(map(str, self.items))
+
+
 class SeqT(Type):
     """Sequences of any length up to `most`."""
 
@@ -167,7 +176,7 @@ class ProtocolT(Type):
 class SentT(Type):
     """A message that was sent: its `sender`, `to` and `message`."""
 
-    message: RecordT
+    message: RecordT | UnionT
 
     def __str__(self) -> str:
         return f"sent {self.message}"

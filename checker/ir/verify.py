@@ -76,6 +76,8 @@ def _record_item(e: ir.RecordItem) -> bool:
     match e.value.type:
         case ir.RecordT():
             return e.value.type.item(e.name) == e.type
+        case ir.UnionT(items=items):
+            return all((field := item.item(e.name)) is not None and fits(field, e.type) for item in items)
         case ir.SentT(message=message):
             return e.name in ("sender", "to") or (e.name == "message" and e.type == message)
     return False
@@ -104,7 +106,7 @@ def _asks_of_a_set(function: ir.Function) -> bool:
 
 
 _COLLECTIONS = (ir.SeqT, ir.SetT, ir.MapT, ir.BagT)
-_OF_BOOLS = (ir.Not, ir.Logic, ir.Equal, ir.Order, ir.Contains, ir.Quantified, ir.Majority)
+_OF_BOOLS = (ir.Not, ir.Logic, ir.Equal, ir.Order, ir.Contains, ir.Quantified, ir.Majority, ir.IsInstance)
 
 RULES: tuple[Rule, ...] = (
     Rule("a question is a bool", _OF_BOOLS, lambda e: _is(e, ir.Bool)),
@@ -124,6 +126,7 @@ RULES: tuple[Rule, ...] = (
     Rule("two sides that are compared have one type", (ir.Equal, ir.Order), lambda e: _same(e.left, e.right)),
     Rule("both branches have the type of the whole", ir.Conditional, lambda e: _same(e, e.then, e.other)),
     Rule("only an optional is unwrapped", ir.Unwrap, _unwraps),
+    Rule("only a record has a class", (ir.Recast, ir.IsInstance), lambda e: bool(ir.variants(e.value.type))),
     Rule("a wider type is wider", ir.Widen, lambda e: fits(e.value.type, e.type)),
     Rule("an index is an int", ir.SeqItem, lambda e: _is(e.value, ir.SeqT) and _is(e.index, ir.Int)),
     Rule(

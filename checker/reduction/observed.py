@@ -39,7 +39,7 @@ def _classes(scope: Scope, properties: Sequence[ir.Property]) -> frozenset[type]
 def _asked_for(node: ir.Node) -> Iterator[type]:
     match node:
         case ir.UnderWay(type=asked) | ir.Sent(type=asked) if isinstance(asked, ir.SetT):
-            yield from (message.cls for message in ir.parts(asked.item) if isinstance(message, ir.RecordT))
+            yield from (each.cls for message in ir.parts(asked.item) for each in ir.variants(message))
 
 
 def _effects(scope: Scope) -> Iterator[str]:

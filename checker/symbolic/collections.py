@@ -22,6 +22,7 @@ from .lifting import bits, in_sequence, is_known, lift, plains
 from .logic import Formula, all_of, any_of, conj, disj, exists, neg
 from .scalars import anything, calculated, plus, widened
 from .setting import Setting
+from .unions import among
 from .values import Value
 
 
@@ -408,11 +409,20 @@ def _sent(f: Frame, e: ir.Sent) -> Value:
             because="it forgets the messages that are received",
             instead="ask for self.under_way(...), or note in a @history method what the property needs",
         )
-    return f.value(e.owner).under_way(_item_type(e))
+    return _under_way(f, e)
 
 
-def _under_way(f: Frame, e: ir.UnderWay) -> Value:
-    return f.value(e.owner).under_way(_item_type(e))
+def _under_way(f: Frame, e: ir.Sent | ir.UnderWay) -> Value:
+    world, sent = f.value(e.owner), _item_type(e)
+    (message,) = ir.parts(sent)
+
+    def of_each_class() -> Iterator[v.Round]:
+        for record in ir.variants(message):
+            for round_ in rounds(world.under_way(t.SentT(record))):
+                *ends, content = round_.item.items
+                yield v.Round(round_.guard, v.Product((*ends, among(message, record, content))), round_.variables)
+
+    return collected(f, sent, of_each_class) if isinstance(message, t.UnionT) else world.under_way(sent)
 
 
 COLLECTIONS: MappingProxyType[type[ir.Expr], Callable[[Frame, Any], Value]] = MappingProxyType(

@@ -40,6 +40,8 @@ def confined(setting: Setting, type_: t.Type, value: Value) -> Confined:
         case ((t.TupleT(items=types) | t.RecordT(items=types)), v.Product(items)):
             parts = [confined(setting, x, item) for x, item in zip(types, items, strict=True)]
             return _together(v.Product(tuple(part.value for part in parts)), parts)
+        case t.UnionT(items=records), _:
+            return confined(setting, t.TupleT(tuple(map(t.OptionalT, records))), value)
         case t.SeqT(), v.Sequence():
             return _sequence(setting, type_, value)
         case t.SetT(item=item), v.Bits():

@@ -74,6 +74,9 @@ def plain_of(setting: Setting, type_: t.Type, value: Value, evaluate: Evaluate) 
             return tuple(map(inner, items, value.items))
         case t.RecordT(cls=cls, items=items):
             return cls(*map(inner, items, value.items))
+        case t.UnionT(items=records):
+            pairs = zip(records, value.items, strict=True)
+            return next(inner(record, each.item) for record, each in pairs if evaluate(each.present))
         case t.SentT(message=message):
             source, target, content = value.items
             return Sent(_case(source, evaluate), _case(target, evaluate), inner(message, content))

@@ -19,6 +19,7 @@ from .algebra import aligned, below, equal, longer
 from .lifting import bits, lift, lifter
 from .logic import Formula, all_of, any_of, conj, forall, neg
 from .setting import Setting
+from .unions import among, together
 from .values import Value
 
 
@@ -46,6 +47,8 @@ class Source:
             case t.RecordT(names=names, items=items):
                 pairs = zip(names, items, strict=True)
                 return v.Product(tuple(self.value(item, f"{name}.{n}", at) for n, item in pairs))
+            case t.UnionT():
+                return self._union(type_, name, at)
             case t.SeqT(item=item) if not self.setting.is_inhabited(item):
                 return v.Sequence(v.constant(0), ())
             case t.SeqT():
@@ -55,6 +58,12 @@ class Source:
             case t.MapT(key=key, value=value):
                 return self._map(key, value, name, at)
         return self._cases(self.setting.values(type_), name, at)
+
+    def _union(self, union: t.UnionT, name: str, at: Sequence[z3.ExprRef]) -> Value:
+        # where no class has a value, that is noted of the first
+        records = [record for record in union.items if self.setting.is_inhabited(record)] or union.items[:1]
+        which = self._cases(records, f"{name}.class", at).of.items()
+        return together({r.cls: v.Maybe(there, self.value(r, f"{name}.{r}", at)) for r, there in which}, union)
 
     def _open(self, type_: t.Type, name: str, at: Sequence[z3.ExprRef]) -> z3.ExprRef:
         made = variable(name, sort_of(self.setting, type_), at)
@@ -158,6 +167,8 @@ def skeletons(setting: Setting, type_: t.Type) -> Iterator[Any]:
             yield from (v.Maybe(True, inner) for inner in skeletons(setting, item))
         case t.TupleT(items=items) | t.RecordT(items=items):
             yield from map(v.Product, itertools.product(*(tuple(skeletons(setting, item)) for item in items)))
+        case t.UnionT(items=records):
+            yield from (among(type_, record, inner) for record in records for inner in skeletons(setting, record))
         case t.SeqT(item=item, most=most) if (longest := setting.bound(most)) is not None:
             inner = tuple(skeletons(setting, item))
             for length in range(longest + 1):

@@ -15,6 +15,7 @@ from . import values as v
 from .algebra import longer
 from .logic import Formula, all_of, conj, neg
 from .setting import Setting
+from .unions import among
 from .values import Value
 
 
@@ -30,6 +31,9 @@ def lift(setting: Setting, type_: t.Type, plain: Any) -> Value:
         case t.RecordT(names=names, items=items):
             pairs = zip(names, items, strict=True)
             return v.Product(tuple(lift(setting, item, getattr(plain, name)) for name, item in pairs))
+        case t.UnionT(items=records):
+            record = next(record for record in records if record.cls is type(plain))
+            return among(type_, record, lift(setting, record, plain))
         case t.SentT(message=message):
             return v.Product((v.constant(plain.sender), v.constant(plain.to), lift(setting, message, plain.message)))
         case t.SeqT(item=item):
@@ -78,6 +82,9 @@ def plains(type_: t.Type, value: Value) -> Iterator[tuple[Any, Formula]]:
             yield from _plain_product(items, value.items)
         case t.RecordT(cls=cls, items=items):
             yield from ((cls(*plain), guard) for plain, guard in _plain_product(items, value.items))
+        case t.UnionT(items=records):
+            for record, each in zip(records, value.items, strict=True):
+                yield from ((plain, guard) for plain, guard in _plain_optional(record, each) if plain is not None)
         case t.SentT(message=message):
             ends = t.NoneT()
             yield from ((Sent(*plain), g) for plain, g in _plain_product((ends, ends, message), value.items))

@@ -15,12 +15,13 @@ from .. import ir
 from ..ir import types as t
 from . import order
 from . import values as v
-from .algebra import aligned, array, below, choose, equal, is_set, longer, subset
+from .algebra import aligned, array, below, choose, equal, is_set, longer, merged, subset
 from .frame import Frame, no_meaning
 from .fresh import everything
 from .lifting import lift
 from .logic import Formula, all_of, any_of, conj, disj, exists, forall, implies, neg
 from .quorums import as_quorum
+from .unions import by_class, is_one_of, together
 from .values import Value
 from .worlds import World
 
@@ -344,8 +345,22 @@ def widened(value: Value, from_: t.Type, to: t.Type) -> Value:
     return value
 
 
+def _recast(f: Frame, e: ir.Recast) -> Value:
+    found, wanted = by_class(f.value(e.value), e.value.type), {record.cls for record in ir.variants(e.type)}
+    f.fail_unless(neg(is_one_of(found, (cls for cls in found if cls not in wanted))))
+    value = together(found, e.type)
+    return anything(f, e.type) if value is None else value
+
+
+def _common_item(value: Value, union: t.UnionT, name: str) -> Value:
+    pairs = zip(union.items, value.items, strict=True)
+    return merged((each.item.items[record.names.index(name)], each.present) for record, each in pairs if each.item)
+
+
 def _record_item(f: Frame, e: ir.RecordItem) -> Value:
     type_, value = e.value.type, f.value(e.value)
+    if isinstance(type_, t.UnionT):
+        return _common_item(value, type_, e.name)
     names = type_.names if isinstance(type_, t.RecordT) else ("sender", "to", "message")
     return value.items[names.index(e.name)]
 
@@ -395,6 +410,8 @@ SCALARS: MappingProxyType[type[ir.Expr], Callable[[Frame, Any], Value]] = Mappin
         ir.Order: _order,
         ir.Unwrap: _unwrap,
         ir.Widen: lambda f, e: widened(f.value(e.value), e.value.type, e.type),
+        ir.Recast: _recast,
+        ir.IsInstance: lambda f, e: is_one_of(by_class(f.value(e.value), e.value.type), e.classes),
         ir.Rank: lambda f, e: f.value(e.ref).map(rank),
         ir.Nth: _nth,
         ir.MakeTuple: _product,

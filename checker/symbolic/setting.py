@@ -57,7 +57,7 @@ class Setting(Instance):
                 return self.is_open(item)
             case t.MapT(key=key, value=value):
                 return self.is_open(key) or self.is_open(value)
-            case t.TupleT(items=items) | t.RecordT(items=items):
+            case t.TupleT(items=items) | t.RecordT(items=items) | t.UnionT(items=items):
                 return any(map(self.is_open, items))
         return False
 
@@ -92,6 +92,8 @@ class Setting(Instance):
                 return self.is_inhabited(value) or not self.is_inhabited(key)
             case t.TupleT(items=items) | t.RecordT(items=items):
                 return all(map(self.is_inhabited, items))
+            case t.UnionT(items=records):
+                return any(map(self.is_inhabited, records))
         return self.is_open(type_) or bool(self.values(type_))
 
     def values(self, type_: t.Type) -> tuple[Any, ...]:

@@ -95,12 +95,12 @@ class Member(typing.Protocol):
         ...
 
 
-class Sent(typing.NamedTuple, Generic[M]):
+class Sent(typing.NamedTuple, Generic[M_co]):
     """A message that was sent at some time in the run, with its two ends."""
 
     sender: Ref[Any]
     to: Ref[Any]
-    message: M
+    message: M_co
 
 
 class Protocol:

@@ -334,6 +334,47 @@ class Records(Domain):
 
 
 @dataclass(frozen=True)
+class Unions(Domain):
+    """The records of several classes, one class after the other."""
+
+    items: tuple[Records, ...]
+
+    @cached_property
+    def _order(self) -> dict[type, int]:
+        return {item.cls: i for i, item in enumerate(self.items)}
+
+    def of(self, value: Any) -> Records:
+        """The records of a value's own class. Errors: `Stray` if that is none of these."""
+        if type(value) not in self._order:
+            raise Stray(value, self)
+        return self.items[self._order[type(value)]]
+
+    def check(self, value: Any) -> str | None:
+        return self.of(value).check(value)
+
+    def values(self) -> Iterator[Any]:
+        for item in self.items:
+            yield from item.values()
+
+    def key(self, value: Any) -> Any:
+        return self._order[type(value)], self.of(value).key(value)
+
+    def code(self, value: Any) -> Any:
+        return self._order[type(value)], self.of(value).code(value)
+
+    def rename(self, value: Any, renaming: Renaming) -> Any:
+        return self.of(value).rename(value, renaming)
+
+    @property
+    def parts(self) -> tuple[Domain, ...]:
+        """The domain of each class."""
+        return self.items
+
+    def __str__(self) -> str:
+        return " or ".join(map(str, self.items))
+
+
+@dataclass(frozen=True)
 class Sequences(Domain):
     """Tuples of any length up to `most`; `bound` is the parameter that set it, None if it is literal."""
 

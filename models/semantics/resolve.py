@@ -12,6 +12,7 @@ from typing import Any
 from ..language import AtMost, Map, ModelError, Process, Range, Ref, Symbol
 from ..language.arithmetic import names_in, value_of
 from ..language.domains import Bound
+from ..language.records import RECORDS, union_order
 from .domains import (
     Booleans,
     Domain,
@@ -26,6 +27,7 @@ from .domains import (
     Sets,
     Symbols,
     Tuples,
+    Unions,
 )
 
 
@@ -66,7 +68,7 @@ class Resolver:
         if origin is typing.Annotated:
             return self._annotated(arguments[0], arguments[1:])
         if origin in (typing.Union, types.UnionType):
-            return self._optional(hint, arguments)
+            return self._union(hint, arguments)
         if origin is Ref:
             return Identities(self._members(arguments[0]))
         if origin is frozenset:
@@ -91,11 +93,14 @@ class Resolver:
                 raise _misplaced(bound, base)
         return self.domain(base)
 
-    def _optional(self, hint: Any, arguments: tuple[Any, ...]) -> Domain:
+    def _union(self, hint: Any, arguments: tuple[Any, ...]) -> Domain:
         some = [a for a in arguments if a is not types.NoneType]
-        if len(some) == 1 and len(arguments) == 2:
+        if len(some) == 1:
             return Optional(self.domain(some[0]))
-        raise _no_domain(hint)
+        if not RECORDS.issuperset(some):
+            raise _no_domain(hint)
+        union = Unions(tuple(map(self.record, sorted(some, key=union_order))))
+        return union if len(some) == len(arguments) else Optional(union)
 
     def _class(self, hint: type) -> Domain:
         if hint is bool:

@@ -17,9 +17,10 @@ from .faults import Backups, Crashing, Gone, Parted
 from .networks import InSet, Poll
 from .shown import Shown
 from .symmetry import Painters
+from .unions import Annexed
 from .values import Keepers
 
-SENDING = (Backups, Crashing, Gone, InSet, Keepers, Painters, Parted, Poll)
+SENDING = (Annexed, Backups, Crashing, Gone, InSet, Keepers, Painters, Parted, Poll)
 NETWORKS = (MessageSet(), Bag(capacity=2, duplicates=1), Bag(copies=1, capacity=2), Fifo(capacity=1, loses=True))
 
 
@@ -38,6 +39,7 @@ NETWORKS = (MessageSet(), Bag(capacity=2, duplicates=1), Bag(copies=1, capacity=
     "Lamps",
     "Keepers",
     "Questions",
+    "Board",
 )
 @pytest.mark.parametrize("shown", ZOO.values(), ids=ZOO)
 def test_every_engine_says_the_same(shown: Shown) -> None:

@@ -27,6 +27,7 @@ from ...models.semantics.domains import (
     Sequences,
     Sets,
     Tuples,
+    Unions,
 )
 from ..document import pretty
 from ..errors import Json
@@ -122,6 +123,11 @@ def _(domain: Records, value: Any) -> Json:
 
 
 @to_itf.register
+def _(domain: Unions, value: Any) -> Json:
+    return _variant(domain.of(value), value)
+
+
+@to_itf.register
 def _(domain: Sequences, value: Any) -> Json:
     return [to_itf(domain.item, v) for v in value]
 
@@ -199,9 +205,13 @@ def _envelope(system: System, envelope: Envelope) -> Json:
 
 
 def _message(system: System, envelope: Envelope) -> Json:
-    kind = type(envelope.message)
+    return _variant(system.shape.resolver.record(type(envelope.message)), envelope.message)
+
+
+def _variant(domain: Records, value: Any) -> Json:
+    kind = domain.cls
     name = kind.__name__ if not keyword.iskeyword(kind.__name__) else f"{kind.__name__}_"
-    return {"tag": name, "value": to_itf(system.shape.resolver.record(kind), envelope.message)}
+    return {"tag": name, "value": to_itf(domain, value)}
 
 
 def _faults(system: System, state: State) -> dict[str, Json]:

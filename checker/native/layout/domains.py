@@ -10,7 +10,7 @@ from ....models.semantics import domains as d
 from ... import ir
 from ...ir.instance import ANY, Instance
 from .errors import NoLayout
-from .reps import MOST_BITS, Array, BitSet, Maybe, Product, Rep, Scalar, Table, Unit, roomy
+from .reps import MOST_BITS, Array, BitSet, Maybe, Product, Rep, Scalar, Table, Unit, Variant, roomy
 
 
 def of_domain(domain: d.Domain, refs: tuple[Ref[Any], ...]) -> Rep:
@@ -38,6 +38,8 @@ def of_domain(domain: d.Domain, refs: tuple[Ref[Any], ...]) -> Rep:
             return Product(every(items))
         case d.Records(cls, items):
             return Product(every(items), cls)
+        case d.Unions(items):
+            return Variant(tuple(map(Maybe, reversed(every(items)))))
         case d.Sequences(item, most):
             return Array(of_domain(item, refs), max(0, most))
         case d.Sets(item):

@@ -7,7 +7,7 @@ among all of them, which is what a set keeps a bit for. Orders by index and by c
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property, lru_cache
 from typing import Any, Literal
@@ -243,6 +243,10 @@ class Product(Rep):
         named: tuple[str, ...] = getattr(self.cls, "_fields", ())
         return tuple(f.name for f in dataclasses.fields(self.cls)) if dataclasses.is_dataclass(self.cls) else named
 
+    def of(self, items: Iterable[Rep]) -> Product:
+        """The same kind of value, with its items kept in these ways."""
+        return type(self)(tuple(items), self.cls)
+
     def offset(self, number: int) -> int:
         """The first cell of an item."""
         return sum(item.cells for item in self.items[:number])
@@ -276,6 +280,53 @@ class Product(Rep):
 
     def cell_ranges(self) -> list[Range]:
         return [each for item in self.items for each in item.cell_ranges()]
+
+
+@dataclass(frozen=True)
+class Variant(Product):
+    """A record of one of several classes: a `Maybe` for each class, of which exactly one is there.
+
+    The last class stands first, so that by their cells, too, records of an earlier class are less.
+    """
+
+    @cached_property
+    def records(self) -> tuple[Product, ...]:
+        """How the records of each class are kept, in the order of `items`."""
+        return tuple(record for item in self.items for record in item.parts if isinstance(record, Product))
+
+    @cached_property
+    def size(self) -> int | None:
+        return None if any(record.size is None for record in self.records) else sum(map(_known, self.records))
+
+    def first(self, number: int) -> int:
+        """The least index of the records of an item."""
+        return sum(map(_known, self.records[number + 1 :]))
+
+    def holder(self, index: int) -> int:
+        """The item that is there in the value with this index."""
+        return next(number for number in range(len(self.items)) if self.first(number) <= index)
+
+    def _there(self, cells: Sequence[int]) -> tuple[int, Sequence[int]]:
+        return next((number, part[1:]) for number, (_, part) in enumerate(self._split(cells)) if part[0])
+
+    def _only(self, number: int, cells: Sequence[int]) -> list[int]:
+        return [*[0] * self.offset(number), 1, *cells, *[0] * (self.cells - self.offset(number + 1))]
+
+    def index(self, cells: Sequence[int]) -> int:
+        number, own = self._there(cells)
+        return self.first(number) + self.records[number].index(own)
+
+    def from_index(self, index: int) -> list[int]:
+        number = self.holder(index)
+        return self._only(number, self.records[number].from_index(index - self.first(number)))
+
+    def flatten(self, value: Any) -> list[int]:
+        number = [record.cls for record in self.records].index(type(value))
+        return self._only(number, self.records[number].flatten(value))
+
+    def unflatten(self, cells: Sequence[int]) -> Any:
+        number, own = self._there(cells)
+        return self.records[number].unflatten(own)
 
 
 @dataclass(frozen=True)
@@ -356,8 +407,8 @@ def roomy(rep: Rep) -> Rep:
             return Roomy(roomy(item), most + 1)
         case Maybe(item=item):
             return Maybe(roomy(item))
-        case Product(items=items, cls=cls):
-            return Product(tuple(map(roomy, items)), cls)
+        case Product(items=items):
+            return rep.of(map(roomy, items))
         case Table(key=key, keys=keys, value=value):
             return Table(key, keys, roomy(value))
     return rep

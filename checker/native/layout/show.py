@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from ....models.language import Crash
 from .pack import Packing
-from .reps import Array, BitSet, Maybe, Product, Rep, Roomy, Scalar, Table, Unit
+from .reps import Array, BitSet, Maybe, Product, Rep, Roomy, Scalar, Table, Unit, Variant
 
 
 @dataclass(frozen=True)
@@ -92,6 +92,8 @@ def how(rep: Rep) -> str:
             return "None"
         case Maybe(item=item):
             return f"{how(item)}, or None"
+        case Variant():
+            return " or ".join(map(how, reversed(rep.records)))
         case Product(items=items):
             name = "" if rep.cls is None else rep.cls.__name__
             return f"{name}({', '.join(map(how, items))})"

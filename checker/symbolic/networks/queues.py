@@ -64,6 +64,7 @@ class Queues(Network):
 
     def under_way(self, sent: t.SentT) -> v.Listing:
         """The messages of a class, with their senders and receivers; equal ones come as often as they are there."""
+        assert isinstance(sent.message, t.RecordT)
         found: list[tuple[Formula, Value]] = []
         for (source, target), queue in self.held.items():
             for there, item in in_sequence(queue):

@@ -49,6 +49,7 @@ class Unordered(Network):
 
     def under_way(self, sent: t.SentT) -> v.Set:
         """The messages of a class, with their senders and receivers."""
+        assert isinstance(sent.message, t.RecordT)
         found = [(route, self.there(route)) for route in self.held if route.message.cls is sent.message.cls]
         known = [(route, there) for route, there in found if isinstance(there, v.Bits)]
         if len(known) < len(found):

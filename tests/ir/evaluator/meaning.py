@@ -154,8 +154,8 @@ def _under_way(f: Frame, e: ir.UnderWay) -> Any:
 
 def _of_class(type_: ir.Type, messages: frozenset[Any]) -> Any:
     item = ir.item_of(type_)
-    cls = item.message.cls if isinstance(item, ir.SentT) else object
-    return frozenset(Sent(*each) for each in messages if isinstance(each[2], cls))
+    classes = [each.cls for each in ir.variants(item.message)] if isinstance(item, ir.SentT) else []
+    return frozenset(Sent(*each) for each in messages if type(each[2]) in classes)
 
 
 def _call(f: Frame, e: ir.Call) -> Any:
@@ -251,6 +251,8 @@ EXPRESSIONS: MappingProxyType[type[ir.Expr], Callable[[Frame, Any], Any]] = Mapp
         ir.Conditional: lambda f, e: f.value(e.then) if f.value(e.test) else f.value(e.other),
         ir.Unwrap: _unwrap,
         ir.Widen: lambda f, e: f.value(e.value),
+        ir.Recast: lambda f, e: f.value(e.value),
+        ir.IsInstance: lambda f, e: type(f.value(e.value)) in e.classes,
         ir.Rank: lambda f, e: rank(f.value(e.ref)),
         ir.Nth: lambda f, e: e.type.cls.nth(f.value(e.index)),
         ir.MakeTuple: lambda f, e: f.all(e.items),

@@ -195,7 +195,7 @@ def loose(rep: Rep) -> Rep:
         case Maybe(item=item):
             return Maybe(loose(item))
         case Product(items=items):
-            return Product(tuple(map(loose, items)), rep.cls)
+            return rep.of(map(loose, items))
         case Array(item=item, most=most):
             return Array(loose(item), most)
         case Table():
@@ -223,7 +223,7 @@ def joined(a: Rep, b: Rep) -> Rep | None:
             within = joined(x, y)
             return within and Maybe(within)
         case Product(items=xs), Product(items=ys) if len(xs) == len(ys):
-            return _product([joined(x, y) for x, y in zip(xs, ys, strict=True)], a.cls)
+            return _product([joined(x, y) for x, y in zip(xs, ys, strict=True)], a)
         case Array(item=x, most=m), Array(item=y, most=n):
             kept = joined(x, y) if m and n else x if m else y
             return kept and Array(kept, max(m, n))
@@ -259,6 +259,6 @@ def _around(ranges: Sequence[Range]) -> Range:
     return min(lo for lo, _ in ranges), max(hi for _, hi in ranges)
 
 
-def _product(items: list[Rep | None], cls: type | None) -> Rep | None:
+def _product(items: list[Rep | None], like: Product) -> Rep | None:
     found = tuple(item for item in items if item is not None)
-    return Product(found, cls) if len(found) == len(items) else None
+    return like.of(found) if len(found) == len(items) else None

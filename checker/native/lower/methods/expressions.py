@@ -16,6 +16,7 @@ from ..operations.branches import merged
 from ..operations.coerce import confined, flat, item
 from ..operations.compare import all_of, equal, one_of, ordered
 from ..operations.types import nothing_of
+from ..operations.unions import by_class, is_one_of, recast
 from ..status import ASK, FAILED
 from . import comprehensions, maps, processes, sequences, sets
 from .calls import call
@@ -189,10 +190,21 @@ def _tuple_item(f: Frame, e: ir.TupleItem) -> Value:
 
 def _record_item(f: Frame, e: ir.RecordItem) -> Value:
     whole = f.value(e.value)
+    if isinstance(e.value.type, ir.UnionT):
+        return _common_item(f, whole, e.value.type, e.name)
     names = ("sender", "to", "message") if isinstance(e.value.type, ir.SentT) else _names(e.value.type)
     if isinstance(whole, Known):
         return Known(getattr(whole.value, e.name), e.type)
     return item(f, whole, names.index(e.name))
+
+
+def _common_item(f: Frame, whole: Value, union: ir.UnionT, name: str) -> Value:
+    found = by_class(f, whole, union)
+    fields = [partial(item, f, unwrapped(found[each.cls]), each.names.index(name)) for each in union.items]
+    tests = [is_one_of(found, [each.cls]) for each in union.items[:-1]]
+    value = merged(f, list(zip((*tests, 1), fields, strict=True)))
+    assert value is not None
+    return value
 
 
 def _names(type_: ir.Type) -> tuple[str, ...]:
@@ -222,6 +234,8 @@ EXPRESSIONS: MappingProxyType[type[ir.Expr], Meaning] = MappingProxyType(
         ir.Conditional: _conditional,
         ir.Unwrap: _unwrap,
         ir.Widen: _widen,
+        ir.Recast: lambda f, e: recast(f, f.value(e.value), e.value.type, e.type),
+        ir.IsInstance: lambda f, e: truth(is_one_of(by_class(f, f.value(e.value), e.value.type), e.classes)),
         ir.Rank: _rank,
         ir.Nth: _nth,
         ir.MakeTuple: _tuple,

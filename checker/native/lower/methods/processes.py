@@ -188,14 +188,14 @@ def _sent(f: Frame, e: ir.Sent) -> Value:
     item = ir.item_of(e.type)
     assert isinstance(item, ir.SentT)
     owner = flat(f, f.value(e.owner))
-    return sent_messages(f, owner.cell, item.message.cls)
+    return sent_messages(f, owner.cell, item)
 
 
 def _under_way(f: Frame, e: ir.UnderWay) -> Value:
     item = ir.item_of(e.type)
     assert isinstance(item, ir.SentT)
     owner = flat(f, f.value(e.owner))
-    return messages_under_way(f, owner.cell, item.message.cls)
+    return messages_under_way(f, owner.cell, item)
 
 
 EXPRESSIONS: MappingProxyType[type[ir.Expr], Meaning] = MappingProxyType(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from ...layout.reps import CELL_BITS, Array, BitSet, Maybe, Product, Rep, Scalar, Table, Unit, with_ones
+from ...layout.reps import CELL_BITS, Array, BitSet, Maybe, Product, Rep, Scalar, Table, Unit, Variant, with_ones
 from ..kernel.cells import (
     Cell,
     add,
@@ -38,6 +38,8 @@ def index_of(rep: Rep, cells: Sequence[Cell]) -> tuple[Cell, Cell]:
         case Maybe(item=item):
             valid, index = index_of(item, cells[1:])
             return either(negation(cells[0]), valid), choose(cells[0], add(index, 1), 0)
+        case Variant():
+            return _variant_index(rep, cells)
         case Product(items=items):
             return _digits(items, cells)
         case Table(keys=keys, value=value):
@@ -58,6 +60,16 @@ def _digits(items: Sequence[Rep], cells: Sequence[Cell]) -> tuple[Cell, Cell]:
         valid, index = both(valid, fine), add(times(index, item.size or 0), digit)
         at += item.cells
     return valid, index
+
+
+def _variant_index(rep: Variant, cells: Sequence[Cell]) -> tuple[Cell, Cell]:
+    valid: Cell = 1
+    found: Cell = 0
+    for number, record in enumerate(rep.records):
+        there, *own = cells[rep.offset(number) : rep.offset(number + 1)]
+        fine, index = index_of(record, own)
+        valid, found = both(valid, either(negation(there), fine)), choose(there, add(index, rep.first(number)), found)
+    return valid, found
 
 
 def _array_index(rep: Array, cells: Sequence[Cell]) -> tuple[Cell, Cell]:
@@ -93,7 +105,7 @@ def from_index(rep: Rep, index: Cell) -> list[Cell]:
         case Maybe(item=item):
             there = compare(0, "<", index)
             return [there, *(choose(there, cell, 0) for cell in from_index(item, sub(index, 1)))]
-        case Product(items=items):
+        case Product(items=items) if not isinstance(rep, Variant):
             return _from_digits(items, index)
         case Table(keys=keys, value=value):
             return _from_digits([value] * len(keys), index)

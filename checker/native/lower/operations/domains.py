@@ -6,7 +6,7 @@ from collections.abc import Callable
 from functools import partial
 
 from .....models.semantics import domains as d
-from ...layout.reps import Array, Maybe, Product, Table
+from ...layout.reps import Array, Maybe, Product, Table, Variant
 from ..kernel.cells import Cell, compare, either, same
 from ..kernel.frame import Frame
 from ..kernel.values import Flat
@@ -19,6 +19,7 @@ def check(f: Frame, domain: d.Domain, value: Flat) -> None:
 
     The parts are looked at in the order of the semantics.
     """
+    _name_bounds(f, domain)
     match domain, value.rep:
         case d.Integers(), _:
             _leave(f, compare(domain.hi, "<", value.cell), domain.bound)
@@ -30,6 +31,9 @@ def check(f: Frame, domain: d.Domain, value: Flat) -> None:
         case ((d.Tuples(items=inners) | d.Records(items=inners)), Product()):
             for inner, item in zip(inners, split(value), strict=True):
                 check(f, inner, item)
+        case d.Unions(items=records), Variant():
+            for record, item in zip(reversed(records), split(value), strict=True):
+                check(f, d.Optional(record), item)
         case d.Sequences(item=inner), Array():
             _leave(f, compare(domain.most, "<", value.cells[0]), domain.bound)
             if _says_something(inner):
@@ -37,6 +41,15 @@ def check(f: Frame, domain: d.Domain, value: Flat) -> None:
         case d.Maps(item=inner), Table(value=kept, keys=keys) if _says_something(inner):
             count = len(keys)
             _each(f, value, count, count, lambda place: check(f, inner, slot(f, value, 0, kept, count, place)))
+
+
+def _name_bounds(f: Frame, domain: d.Domain, in_set: bool = False) -> None:
+    """Give a number to each bound on the members of a set: no code tests it, but the reference engine may name it."""
+    for bound in (getattr(domain, "bound", None), getattr(domain, "floor", None)):
+        if in_set and bound:
+            f.context.cut(bound)
+    for part in domain.parts:
+        _name_bounds(f, part, in_set or isinstance(domain, d.Sets))
 
 
 def _identity(f: Frame, domain: d.Identities, cell: Cell) -> None:

@@ -3,18 +3,23 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from contextlib import nullcontext
+from functools import partial
 
-from .....models.language import Bag, Fifo, Sent
+from .....models.language import Bag, Fifo
+from .... import ir
 from ...layout.envelopes import Envelopes
 from ...layout.network import Bits, FifoLayout, Slots
-from ...layout.reps import CELL_BITS, Product, Rep, Scalar, with_ones
+from ...layout.reps import CELL_BITS, Scalar, with_ones
 from ..kernel.cells import Cell, add, both_bits, call, load, part, rest, right, same, sub, times
 from ..kernel.context import Context
 from ..kernel.frame import Frame
 from ..kernel.values import Flat, Heap, Pair, Value
 from .bits import index_of
 from .coerce import flat
-from .loops import leave
+from .loops import Body, leave
+from .types import nothing_of
+from .unions import recast
 
 
 def capacity(context: Context) -> tuple[int, str] | None:
@@ -32,30 +37,39 @@ Store = Bits | Slots | FifoLayout
 """Where messages are kept."""
 
 
-def sent_messages(f: Frame, world: Cell, cls: type) -> Value:
+def sent_messages(f: Frame, world: Cell, sent: ir.SentT) -> Value:
     """`sent(M)`: every message of a class that was ever sent, with its ends."""
     layout = f.context.layout
     store = layout.sent if layout.sent is not None else getattr(layout.network, "posted", None)
-    return _messages(f, world, store, cls)
+    return _messages(f, world, store, sent)
 
 
-def messages_under_way(f: Frame, world: Cell, cls: type) -> Value:
+def messages_under_way(f: Frame, world: Cell, sent: ir.SentT) -> Value:
     """`under_way(M)`: every message of a class that the network holds, with its ends."""
     network = f.context.layout.network
-    return _messages(f, world, getattr(network, "posted", network), cls)
+    return _messages(f, world, getattr(network, "posted", network), sent)
 
 
-def _messages(f: Frame, world: Cell, store: object, cls: type) -> Value:
-    classes = [payload.cls for payload in f.context.layout.envelopes.messages]
-    rep = _sent_rep(f, cls)
-    if not isinstance(store, Store) or cls not in classes:
+def _messages(f: Frame, world: Cell, store: object, sent: ir.SentT) -> Value:
+    kinds = {payload.cls: kind for kind, payload in enumerate(f.context.layout.envelopes.messages)}
+    rep = nothing_of(f, sent).rep
+    if not isinstance(store, Store):
         return Heap(rep, lambda body, stop: None)
-    return Heap(rep, lambda body, stop: _visit(f, world, store, classes.index(cls), body, stop))
+
+    def visit(body: Body, stop: str) -> None:
+        for number, record in enumerate(each for each in ir.variants(sent.message) if each.cls in kinds):
+            own = body if record == sent.message else partial(_among_others, f, record, sent, body)
+            with f.writer.under(f"if not {stop}:") if stop and number else nullcontext():
+                _visit(f, world, store, kinds[record.cls], own, stop)
+
+    return Heap(rep, visit)
 
 
-def _sent_rep(f: Frame, cls: type) -> Rep:
-    ends = Scalar(0, len(f.context.system.refs) - 1, "identity", f.context.system.refs)
-    return Product((ends, ends, f.context.reps.of(f.context.system.shape.resolver.record(cls))), Sent)
+def _among_others(f: Frame, record: ir.RecordT, sent: ir.SentT, body: Body, letter: Value) -> None:
+    """Do something with a message of one class, where those of several are asked for."""
+    assert isinstance(letter, Pair)
+    *ends, message = letter.items
+    body(Pair((*ends, recast(f, message, record, sent.message)), letter.names))
 
 
 def _visit(f: Frame, world: Cell, store: Store, kind: int, body: Callable[[Value], None], stop: str) -> None:

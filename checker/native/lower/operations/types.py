@@ -65,7 +65,7 @@ def guessed(context: Context, rep: Rep) -> Rep:
         case Maybe(item=item):
             return Maybe(guessed(context, item))
         case Product(items=items):
-            return Product(tuple(guessed(context, item) for item in items), rep.cls)
+            return rep.of(guessed(context, item) for item in items)
         case Array(item=item, most=most):
             return Array(guessed(context, item), most)
         case Table():

@@ -11,7 +11,7 @@ from functools import cached_property
 
 from .....models.language import Ref
 from ....search.orbits import Orbit
-from ...layout.reps import Array, BitSet, Maybe, Product, Rep, Scalar, Table
+from ...layout.reps import Array, BitSet, Maybe, Product, Rep, Scalar, Table, Variant
 from ..errors import NotNative
 from ..kernel.cells import Cell, add, both, choose, compare, load
 from ..kernel.context import Context
@@ -102,6 +102,9 @@ class Turn:
                 return self._member(rep, index)
             case Maybe(item=item):
                 return (0, ()) if index == 0 else joined([(1, ()), self.index(item, index - 1)])
+            case Variant():
+                number = rep.holder(index)
+                return joined([(rep.first(number), ()), self.index(rep.records[number], index - rep.first(number))])
             case Product(items=items):
                 return self._digits(items, index)
             case Array(item=item):

@@ -1,0 +1,69 @@
+"""Records of several classes: `isinstance`, what is known once it is answered, and the fields that all of them have."""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Iterator, Sequence
+
+from .. import ir
+from .scope import Scope
+from .static import spelled_type, static
+
+
+def instance_test(scope: Scope, node: ast.Call) -> ir.Expr:
+    """`isinstance(value, classes)`. Errors: `type-mismatch`, `wrong-arguments`."""
+    value = scope.expr(node.args[0])
+    if not ir.variants(value.type):
+        words = {"wanted": "a record or a message", "actual": ir.describe(value.type)}
+        raise scope.fail("type-mismatch", node.args[0], name="isinstance", **words)
+    named = _named(scope, node.args[1])
+    classes = tuple(record.cls for record in ir.variants(value.type) if _is_among(record, named))
+    return ir.IsInstance(scope.place(node), ir.Bool(), value, classes)
+
+
+def _named(scope: Scope, node: ast.expr) -> tuple[ir.RecordT, ...]:
+    """The classes in `A`, `A | B` or `(A, B)`."""
+    if isinstance(node, ast.Tuple) and node.elts:
+        return tuple(record for item in node.elts for record in _named(scope, item))
+    type_ = spelled_type(scope, node)
+    if not isinstance(type_, ir.RecordT | ir.UnionT):
+        words = {"wanted": "classes of records or messages", "actual": ast.unparse(node)}
+        raise scope.fail("wrong-arguments", node, function="isinstance", **words)
+    return ir.variants(type_)
+
+
+def _is_among(record: ir.RecordT, named: Sequence[ir.RecordT]) -> bool:
+    return any(issubclass(record.cls, each.cls) for each in named)
+
+
+def of_known_class(scope: Scope, node: ast.expr, value: ir.Expr) -> ir.Expr:
+    """A value as one of the classes that it can still have, after all that `isinstance` has said of it."""
+    records = left = ir.variants(value.type)
+    for named, answer in _answers(scope, node) if records else ():
+        # where none is left the code is never run, and is read as its author meant it
+        left = tuple(each for each in left if _is_among(each, named) == answer) or (named if answer else left)
+    if left == records:
+        return value
+    type_ = ir.union_of(left)
+    return ir.Recast(value.place, ir.OptionalT(type_) if isinstance(value.type, ir.OptionalT) else type_, value)
+
+
+def _answers(scope: Scope, node: ast.expr) -> Iterator[tuple[tuple[ir.RecordT, ...], bool]]:
+    """The classes that an expression was tested for, each time with the answer."""
+    for fact in sorted(scope.narrowed):
+        match ast.parse(fact.removeprefix("not "), mode="eval").body:
+            case ast.Call(func=called, args=[value, classes]) if ast.unparse(value) == ast.unparse(node):
+                if static(scope, called) is isinstance:
+                    yield _named(scope, classes), not fact.startswith("not ")
+
+
+def common_field(scope: Scope, node: ast.Attribute, records: Sequence[ir.RecordT]) -> ir.Type:
+    """The type of a field that one of these records has, in all of them. Errors: `not-in-each`."""
+    first, found = next((record, type_) for record in records if (type_ := record.item(node.attr)))
+    for record in records:
+        own = record.item(node.attr)
+        if own != found and not (isinstance(own, ir.Int) and isinstance(found, ir.Int)):
+            words = {"value": ast.unparse(node.value), "record": str(record), "other": str(first)}
+            raise scope.fail("not-in-each", node, name=node.attr, **words)
+        found = found if own == found else ir.Int()
+    return found

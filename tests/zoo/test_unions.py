@@ -1,0 +1,51 @@
+"""Records of several classes beyond a search: in proofs without bounds, in traces, with any number of messages."""
+
+from __future__ import annotations
+
+import pytest
+
+from quorate.checker import Answer, prove
+from quorate.checker.frontend import compile_model
+from quorate.checker.native.layout.domains import of_domain
+from quorate.checker.reduction.observed import observed
+from quorate.models.language import MessageSet
+from quorate.models.semantics import System
+from quorate.traces.errors import TraceError
+from quorate.traces.export.itf import to_itf
+from quorate.traces.values import decode, encode, fits
+from quorate.traces.words import say
+
+from .unions import Annex, Annexed, Board, Call, Note, Offer
+
+NOTES = System(Board()).shape.resolver.domain(Note)
+
+
+@pytest.mark.parametrize(
+    ("name", "answer"), [("votes_were_called", Answer.PROVED), ("first_round", Answer.NOT_INDUCTIVE)]
+)
+def test_a_proof_for_every_round(name: str, answer: Answer) -> None:
+    assert prove(Board(), [name], (), unbounded=["rounds"], jobs=1).answer is answer
+
+
+def test_a_proof_sees_the_heirs_of_a_message() -> None:
+    protocol = Annexed.with_network(MessageSet())()
+    assert prove(protocol, ["offers_are_low"], (), unbounded=["rounds"], jobs=1).answer is Answer.NOT_INDUCTIVE
+
+
+def test_no_heir_of_a_message_that_is_asked_for_is_left_out() -> None:
+    assert observed(compile_model(Annexed), ["offers_are_low"]) == ({Offer, Annex}, "")
+
+
+def test_values_indices_and_cells_have_one_order() -> None:
+    rep, notes = of_domain(NOTES, ()), list(NOTES.values())
+    assert [rep.index(rep.flatten(note)) for note in notes] == list(range(2 + 1 + 4))
+    assert notes == sorted(notes, key=rep.flatten) == sorted(notes, key=NOTES.code) == sorted(notes, key=NOTES.key)
+
+
+def test_a_trace_names_the_class() -> None:
+    assert all(decode(NOTES, encode(NOTES, note), "") == note for note in NOTES.values())
+    assert say(encode(NOTES, Call(2))) == "Call(round=2)"
+    assert to_itf(NOTES, Call(2)) == {"tag": "Call", "value": {"round": {"#bigint": "2"}}}
+    assert fits(NOTES, {"type": "Vote", "fields": {"round": 1}})
+    with pytest.raises(TraceError, match="a Call or a Halt or a Vote"):
+        decode(NOTES, {"type": "Offer", "fields": {"round": 1}}, "")
