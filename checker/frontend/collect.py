@@ -24,6 +24,7 @@ from .types import Annotations, Hint, origin_of, spelled
 
 _ORDER = ("__lt__", "__le__", "__gt__", "__ge__")
 _EQUALITY = ("__eq__", "__ne__", "__hash__", "__bool__", "__len__", "__setattr__", *_ORDER)
+_SENDING = ("send", "broadcast", "disconnect")
 _MAKING = ("__new__", "__init__", "__post_init__", "__getattribute__", "__getattr__")
 
 
@@ -156,6 +157,7 @@ class Collector:
 
     def _check_class(self, cls: type, making: Sequence[str] = _MAKING) -> None:
         kinds = {**dict.fromkeys(_EQUALITY, "handwritten-equality"), **dict.fromkeys(making, "handwritten-making")}
+        kinds |= dict.fromkeys(_SENDING if issubclass(cls, Process) else (), "handwritten-sending")
         others = [base for base in cls.__mro__ if base.__module__ not in sys.stdlib_module_names]
         written = [base for base in others if not base.__module__.startswith(_LANGUAGE)]
         for base in written:

@@ -46,6 +46,11 @@ KINDS: Mapping[str, Kind] = MappingProxyType(
             "what {base} does with the field must mean the same here",
             "keep the type; the default and the durability may change",
         ),
+        "handwritten-sending": Kind(
+            "{owner} overrides {method}, which is a word of the language",
+            "the engines that do not run the Python itself would pass the change over",
+            "override the methods that call it; or give yours another name",
+        ),
         "hidden-method": Kind(
             "{owner}.{name} stands in the place of a method of {base}, but is of type {actual}",
             "a method can only be replaced by one of the same sort, or the change would be passed over",
