@@ -209,8 +209,9 @@ def _only_bool(scope: Scope, node: ast.expr, value: ir.Expr) -> ir.Expr:
 def not_none(test: ast.expr, outcome: bool) -> frozenset[str]:
     """The expressions, as text, that are not None when `test` has this outcome; and what it says of classes."""
     match test:
-        case ast.Call(func=ast.Name(id="isinstance"), args=[value, _]):
-            return frozenset((ast.unparse(test), ast.unparse(value)) if outcome else (f"not {ast.unparse(test)}",))
+        case ast.Call(func=ast.Name(id="isinstance"), args=[value, classes]):
+            fact = ast.Compare(value, [ast.In() if outcome else ast.NotIn()], [classes])
+            return frozenset(map(ast.unparse, (fact, value) if outcome else (fact,)))
         case ast.UnaryOp(op=ast.Not(), operand=operand):
             return not_none(operand, not outcome)
         case ast.BoolOp(op=op, values=values) if isinstance(op, ast.And) == outcome:

@@ -81,7 +81,7 @@ class Widened(Exception):
 class Scope:
     """The names in sight; `narrowed` holds the expressions, as text, that are known not to be None here.
 
-    It also holds the tests of classes that are known to be true: `isinstance(m, A)`, `not isinstance(m, B)`.
+    It also holds what `isinstance` has answered, as `m in A` or `m not in B`: a call would seem to read the state.
     """
 
     unit: Unit

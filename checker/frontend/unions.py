@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 
 from .. import ir
 from .scope import Scope
-from .static import spelled_type, static
+from .static import spelled_type
 
 
 def instance_test(scope: Scope, node: ast.Call) -> ir.Expr:
@@ -51,10 +51,9 @@ def of_known_class(scope: Scope, node: ast.expr, value: ir.Expr) -> ir.Expr:
 def _answers(scope: Scope, node: ast.expr) -> Iterator[tuple[tuple[ir.RecordT, ...], bool]]:
     """The classes that an expression was tested for, each time with the answer."""
     for fact in sorted(scope.narrowed):
-        match ast.parse(fact.removeprefix("not "), mode="eval").body:
-            case ast.Call(func=called, args=[value, classes]) if ast.unparse(value) == ast.unparse(node):
-                if static(scope, called) is isinstance:
-                    yield _named(scope, classes), not fact.startswith("not ")
+        match ast.parse(fact, mode="eval").body:
+            case ast.Compare(left=value, ops=[op], comparators=[classes]) if ast.unparse(value) == ast.unparse(node):
+                yield _named(scope, classes), isinstance(op, ast.In)
 
 
 def common_field(scope: Scope, node: ast.Attribute, records: Sequence[ir.RecordT]) -> ir.Type:

@@ -4,10 +4,14 @@ from __future__ import annotations
 
 import pytest
 
-from quorate.checker import Answer, prove
+from quorate.checker import Answer, check, prove
 from quorate.checker.frontend import compile_model
+from quorate.checker.ir import parts
 from quorate.checker.native.layout.domains import of_domain
 from quorate.checker.reduction.observed import observed
+from quorate.checker.symbolic.fresh import everything
+from quorate.checker.symbolic.setting import Setting
+from quorate.checker.symbolic.unions import by_class
 from quorate.models.language import MessageSet
 from quorate.models.semantics import System
 from quorate.traces.errors import TraceError
@@ -15,7 +19,7 @@ from quorate.traces.export.itf import to_itf
 from quorate.traces.values import decode, encode, fits
 from quorate.traces.words import say
 
-from .unions import Annex, Annexed, Board, Call, Note, Offer
+from .unions import Annex, Annexed, Board, Call, Halt, Note, Offer, Vote
 
 NOTES = System(Board()).shape.resolver.domain(Note)
 
@@ -27,13 +31,19 @@ def test_a_proof_for_every_round(name: str, answer: Answer) -> None:
     assert prove(Board(), [name], (), unbounded=["rounds"], jobs=1).answer is answer
 
 
+def test_a_set_without_a_bound_may_hold_each_class() -> None:
+    setting = Setting(compile_model(Board), Board().parameters, frozenset({"rounds"}))
+    (note,) = parts(setting.program.shared[0].type)
+    assert [list(by_class(each.item, note)) for each in everything(setting, note)] == [[Call], [Halt], [Vote], [Vote]]
+
+
 def test_a_proof_sees_the_heirs_of_a_message() -> None:
     protocol = Annexed.with_network(MessageSet())()
     assert prove(protocol, ["offers_are_low"], (), unbounded=["rounds"], jobs=1).answer is Answer.NOT_INDUCTIVE
 
 
 def test_no_heir_of_a_message_that_is_asked_for_is_left_out() -> None:
-    assert observed(compile_model(Annexed), ["offers_are_low"]) == ({Offer, Annex}, "")
+    assert observed(compile_model(Annexed), ["offers_are_low"]) == (frozenset({Offer, Annex}), "")
 
 
 def test_values_indices_and_cells_have_one_order() -> None:
@@ -49,3 +59,8 @@ def test_a_trace_names_the_class() -> None:
     assert fits(NOTES, {"type": "Vote", "fields": {"round": 1}})
     with pytest.raises(TraceError, match="a Call or a Halt or a Vote"):
         decode(NOTES, {"type": "Offer", "fields": {"round": 1}}, "")
+
+
+def test_a_class_is_no_part_of_why_a_property_is_false() -> None:
+    (found,) = check(Board(), properties=["first_round"], engine="reference").violations
+    assert [reason.bindings for reason in found.trace.why] == [(("m", "Call(round=2)"),)]

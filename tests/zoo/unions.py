@@ -72,6 +72,7 @@ class Board(Protocol):
     def answer(self, m: Note, who: Voter) -> None:
         require(m in self.notes and Halt() not in self.notes)
         if isinstance(m, Call):
+            self.notes |= {m}  # its class is still known after an assignment
             self.notes |= {Vote(who, m.round)}
         elif not isinstance(m, Halt):
             self.notes |= {Call(m.round + 1) if m.who == who else Halt()}

@@ -7,6 +7,7 @@ import inspect
 import types
 from collections.abc import Iterator
 from dataclasses import replace
+from types import UnionType
 from typing import Any
 
 from ...models import language
@@ -223,6 +224,8 @@ def _sides(node: ast.expr) -> Iterator[ast.expr]:
 
 def _is_told(part: ast.expr, scope: Scope) -> bool:
     """Whether a part is told already beside the variable that it belongs to, or is a name for something fixed."""
+    if isinstance(part, ast.Name):
+        return isinstance(scope.value(part), type | UnionType)
     if isinstance(part, ast.Call) and not part.args:
         part = part.func
     if isinstance(part, ast.Attribute):
