@@ -156,11 +156,13 @@ class Run:
         warnings = [f"{each.place} is cut off, and left out" for each in self._readings if each.cut]
         if self._observations and not any(shown.compared.values()):
             warnings.append("the log tells no value of any field, so that nothing was compared")
+        warnings += (f"the log may break the assumption {name}: {_ALONE}" for name in self._ledger.shape.assumptions)
         names = tuple(each.name for each in self._readings)
         lines = sum(each.line for each in self._readings)
         return Followed(verdict, names, lines, self._observations, coverage=shown, warnings=tuple(warnings))
 
 
+_ALONE = "each process is followed alone, and it speaks of all at once"
 _SEARCHED = "no steps were found that the log leaves out and that would explain it; there may be some"
 _GUESSED = "the logs have no common clock, and several messages can be the one that a process received"
 _FORGOT = (

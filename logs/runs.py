@@ -159,7 +159,9 @@ def _moments(system: System, now: Sequence[Locals], events: Sequence[Event]) -> 
 
 def _first(system: System, now: Sequence[Locals], events: Sequence[Event]) -> State:
     """What all were before these steps, with the messages under way that they receive without having sent them."""
-    blank = next(tried.state for _, tried in system.initial() if isinstance(tried, Outcome))
+    blank = next((tried.state for _, tried in system.attempts(None) if isinstance(tried, Outcome)), None)
+    if blank is None:
+        raise Broken(len(events))
     before = {event.who: event.taken.before.fields for event in reversed(events)}
     processes = tuple(before.get(ref, fields) for ref, fields in zip(system.refs, now, strict=True))
     try:

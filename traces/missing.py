@@ -19,6 +19,8 @@ def missing(system: System, state: State | None, step: Step) -> Impossible:
 
     `Unknown` if the model has no such fault, or not as often: that says nothing about the protocol.
     """
+    for assumption in system.ruled_out(state, step) if system.shape.assumptions else ():
+        return Impossible(f"it breaks the assumption {assumption}")
     if state is None:
         return Impossible("there is no such initial state")
     if step.process is not None and _is_down(system, state, step):

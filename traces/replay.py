@@ -201,6 +201,8 @@ class _Run:
         """Begin in the recorded state; returns whether it alone shows the violation. Errors: as `_take`."""
         state = first_state(self._system, recorded)
         self._arrived(Moment(ASSUMED, (), state), recorded)
+        if broken := self._system.broken_assumption(state):
+            raise Impossible(f"the first state breaks the assumption {broken}")
         self._require_assumed("the first state")
         return is_last and self._charge.shown(None, ASSUMED, state)
 

@@ -55,6 +55,7 @@ def _only_for(lemmas: list[str], program: ir.Program) -> Iterator[Place]:
 def _begun(program: ir.Program, lemmas: list[str]) -> Iterator[str]:
     """The functions that begin something else than a lemma."""
     yield from (*program.initial, *program.actions, *program.histories, *program.constraints)
+    yield from (each.function for each in program.assumptions)
     yield from (step for process in program.processes for step in process.steps)
     for one in (*program.invariants, *program.step_invariants):
         yield from (name for name in (one.function, one.witness) if name and name not in lemmas)

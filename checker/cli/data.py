@@ -32,6 +32,7 @@ def _about(result: Result) -> dict[str, Any]:
         "engine": result.engine,
         "symmetry": list(result.symmetry),
         "without": list(result.without),
+        "assumptions": list(result.assumptions),
         "from": result.beginning and _beginning(result.beginning),
     }
 

@@ -12,8 +12,9 @@ import click
 
 from ...traces import Trace
 from ..loading.parameters import shown
+from ..search.result import assuming
 from ..symbolic.proof import Answer, Obligation, Outcome, Proof
-from .text import entitled, many, table
+from .text import assumed, entitled, many, table
 
 _COLOURS = {Answer.PROVED: "green", Answer.UNKNOWN: "yellow", Answer.NOT_INDUCTIVE: "red"}
 _WIDEST = max(len(answer.value) for answer in Answer)
@@ -60,7 +61,8 @@ def reason(proof: Proof) -> str:
         return f"interrupted after {many(len(proof.outcomes) - len(undecided), 'obligation')}"
     if undecided:
         return _with_others(f"whether {_said(undecided[0])}", undecided)
-    return "every obligation is proved" if proof.outcomes else "there was nothing to prove"
+    proved = f"every obligation is proved{assuming(proof.assumptions)}"
+    return proved if proof.outcomes else "there was nothing to prove"
 
 
 def _with_others(first: str, outcomes: Iterable[Outcome]) -> str:
@@ -92,6 +94,7 @@ def _value(proof: Proof, name: str, value: object) -> str:
 
 def _rests_on(proof: Proof) -> Iterator[tuple[str, str]]:
     yield "covered", _covered(proof)
+    yield from assumed(proof.assumptions)
     if proof.unbounded:
         yield "no bound", ", ".join(proof.unbounded)
     if proof.any:

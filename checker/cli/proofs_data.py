@@ -68,5 +68,6 @@ def _rests_on(proof: Proof) -> dict[str, Any]:
         "seed": proof.seed,
         "weakened": list(proof.weakened),
         "assumes": list(proof.assumes),
+        "assumptions": list(proof.assumptions),
         "elapsed_seconds": round(proof.elapsed_seconds, 3),
     }

@@ -66,7 +66,13 @@ def table(rows: Iterable[tuple[str, str]]) -> str:
 
 
 def _covered(result: Result) -> str:
-    return table(_unrolled(result) if _is_symbolic(result) else _explored(result))
+    seen, *rest = _unrolled(result) if _is_symbolic(result) else _explored(result)
+    return table([seen, *assumed(result.assumptions), *rest])
+
+
+def assumed(assumptions: Iterable[str]) -> Iterator[tuple[str, str]]:
+    """A row for each assumption of a model."""
+    return (("assumes", f"{name}: nothing is said of runs that break it") for name in assumptions)
 
 
 def _is_symbolic(result: Result) -> bool:

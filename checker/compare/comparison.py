@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from enum import Enum
 
 from ..search import INTERRUPTED, Result, Verdict
+from ..search.result import assuming
 from .difference import Difference
 
 FEW = 3
@@ -64,8 +65,8 @@ class Comparison:
                 return f"nothing new is violated so far: {self._open}"
             case Answer.SAME:
                 apart = ", apart from what only one of them has" if self.before or self.now else ""
-                return f"both do the same in every state within the bounds{apart}"
-        return "nothing new is violated"
+                return f"both do the same in every state within the bounds{apart}{assuming(self.candidate.assumptions)}"
+        return f"nothing new is violated{assuming(self.candidate.assumptions)}"
 
     @property
     def _is_open(self) -> bool:

@@ -112,9 +112,9 @@ class Builder:
         histories = self._methods(cls, Mark.HISTORY, self.owner)
         constraints = self._methods(cls, Mark.CONSTRAINT, self.owner)
         rules = self._methods(cls, Mark.FITS, self.owner)
-        invariants = self._properties(cls.invariants, 1) + self._marked_properties(Mark.INVARIANT)
-        on_steps = self._properties(cls.step_invariants, 2) + self._marked_properties(Mark.STEP_INVARIANT)
-        lemmas = self._properties(cls.lemmas, 1) + self._marked_properties(Mark.LEMMA)
+        invariants = self._properties(cls.invariants, Mark.INVARIANT)
+        on_steps = self._properties(cls.step_invariants, Mark.STEP_INVARIANT)
+        lemmas = self._properties(cls.lemmas, Mark.LEMMA)
         made = ir.Program(
             place=self.book.class_place(cls),
             name=cls.__name__,
@@ -129,6 +129,7 @@ class Builder:
             actions=steps[Mark.ACTION],
             histories=histories,
             constraints=constraints,
+            assumptions=self._marked_properties(Mark.ASSUME),
             rules=rules,
             invariants=invariants,
             step_invariants=on_steps,
@@ -219,16 +220,16 @@ class Builder:
     def _marked_properties(self, mark: Mark) -> tuple[ir.Property, ...]:
         found = [method(self.facts.protocol, name) for name in marked(self.facts.protocol, mark)]
         functions = [each[0] for each in found if each is not None]
-        count = 2 if mark is Mark.STEP_INVARIANT else 1
-        made = [self._property(f, self._function(f, self.owner, ()), count, self.owner) for f in functions]
+        made = [self._property(f, self._function(f, self.owner, ()), mark, self.owner) for f in functions]
         return tuple(each for each in made if each is not None)
 
-    def _properties(self, functions: tuple[Callable[..., bool], ...], states: int) -> tuple[ir.Property, ...]:
-        made = [self._plain(f, states) for f in functions if isinstance(f, FunctionType)]
-        return tuple(each for each in made if each is not None)
+    def _properties(self, functions: tuple[Callable[..., bool], ...], mark: Mark) -> tuple[ir.Property, ...]:
+        """Those that a protocol lists, then those that it marks."""
+        made = [self._plain(f, mark) for f in functions if isinstance(f, FunctionType)]
+        return tuple(each for each in made if each is not None) + self._marked_properties(mark)
 
-    def _plain(self, function: FunctionType, states: int) -> ir.Property | None:
-        return self._property(function, self._asked(function, states), states, None)
+    def _plain(self, function: FunctionType, mark: Mark) -> ir.Property | None:
+        return self._property(function, self._asked(function, _states(mark)), mark, None)
 
     def _asked(self, function: FunctionType, states: int) -> ir.Function | None:
         try:
@@ -251,11 +252,11 @@ class Builder:
                 raise mistake("no-process-offers", self._name_of(function), property=function.__name__, **words)
 
     def _property(
-        self, function: FunctionType, compiled: ir.Function | None, states: int, owner: ir.Type | None
+        self, function: FunctionType, compiled: ir.Function | None, mark: Mark, owner: ir.Type | None
     ) -> ir.Property | None:
         if compiled is None:
             return None
-        kind = "an invariant" if states == 1 else "a step invariant"
+        kind, states = _KINDS.get(mark, "an invariant"), _states(mark)
         names = (["p"] if states == 1 else ["before", "after"]) if owner is None else ["self", "after"][:states]
         taken = len(compiled.parameters) + (owner is not None)
         problem = "" if isinstance(compiled.returns, ir.Bool) else f"it gives {ir.describe(compiled.returns)}, not bool"
@@ -283,5 +284,11 @@ class Builder:
         return compiled.name if compiled else None
 
 
+def _states(mark: Mark) -> int:
+    """How many states such a property is asked of."""
+    return 2 if mark is Mark.STEP_INVARIANT else 1
+
+
+_KINDS = MappingProxyType({Mark.STEP_INVARIANT: "a step invariant", Mark.ASSUME: "an assumption"})
 _OWN_STEPS = (Mark.INITIAL, Mark.ACTION)
 _CHOOSING = (Mark.INITIAL, Mark.ACTION)

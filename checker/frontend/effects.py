@@ -23,7 +23,7 @@ def effects(program: ir.Program, *names: str) -> Iterator[Effect]:
 
 def check_effects(program: ir.Program) -> Iterator[ModelError]:
     """Properties only look; history variables write only ghost fields of the protocol."""
-    for prop in program.properties:
+    for prop in (*program.properties, *program.assumptions):
         names = [prop.function, *([prop.witness] if prop.witness else [])]
         yield from _pure(program, prop.name, *names)
     for name in program.constraints:

@@ -38,6 +38,7 @@ def _program(program: ir.Program) -> Iterator[str]:
     yield from _named("action", program.actions)
     yield from _named("history", program.histories)
     yield from _named("constraint", program.constraints)
+    yield from _named("assume", tuple(each.function for each in program.assumptions))
     yield from _named("fits", program.rules)
     yield from (f"  invariant {_property(p)}" for p in program.invariants)
     yield from (f"  step invariant {_property(p)}" for p in program.step_invariants)

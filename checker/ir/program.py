@@ -86,7 +86,7 @@ class ParameterOf(Node):
 
 
 class Property(Node):
-    """An invariant, a step invariant or a lemma: its function, and the one that says it is not vacuous, by name.
+    """An invariant, step invariant, lemma or assumption: its function, and the one that says it is not vacuous.
 
     An invariant that `helps` is there for proofs, too.
     """
@@ -120,6 +120,7 @@ class Program(Node):
     actions: tuple[str, ...]
     histories: tuple[str, ...]
     constraints: tuple[str, ...]
+    assumptions: tuple[Property, ...]
     rules: tuple[str, ...]
     invariants: tuple[Property, ...]
     step_invariants: tuple[Property, ...]

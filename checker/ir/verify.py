@@ -220,7 +220,7 @@ def _declared(program: ir.Program, cls: type) -> frozenset[str]:
 
 def _roots(program: ir.Program) -> Iterator[str]:
     yield from (*program.steps, *program.histories, *program.constraints, *program.rules)
-    for prop in program.properties:
+    for prop in (*program.properties, *program.assumptions):
         yield from (prop.function, *([prop.witness] if prop.witness else []))
 
 

@@ -46,6 +46,7 @@ def _effects(scope: Scope) -> Iterator[str]:
     """Who asks for messages and decides what there is: such a state is another one if a message is missing."""
     program = scope.program
     roles = {"step": program.steps, "history variable": program.histories, "constraint": program.constraints}
+    roles["assumption"] = tuple(each.function for each in program.assumptions)
     for role, functions in roles.items():
         yield from (
             f"the {role} {function.rpartition('.')[2]} asks which messages there are"

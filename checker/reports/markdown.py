@@ -84,7 +84,9 @@ def _said(case: Case, found: Sequence[Judged]) -> str:
         return words(clipped(found[0].said, _NAMED))
     worst_first = sorted(found, key=lambda about: list(_WORDS).index(about.outcome))
     groups = groupby(worst_first, key=lambda about: about.outcome)
-    return "<br>".join(f"{outcome.value}: {_names(list(group))}" for outcome, group in groups)
+    assumptions = case.found.assumptions if isinstance(case.found, Result) else ()
+    assumed = (f"assuming {code(clipped(name, 40))}" for name in assumptions)
+    return "<br>".join([*(f"{outcome.value}: {_names(list(group))}" for outcome, group in groups), *assumed])
 
 
 def _names(found: Sequence[Judged]) -> str:

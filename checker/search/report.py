@@ -17,7 +17,7 @@ from .finding import Finding
 from .graph import state_graph
 from .limits import INTERRUPTED, Reached
 from .options import Problem
-from .result import Result, Usage, Verdict, Violation, apart_from, everything, reached
+from .result import Result, Usage, Verdict, Violation, apart_from, assuming, everything, reached
 from .sending import sends_only
 from .statistics import Statistics
 from .vacuity import going_nowhere, saying_nothing
@@ -85,6 +85,7 @@ class FinishedRun:
             warnings=(*self.warnings, *self._idle(verdict), *_unpromised(self.problem.system, violations)),
             symmetry=self.problem.symmetry.names,
             constraints=self._constraints(),
+            assumptions=self.problem.system.shape.assumptions,
             beginning=self.problem.beginning,
             without=self.problem.system.without,
             interrupted=self.ended == INTERRUPTED,
@@ -142,7 +143,8 @@ class FinishedRun:
 
     def _all_seen(self) -> str:
         seen = everything(self._constraints(), self.problem.reduction is not None)
-        return f"{seen}{reached(self.problem.beginning)} was seen{apart_from(self.problem.system.without)}"
+        provided = apart_from(self.problem.system.without) + assuming(self.problem.system.shape.assumptions)
+        return f"{seen}{reached(self.problem.beginning)} was seen{provided}"
 
     def _ended(self) -> str:
         """What ended the run, with what would let it go on if the network grows without end."""

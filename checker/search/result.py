@@ -48,6 +48,11 @@ def apart_from(without: Sequence[str]) -> str:
     return f", without {' and '.join(without)}" if without else ""
 
 
+def assuming(assumptions: Sequence[str]) -> str:
+    """What to add where a model takes something for granted: `, assuming leases_end_first`."""
+    return f", assuming {' and '.join(assumptions)}" if assumptions else ""
+
+
 @dataclass(frozen=True)
 class Usage:
     """What a run took: `threads`, and at its peak the bytes of `memory` outside Python, by what they were for.
@@ -108,7 +113,7 @@ class Result:
     each received any number of times or never; states are then counted without them; `bounded` says why that was not
     possible, if it was wanted. `usage` is what the run took; `levels` tells how it went, from depth to depth.
     `coverage` is there if the bounds were chosen by the search: then these are the highest within which every state was
-    seen, or those that a violation takes.
+    seen, or those that a violation takes. Nothing is said of runs that break one of the model's `assumptions`.
     """
 
     model: str
@@ -127,6 +132,7 @@ class Result:
     warnings: tuple[str, ...] = ()
     symmetry: tuple[str, ...] = ()
     constraints: tuple[str, ...] = ()
+    assumptions: tuple[str, ...] = ()
     beginning: Beginning | None = None
     without: tuple[str, ...] = ()
     interrupted: bool = False
@@ -173,7 +179,7 @@ class Result:
         if self.verdict is Verdict.INCONCLUSIVE:
             return self.reason
         seen = everything(self.constraints, self.any_messages)
-        return f"{seen}{reached(self.beginning)}{apart_from(self.without)}"
+        return f"{seen}{reached(self.beginning)}{apart_from(self.without)}{assuming(self.assumptions)}"
 
     def named(self, model: str) -> Result:
         """The same result, and its traces, of a model that the user calls so."""

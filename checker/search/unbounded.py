@@ -25,9 +25,10 @@ def unbounded_network(system: System, state: State) -> str:
 def _repeats(system: System, step: Step, state: State) -> bool:
     """Whether a step can be taken again and again, each time into the same state but for the network.
 
-    Once shows that it can be for ever, except to a constraint, which may look at the network: then many times have to.
+    Once shows that it can be for ever, except to a constraint or an assumption, which may look at the network: then
+    many times have to.
     """
-    for _ in range(MANY if system.shape.constraints else 1):
+    for _ in range(MANY if system.shape.constraints or system.shape.assumptions else 1):
         tried = system.take(state, step)
         if not isinstance(tried, Outcome) or not system.within(tried.state):
             return False

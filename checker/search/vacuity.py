@@ -32,11 +32,12 @@ def going_nowhere(system: System, depth: int) -> str:
 
 def no_initial_state(system: System) -> ModelError:
     """What is wrong with a model without initial states."""
+    broken = _all_named(system, list(dict.fromkeys(system.ruled_out(None))))
     return ModelError(
         "no-initial-state",
-        f"{type(system.protocol).__name__} has no initial state",
+        f"{type(system.protocol).__name__} has no initial state" + (f" within {broken}" if broken else ""),
         because="what is said of every state would be said of none",
-        instead="look at the guards of the @initial methods, their bounds and the @constraint methods",
+        instead="look at the guards of the @initial methods, their bounds, and the @constraint and @assume methods",
     )
 
 
@@ -50,7 +51,7 @@ def saying_nothing(problem: Problem, statistics: Statistics) -> str:
 
 
 def _hurdles(system: System) -> list[str] | None:
-    """The bounds and constraints that each step from an initial state would pass; None if one leads to a new state."""
+    """The bounds, constraints and assumptions in the way of steps from initial states; None if a step leads on."""
     found: dict[str, None] = {}
     for state in filter(system.within, _ends(system, None)):
         for _, tried in system.attempts(state):
@@ -61,6 +62,7 @@ def _hurdles(system: System) -> list[str] | None:
                 if left_out is None:
                     return None
                 found[left_out] = None
+        found |= dict.fromkeys(system.ruled_out(state))
     return list(found)
 
 
@@ -75,6 +77,8 @@ def _all_named(system: System, hurdles: list[str]) -> str:
 def _named(system: System, hurdle: str) -> str:
     if hurdle in system.shape.constraints:
         return f"the constraint {hurdle}"
+    if hurdle in system.shape.assumptions:
+        return f"the assumption {hurdle}"
     known = system.protocol.parameters
     return f"{hurdle}={known[hurdle]}" if hurdle in known else f"the {hurdle} of the network"
 

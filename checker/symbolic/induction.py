@@ -58,14 +58,14 @@ class Induction:
     def moves(self) -> Moves:
         """What can happen.
 
-        Where something is open, history variables that no property reads are left out: one that reaches its bound cuts
-        a step, so without them more steps are possible, and what is proved is true with them too. An instance has all
-        of them, because what it shows is run again.
+        Where something is open, history variables that no property or assumption reads are left out: one that reaches
+        its bound cuts a step, so without them more steps are possible, and what is proved is true with them too. An
+        instance has all of them, because what it shows is run again.
         """
         program = self.setting.program
         if not self.setting.free:
             return Moves(self.setting, program.histories)
-        return Moves(self.setting, needed_histories(program, (*self.assumed, *self.others)))
+        return Moves(self.setting, needed_histories(program, (*self.assumed, *self.others, *program.assumptions)))
 
     @cached_property
     def kinds(self) -> tuple[Move, ...]:
@@ -82,6 +82,8 @@ class Induction:
     def _path(self) -> tuple[tuple[World, ...], list[Formula]]:
         """The states before the last step, and what is known of them."""
         worlds, facts = [self._first[0]], list(self._first[1])
+        # no run has a state that breaks an assumption of the model; of those after the first, the steps say so
+        facts += [fact for each in self.setting.program.assumptions for fact in self._says(each, worlds)]
         for i in range(1, self.k):
             step = stepped(self.moves, worlds[-1], f"step {i}")
             worlds.append(step.world)

@@ -69,11 +69,13 @@ class Moves:
         for i, fault in enumerate(program.faults):
             yield from self._faults(i, fault, representative)
 
-    def initial(self, blank: World, name: str) -> Transition:
-        """The choice of an initial state, which no history variable sees."""
-        taken = Moves(self.setting, ())._own(name)(blank, "initial ")
-        assert taken is not None
-        return taken
+    def initial(self, blank: World) -> Iterator[Transition]:
+        """Each way to choose an initial state, which no history variable sees."""
+        unseen = Moves(self.setting, ())
+        if not self.setting.program.initial:
+            yield unseen._ended(blank, blank, Effects(), Source(self.setting))
+        for name in self.setting.program.initial:
+            yield unseen._own(name)(blank, "initial ")
 
     def _plain(self, function: str) -> str:
         return function.rpartition(".")[2]
@@ -90,7 +92,7 @@ class Moves:
 
     # -- actions -------------------------------------------------------------------------------------------------
 
-    def _own(self, name: str) -> Callable[[World, str], Transition | None]:
+    def _own(self, name: str) -> Callable[[World, str], Transition]:
         def take(before: World, prefix: str) -> Transition:
             source, world = Source(self.setting), before.changing(None)
             effects = Effects()
@@ -248,10 +250,12 @@ class Moves:
     # -- the end of a step ---------------------------------------------------------------------------------------
 
     def _ended(self, before: World, world: World, effects: Effects, source: Source) -> Transition:
-        """The step with its values confined to their domains, and with the history variables as they then are."""
+        """The step with its values confined to their domains and its history kept, if it breaks no assumption."""
         inside = self._confined(before, world, effects)
         if self.histories:
             inside = self._looked_back(before, inside, effects)
+        for assumption in self.setting.program.assumptions:
+            effects.enabled = conj(effects.enabled, run(inside, assumption.function, inside, (), effects))
         enabled = conj(effects.enabled, neg(effects.failed))
         facts = [*source.known, *effects.defined]
         return Transition(inside, enabled, effects.failed, facts, tuple(effects.weakened))

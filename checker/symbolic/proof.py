@@ -73,7 +73,7 @@ class Proof:
     `unbounded` and `any` name the parameters without a bound and the groups of any number. `weakened` says which
     guards were left out because they have no symbolic meaning there: what is proved holds without them. `assumes` is
     what is believed and was not proved here, in words. `dropped` are the candidates that a search for the largest
-    inductive subset left out of `lemmas`.
+    inductive subset left out of `lemmas`. Nothing is said of runs that break one of the model's `assumptions`.
     """
 
     model: str
@@ -88,6 +88,7 @@ class Proof:
     seed: int = 0
     weakened: tuple[str, ...] = ()
     assumes: tuple[str, ...] = ()
+    assumptions: tuple[str, ...] = ()
     dropped: Mapping[str, str] = field(default_factory=dict)
     interrupted: bool = False
 

@@ -10,9 +10,10 @@ from ...models.language import ModelError, Protocol
 from ...models.language.errors import near
 from ...models.language.parameters import following
 from ...models.semantics import Judge, System
+from ...models.semantics import Outcome as Taken
 from ...traces import Trace
 from .. import ir
-from ..search import ModelFailed, Problem, cti, loop_erased, symmetry_of, trace_of, violation
+from ..search import ModelFailed, Problem, cti, loop_erased, no_initial_state, symmetry_of, trace_of, violation
 from ..search.forked import forked
 from .induction import Induction
 from .proof import Answer, Obligation, Outcome, Proof
@@ -102,7 +103,8 @@ class Prover:
     # -- the proof -----------------------------------------------------------------------------------------------
 
     def prove(self, invariants: Sequence[ir.Property], lemmas: Sequence[ir.Property]) -> Proof:
-        """Prove invariants with the help of lemmas."""
+        """Prove invariants with the help of lemmas. Errors: `ModelError` if assumptions leave no initial state."""
+        self._require_beginning()
         started, setting = time.monotonic(), self.setting()
         believed = tuple(require_quorums(setting, self.protocol))
         account = _Account(self)
@@ -125,8 +127,16 @@ class Prover:
             seed=self.options.seed,
             weakened=account.plan.weakened,
             assumes=believed,
+            assumptions=tuple(each.name for each in self.program.assumptions),
             interrupted=interrupted,
         )
+
+    def _require_beginning(self) -> None:
+        """An assumption that nothing satisfies would prove anything."""
+        if self.program.assumptions:
+            system = System(self.protocol)
+            if not any(isinstance(tried, Taken) for _, tried in system.attempts(None)):
+                raise no_initial_state(system)
 
     def _events(
         self, setting: Setting, invariants: Sequence[ir.Property], lemmas: Sequence[ir.Property]

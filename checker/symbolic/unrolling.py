@@ -98,8 +98,4 @@ def _fault(test: Formula, one: faults.Kept, other: faults.Kept) -> faults.Kept:
 
 def starts(setting: Setting) -> Iterator[Transition]:
     """Every kind of initial state."""
-    first = blank(setting)
-    if not setting.program.initial:
-        yield Transition(first, True, False)
-    for name in setting.program.initial:
-        yield Moves(setting, ()).initial(first, name)
+    return Moves(setting, ()).initial(blank(setting))

@@ -10,6 +10,7 @@ from .faults import Crash, LostDisk, Partition
 from .fields import durable, ghost, parameter, shared, volatile
 from .marks import (
     action,
+    assume,
     between_crashes,
     constraint,
     failure,
@@ -64,6 +65,7 @@ __all__ = [
     "StepInvariants",
     "Symbol",
     "action",
+    "assume",
     "between_crashes",
     "cluster",
     "constraint",

@@ -21,6 +21,7 @@ class Mark(Enum):
     STEP_INVARIANT = "step invariant"
     LEMMA = "lemma"
     CONSTRAINT = "constraint"
+    ASSUME = "assume"
     FITS = "fits"
 
 
@@ -111,6 +112,15 @@ def constraint(method: F) -> F:
     States where it is false are checked, but neither counted nor expanded.
     """
     return _marked(method, Mark.CONSTRAINT)
+
+
+def assume(method: F) -> F:
+    """A method of a protocol that says what it takes for granted, of clocks or failures: `def in_time(self) -> bool`.
+
+    A step to a state where it is false does not exist, nor does such an initial state: no property is asked of them.
+    It sees the ghost fields as the step's history leaves them. Every result names the assumptions of its model.
+    """
+    return _marked(method, Mark.ASSUME)
 
 
 def fits(method: F) -> F:

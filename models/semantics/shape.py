@@ -86,6 +86,7 @@ class Shape:
         self.initials = tuple(Method(n, parameters_of(cls, n, self.resolver)) for n in marked(cls, Mark.INITIAL))
         self.histories = marked(cls, Mark.HISTORY)
         self.constraints = marked(cls, Mark.CONSTRAINT)
+        self.assumptions = marked(cls, Mark.ASSUME)
 
     def members(self, of: type[Process]) -> tuple[Ref[Any], ...]:
         """The identities of every process of a class, in order."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from contextlib import suppress
 from typing import Any
 
 from ..language import MessageSet, ModelError, Protocol, Ref
@@ -12,7 +13,7 @@ from .faults import Change, breakage
 from .mail import Mail
 from .moves import Effect, Move, Moves, ran, strayed
 from .network import Full, carrier
-from .properties import asked_of
+from .properties import PropertyFailed, asked_of
 from .shape import Method, Shape
 from .state import Envelope, State, frozen
 from .steps import DUPLICATE, Cut, Kind, Outcome, Step, StepFailed, Tried
@@ -24,7 +25,8 @@ class System:
 
     `initial` and `successors` give steps in a fixed order: the protocol's own actions, then each process's, each
     with its arguments in the order of their domains; then deliveries in the order of the ends, the message classes
-    and the fields; then faults. Guards that are not met leave no trace; `Cut` says which bound was hit.
+    and the fields; then faults. Guards that are not met leave no trace, nor do steps that break an assumption; `Cut`
+    says which bound was hit.
 
     Steps `without` which the system is to be asked, by the names that `titles` gives, are never taken; every state is
     still one of the whole system. Where a state comes `first`, it is the only initial one. Its states
@@ -55,7 +57,7 @@ class System:
 
     def initial(self) -> Iterator[tuple[Step, Tried]]:
         """The initial states, each with the step that chooses it. Errors: `StepFailed`."""
-        return _raised(self._chosen())
+        return _raised(self.attempts(None))
 
     def _chosen(self) -> Iterator[tuple[Step, Tried | StepFailed]]:
         if self.first is not None:
@@ -83,8 +85,8 @@ class System:
     def attempts(self, state: State | None) -> Iterator[tuple[Step, Tried | StepFailed]]:
         """As `successors`, or `initial` for None, but those that fail come in their place and end nothing."""
         if state is None:
-            return self._chosen()
-        taken = self._taken(state)
+            return self._assumed(self._chosen())
+        taken = self._assumed(self._taken(state))
         return (each for each in taken if self.takes(each[0].title)) if self.without else taken
 
     def takes(self, title: str) -> bool:
@@ -104,8 +106,10 @@ class System:
 
     def take(self, state: State | None, step: Step) -> Tried | None:
         """Take one step from a state (None: from nowhere), None if it cannot be taken. Errors: `StepFailed`."""
-        same = ((found, tried) for found, tried in self._like(state, step) if found == step)
-        return next((tried for _, tried in _raised(same)), None)
+        return next((tried for _, tried in _raised(self._assumed(self._same(state, step)))), None)
+
+    def _same(self, state: State | None, step: Step) -> Iterator[tuple[Step, Tried | StepFailed]]:
+        return ((found, tried) for found, tried in self._like(state, step) if found == step)
 
     def _like(self, state: State | None, step: Step) -> Iterable[tuple[Step, Tried | StepFailed]]:
         """The steps of a state that might be this one; no other code of the model runs."""
@@ -177,6 +181,34 @@ class System:
         shared = self.same("", frozen(self._after.shared()))
         bound = strayed(step, self.shape.fields, outcome.state.shared, shared)
         return Cut(bound) if bound else Outcome(outcome.state._replace(shared=shared), outcome.sent)
+
+    # -- assumptions ---------------------------------------------------------------------------------------------
+
+    def broken_assumption(self, state: State) -> str | None:
+        """The first assumption that is false of a state, None if it satisfies them all. Errors: `PropertyFailed`."""
+        return self._first_false(self.shape.assumptions, state)
+
+    def ruled_out(self, state: State | None, step: Step | None = None) -> Iterator[str]:
+        """For each step from a state, or for this one, that does not exist because of an assumption: its name."""
+        every = self._chosen() if state is None else self._taken(state)
+        for _, tried in every if step is None else self._same(state, step):
+            with suppress(PropertyFailed):  # such a step exists, and fails
+                if isinstance(tried, Outcome) and (name := self.broken_assumption(tried.state)):
+                    yield name
+
+    def _assumed(
+        self, attempts: Iterator[tuple[Step, Tried | StepFailed]]
+    ) -> Iterator[tuple[Step, Tried | StepFailed]]:
+        """The attempts that break no assumption; one that fails or is cut leaves no state that could."""
+        if not self.shape.assumptions:
+            return attempts
+        return ((step, end) for step, tried in attempts if (end := self._granted(step, tried)) is not None)
+
+    def _granted(self, step: Step, tried: Tried | StepFailed) -> Tried | StepFailed | None:
+        try:
+            return None if isinstance(tried, Outcome) and self.broken_assumption(tried.state) else tried
+        except PropertyFailed as failed:
+            return StepFailed(step, failed.cause)
 
     # -- deliveries and faults -----------------------------------------------------------------------------------
 
@@ -253,10 +285,13 @@ class System:
 
     def left_out(self, state: State) -> str | None:
         """The first constraint that leaves out a state, None if it satisfies them all. Errors: `PropertyFailed`."""
-        if not self.shape.constraints:
+        return self._first_false(self.shape.constraints, state)
+
+    def _first_false(self, names: tuple[str, ...], state: State) -> str | None:
+        if not names:
             return None
         protocol = self._after.load(state)
-        return next((name for name in self.shape.constraints if not asked_of(name, getattr(protocol, name))), None)
+        return next((name for name in names if not asked_of(name, getattr(protocol, name))), None)
 
     def step_names(self) -> tuple[str, ...]:
         """The names, as `Step.title` gives them, of everything that the model can do."""

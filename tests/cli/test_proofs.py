@@ -243,6 +243,7 @@ FIELDS: dict[str, Any] = {
     "k": {"type": "integer", "minimum": 1},
     "seed": {"type": "integer"},
     "weakened": NAMES,
+    "assumptions": NAMES,
     "assumes": NAMES,
     "elapsed_seconds": {"type": "number", "minimum": 0},
 }

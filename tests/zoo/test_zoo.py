@@ -33,6 +33,8 @@ NETWORKS = (MessageSet(), Bag(capacity=2, duplicates=1), Bag(copies=1, capacity=
     "InQueue",
     "Walk",
     "Fenced",
+    "Detour",
+    "Shifts",
     "Asserting",
     "BadProperty",
     "Lamps",

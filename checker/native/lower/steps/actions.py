@@ -1,4 +1,4 @@
-"""The kernels of what a model does: its actions, its handlers and its history."""
+"""The kernels of what a model does: its actions, its handlers, its history and its assumptions."""
 
 from __future__ import annotations
 
@@ -11,12 +11,12 @@ from ...layout.reps import Rep, Scalar
 from ..kernel.cells import Cell, add, call
 from ..kernel.context import Context
 from ..kernel.frame import Kernel
-from ..kernel.values import Actor, Flat, World
+from ..kernel.values import Actor, Flat, World, asked
 from ..kernel.writer import Block
 from ..methods.kernels import frame, kernel, of_function, written
 from ..operations.access import at_memory
 from ..operations.domains import check
-from ..status import DONE
+from ..status import DISABLED_LATE, DONE
 
 
 @dataclass(frozen=True)
@@ -135,3 +135,14 @@ def history(context: Context) -> Made:
     _check_fields(made, "", context.system.shape.fields, context.after + context.layout.shared)
     made.writer.stop_unless(0, DONE)
     return _made(made, "history", ())
+
+
+def assumed(context: Context) -> Made:
+    """The kernel `assumed(m)`: the assumptions, as guards on the state after a step."""
+    made = kernel(context, writes=False)
+    for assumption in context.program.assumptions:
+        holds = of_function(made, assumption.function, Flat(World(), (context.after,)), [])
+        assert holds is not None
+        made.writer.stop_unless(asked(holds), DISABLED_LATE)
+    made.writer.stop_unless(0, DONE)
+    return _made(made, "assumed", ())

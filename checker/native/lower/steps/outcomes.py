@@ -22,15 +22,16 @@ class Outcomes:
     """Writes a kernel `outcome...(s, m, out, tags, n, st, title, crash)` for each set of cells that a step may change.
 
     It gives the number of entries, or -1 if the reference engine must say. Words without a changed cell are copied.
+    `endings` are the kernels that every step goes through once it is done, in order.
     """
 
-    def __init__(self, context: Context, packing: Packing, history: Made | None, laws: bool) -> None:
+    def __init__(self, context: Context, packing: Packing, endings: Sequence[Made], laws: bool) -> None:
         self._context = context
         self._packing = packing
-        self._history = history
+        self._endings = endings
         self._laws = laws
         self._names: dict[frozenset[int], str] = {}
-        self._ghosts = frozenset(context.layout.shared + cell for cell in (history.cells if history else ()))
+        self._ghosts = frozenset(context.layout.shared + cell for made in endings for cell in made.cells)
 
     def name(self, changed: frozenset[int]) -> str:
         """The kernel for steps that change these cells."""
@@ -80,9 +81,9 @@ class Outcomes:
         yield from ("    return same", "", "")
 
     def _judged(self) -> Iterator[str]:
-        if self._history is not None:
+        for made in self._endings:
             yield f"    if st == {DONE}:"
-            yield f"        st = {self._history.name}(m)"
+            yield f"        st = {made.name}(m)"
         yield f"    if st == {ASK}:"
         yield "        return -1"
 

@@ -22,7 +22,7 @@ from ..kernel.writer import Writer
 from ..methods.kernels import frame, kernel
 from ..operations.messages import codes, ends_of, kind_of, message_of
 from ..status import DISABLED, DONE
-from .actions import Made, chosen_action, handler, history, own_action, process_action, restart
+from .actions import Made, assumed, chosen_action, handler, history, own_action, process_action, restart
 from .guards import Sharing, openings
 from .outcomes import Outcomes
 
@@ -44,9 +44,10 @@ class Steps:
         self._network = _cells(context.layout.network.base, context.layout.network.cells)
         if context.layout.sent is not None:
             self._network |= _cells(context.layout.sent.base, context.layout.sent.cells)
-        self.history = past = history(context) if context.program.histories else None
-        self._outcomes = Outcomes(context, packing, past, laws > 0)
-        self._kernels: dict[str, Made] = {} if past is None else {past.name: past}
+        self.history = history(context) if context.program.histories else None
+        endings = [made for made in (self.history, assumed(context) if context.program.assumptions else None) if made]
+        self._outcomes = Outcomes(context, packing, endings, laws > 0)
+        self._kernels: dict[str, Made] = {made.name: made for made in endings}
         self._deliver_text: list[str] = []
         self.titles: list[str] = []
         self.most = 0
