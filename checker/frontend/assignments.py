@@ -109,8 +109,8 @@ def _evaluated(scope: Scope, annotation: ast.expr) -> object:
 
 
 def _target(scope: Scope, target: ast.expr, value: ir.Expr) -> tuple[ir.Target, ir.Expr]:
-    scope.forget(ast.unparse(target))
     if isinstance(target, ast.Name):
+        scope.forget(target.id)
         return _local(scope, target, value)
     field = _field(scope, target)
     return field, scope.as_type(value, field.type, ast.unparse(target))

@@ -14,6 +14,7 @@ from ...models.language import Has, ModelError, Place
 from ...models.language.marks import marks_quorum
 from ...models.semantics.properties import interface
 from .. import ir
+from ..ir.reach import called
 from .errors import close, mistake
 from .expressions import lower
 from .facts import Facts
@@ -43,6 +44,7 @@ class Compiler:
         self._taken: set[str] = set()
         self._failed: set[Key] = set()
         self._running: list[Key] = []
+        self._written: dict[str, frozenset[str]] = {}
 
     # -- what a function takes -------------------------------------------------------------------------------------
 
@@ -118,6 +120,14 @@ class Compiler:
             self._running.pop()
             if key not in self._names:
                 self._failed.add(key)
+
+    def written(self, *nodes: ir.Node) -> frozenset[str]:
+        """The fields that these may assign, by themselves or through helpers."""
+        helpers = set(called(*nodes))
+        for name in helpers - self._written.keys():
+            self._written[name] = self.written(self.functions[name])
+        own = frozenset(node.name for node in ir.walk(*nodes) if isinstance(node, ir.ToField))
+        return own.union(*(self._written[name] for name in helpers))
 
     def _recursive(self, key: Key, place: Place) -> ModelError:
         chain = [k[0].__name__ for k in self._running[self._running.index(key) + 1 :]]

@@ -171,7 +171,7 @@ def _logic(scope: Scope, node: ast.BoolOp, item: Callable[[Scope, ast.expr], ir.
     items = []
     for value in node.values:
         items.append(item(scope, value))
-        scope = scope.knowing(not_none(value, conjunction))
+        scope = scope.knowing(not_none(value, conjunction), items[-1])
     op = ir.LogicOp.AND if conjunction else ir.LogicOp.OR
     return ir.Logic(scope.place(node), ir.Bool(), op, tuple(items))
 
@@ -222,8 +222,8 @@ def not_none(test: ast.expr, outcome: bool) -> frozenset[str]:
 def conditional(scope: Scope, node: ast.IfExp, hint: ir.Type | None) -> ir.Expr:
     """`then if test else other`."""
     test = condition(scope, node.test)
-    then = scope.knowing(not_none(node.test, True)).expr(node.body, hint)
-    other = scope.knowing(not_none(node.test, False)).expr(node.orelse, hint or then.type)
+    then = scope.knowing(not_none(node.test, True), test).expr(node.body, hint)
+    other = scope.knowing(not_none(node.test, False), test).expr(node.orelse, hint or then.type)
     joined = ir.join(then.type, other.type)
     if joined is None:
         words = {"left": ir.describe(then.type), "right": ir.describe(other.type)}

@@ -13,6 +13,7 @@ from .. import ir
 from .convert import convert
 from .errors import mistake
 from .facts import Facts
+from .narrowing import reads_fields, reads_local
 from .source import place_of
 from .types import Annotations
 
@@ -62,6 +63,10 @@ class Session(Protocol):
         """The compiled function, for an owner and these types of arguments."""
         ...
 
+    def written(self, *nodes: ir.Node) -> frozenset[str]:
+        """The fields that these may assign, by themselves or through helpers."""
+        ...
+
 
 class Widened(Exception):
     """A local variable needs a wider type than it had when it was first assigned; the function is compiled again."""
@@ -88,13 +93,21 @@ class Scope:
         """A scope inside this one: what it adds is not seen outside."""
         return replace(self, locals=dict(self.locals))
 
-    def knowing(self, texts: frozenset[str]) -> Scope:
-        """This scope where these expressions are known not to be None; it shares the local variables."""
-        return replace(self, narrowed=self.narrowed | texts)
+    def knowing(self, texts: frozenset[str], test: ir.Expr) -> Scope:
+        """This scope behind a test that found these expressions not to be None; it shares the local variables."""
+        scope = replace(self, narrowed=self.narrowed | texts)
+        scope.forget_written(test)
+        return scope
 
-    def forget(self, text: str) -> None:
-        """What depends on an expression that was assigned to is no longer known."""
-        self.narrowed = frozenset(known for known in self.narrowed if text not in known)
+    def forget(self, name: str) -> None:
+        """What depends on a local variable that was assigned is no longer known."""
+        self.narrowed = frozenset(known for known in self.narrowed if not reads_local(known, name))
+
+    def forget_written(self, *nodes: ir.Node) -> None:
+        """What depends on the fields that these assign, or their helpers, is no longer known."""
+        if self.narrowed and (fields := self.session.written(*nodes)):
+            facts = self.session.facts
+            self.narrowed = frozenset(known for known in self.narrowed if not reads_fields(known, fields, facts))
 
     def place(self, node: ast.stmt | ast.expr | ast.arg | ast.keyword) -> Place:
         """Where a node stands."""
@@ -107,6 +120,7 @@ class Scope:
     def expr(self, node: ast.expr, hint: ir.Type | None = None) -> ir.Expr:
         """An expression of whatever type it has; the hint helps where the source does not say."""
         value = self.lower(self, node, hint)
+        self.forget_written(value)
         if isinstance(value.type, ir.OptionalT) and self.narrowed and ast.unparse(node) in self.narrowed:
             return ir.Unwrap(value.place, value.type.item, value)
         return value

@@ -51,18 +51,9 @@ def statement(scope: Scope, node: ast.stmt) -> Block:
     if meaning is None:
         raise outside(scope, node, _OUTSIDE.get(type(node), type(node).__name__))
     made = meaning(scope, node)
-    if scope.narrowed and not isinstance(node, ast.If | ast.For) and _may_write(scope, node):
-        scope.forget(f"{self_name(scope)}.")
+    if not isinstance(node, ast.If):  # what a branch assigns counts only if control comes out of it
+        scope.forget_written(*made)
     return made
-
-
-def _may_write(scope: Scope, node: ast.stmt) -> bool:
-    calls = [n.func for n in ast.walk(node) if isinstance(n, ast.Call) and isinstance(n.func, ast.Attribute)]
-    own = [c for c in calls if isinstance(c.value, ast.Name) and c.value.id == self_name(scope)]
-    return any(c.attr not in _LEAVE_FIELDS for c in own)
-
-
-_LEAVE_FIELDS = ("send", "broadcast", "disconnect", "members", "is_quorum", "domain", "sent", "under_way")
 
 
 def ends(body: Sequence[ir.Stmt]) -> bool:
@@ -91,9 +82,7 @@ def returns(body: Sequence[ir.Stmt]) -> bool:
 
 def _if(scope: Scope, node: ast.If) -> Block:
     test = condition(scope, node.test)
-    yes, no = scope.inner(), scope.inner()
-    yes.narrowed |= not_none(node.test, True)
-    no.narrowed |= not_none(node.test, False)
+    yes, no = (scope.knowing(not_none(node.test, outcome), test).inner() for outcome in (True, False))
     then, other = block(yes, node.body), block(no, node.orelse)
     _meet(scope, [branch for branch, body in ((yes, then), (no, other)) if not ends(body)] or [yes, no])
     return (ir.If(scope.place(node), test, then, other),)
@@ -110,21 +99,19 @@ def _for(scope: Scope, node: ast.For) -> Block:
     if node.orelse:
         raise outside(scope, node, "else after a loop")
     source, item = iterable(scope, node.iter)
-    for inside in (inner for each in node.body for inner in ast.walk(each)):
-        _forget_targets(scope, inside)
-    inner = scope.inner()
-    target = pattern(inner, node.target, item)
-    body = block(inner, node.body)
-    return (ir.For(scope.place(node), target, source, body),)
+    known = None
+    while known != scope.narrowed:  # once more if a round takes away what the next one was thought to know
+        known, inner = scope.narrowed, scope.inner()
+        loop = ir.For(scope.place(node), pattern(inner, node.target, item), source, block(inner, node.body))
+        _forget_assigned(scope, loop)
+    return (loop,)
 
 
-def _forget_targets(scope: Scope, node: ast.AST) -> None:
-    targets = node.targets if isinstance(node, ast.Assign) else [node.target] if isinstance(node, ast.AugAssign) else []
-    for target in targets:
-        for each in target.elts if isinstance(target, ast.Tuple) else [target]:
-            scope.forget(ast.unparse(each))
-    if isinstance(node, ast.stmt) and _may_write(scope, node):
-        scope.forget(f"{self_name(scope)}.")
+def _forget_assigned(scope: Scope, loop: ir.For) -> None:
+    scope.forget_written(loop)
+    for node in ir.walk(loop):
+        if isinstance(node, ir.ToLocal | ir.Pattern):
+            scope.forget(node.name)
 
 
 def _while(scope: Scope, node: ast.While) -> Block:

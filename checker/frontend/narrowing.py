@@ -1,0 +1,30 @@
+"""How long it stays known that an expression is not None: until something is assigned that it may depend on."""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Set
+from functools import cache
+
+from .facts import Facts, is_property
+
+
+def reads_local(text: str, name: str) -> bool:
+    """Whether an expression depends on a local variable."""
+    return any(isinstance(node, ast.Name) and node.id == name for node in _nodes(text))
+
+
+def reads_fields(text: str, fields: Set[str], facts: Facts) -> bool:
+    """Whether an expression may depend on one of these fields, whoever it asks: `self` may have other names.
+
+    A helper or a property may read any.
+    """
+    names = {node.attr for node in _nodes(text) if isinstance(node, ast.Attribute)}
+    calls = any(isinstance(node, ast.Call) for node in _nodes(text))
+    asks = any(is_property(cls, name) for cls in facts.fields for name in names - {"id", "peers"})
+    return calls or asks or not names.isdisjoint(fields)
+
+
+@cache
+def _nodes(text: str) -> tuple[ast.AST, ...]:
+    return tuple(ast.walk(ast.parse(text, mode="eval")))

@@ -1,0 +1,95 @@
+"""Values that may be None, and how long it is known that they are not."""
+
+from __future__ import annotations
+
+from quorate.models.language import Protocol, action, invariant, require, shared
+
+from .properties import Small
+from .shown import shows
+
+
+class Slot(Protocol):
+    held: Small | None = shared(None)
+    copy: Small | None = shared(0)
+
+    @action
+    def put(self, value: Small) -> None:
+        self.held = value
+
+    def clear(self) -> bool:
+        self.held = None
+        return True
+
+    def look(self) -> Small | None:
+        return self.held
+
+    @property
+    def seen(self) -> Small | None:
+        return self.held
+
+    @invariant
+    def copied(self) -> bool:
+        return self.copy is not None
+
+
+@shows("7 states, 26 steps, copied by induction")
+class StillKnown(Slot):
+    """Pairs have an order only if nothing in them may be None."""
+
+    def reset(self) -> None:
+        self.copy = 0
+
+    @action
+    def compare(self) -> None:
+        require(self.held is not None)
+        require(self.look() != 0)
+        for e in range(2):
+            self.reset()
+            self.copy = int((self.held, e) < (2, 0))
+
+
+@shows("8 states, 69 steps, copied after 2")
+class NoLongerKnown(Slot):
+    """Each action copies a None where none was before: who still relies on the guard fails instead."""
+
+    @action
+    def by_an_inherited_helper(self) -> None:
+        require(self.held is not None)
+        super().clear()
+        self.copy = self.held
+
+    @action
+    def in_a_test(self) -> None:
+        if self.held is not None and self.clear():
+            self.copy = self.held
+
+    @action
+    def in_an_expression(self) -> None:
+        require(self.held is not None)
+        _, self.copy = self.clear(), self.held
+
+    @action
+    def in_the_round_before(self) -> None:
+        require(self.held is not None)
+        for _ in range(2):
+            self.copy = self.held
+            self.clear()
+
+    @action
+    def of_a_local(self) -> None:
+        held = self.held
+        require(held is not None)
+        for _ in range(2):
+            self.copy, held = held, None
+
+    @action
+    def behind_a_helper(self) -> None:
+        require(self.look() is not None)
+        self.held = None
+        self.copy = self.look()
+
+    @action
+    def behind_a_property(self) -> None:
+        require(self.seen is not None)
+        self.held = None
+        self.copy = self.seen
