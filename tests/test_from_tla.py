@@ -14,7 +14,7 @@ PAGE = "docs/from-tla.md"
 WORDS = """from __future__ import annotations
 from dataclasses import replace
 from typing import Annotated
-from quorate.models.language import AtMost, Map, Protocol, Range, action, record, require, shared
+from quorate.models.language import AtMost, Map, Protocol, Range, action, only, record, require, shared
 """
 
 
@@ -50,7 +50,7 @@ def test_each_line_gives_what_is_shown(tmp_path: Path, monkeypatch: pytest.Monke
     monkeypatch.chdir(tmp_path)
     *_, sheet = blocks(PAGE, "python")
     steps = [step(number, does, then) for number, (_, does, then) in enumerate(lines())]
-    assert len(steps) == 30
+    assert len(steps) == 32
     Path("sheet.py").write_text(f"{WORDS}\n{sheet}    fresh: bool = shared(True)\n{''.join(steps)}")
     status, output = run("check", "sheet.py", "--exactly")
     assert status == 0, output

@@ -162,7 +162,12 @@ def _adds(value: ir.Expr, is_old: Callable[[ir.Expr], bool], rounds: Rounds) -> 
             sides = [(left, right)] + ([(right, left)] if op in _SYMMETRIC else [])
         case ir.Arithmetic(op=op, left=left, right=right) if op in (*_COMMUTES, ir.ArithmeticOp.SUBTRACT):
             sides = [(left, right)] + ([(right, left)] if op in _COMMUTES else [])
-        case ir.Logic(items=items) | ir.ExtremeOf(generators=[ir.Generator(iterable=ir.MakeSeq(items=items))]):
+        case (
+            ir.Logic(items=items)
+            | ir.ExtremeOf(
+                body=ir.Local(), generators=[ir.Generator(iterable=ir.MakeSeq(items=items), conditions=[])], key=None
+            )
+        ):
             new = [item for item in items if not is_old(item)]
             # `and` and `or` go no further than needed
             skipped = isinstance(value, ir.Logic) and any(map(rounds.acts, new))

@@ -8,7 +8,7 @@ import typing
 from collections.abc import Callable
 from types import MappingProxyType
 
-from ...models.language import Map, Process, rank
+from ...models.language import Map, Process, only, present, rank
 from .. import ir
 from .compare import check_order, check_positions
 from .comprehensions import (
@@ -44,15 +44,20 @@ def _count(least: int, most: int) -> str:
     return f"{least} to {most} arguments" if most < _MANY else f"at least {least} argument"
 
 
-def _each(scope: Scope, node: ast.expr) -> tuple[Scope, ast.expr | None, ir.Expr, tuple[ir.Generator, ...]]:
-    """What is handed to all, sum, max: its scope, the source of the body, the body and the generators."""
+Each = tuple[ir.Expr, tuple[ir.Generator, ...]]
+"""The body of a comprehension, and its generators."""
+
+
+def _each(scope: Scope, node: ast.expr) -> Each:
+    """What is handed to all, sum, max."""
     if isinstance(node, ast.GeneratorExp | ast.ListComp):
         inner, generators = generate(scope, node.generators)
-        return inner, node.elt, inner.expr(node.elt), generators
-    source, item = iterable(scope, node)
-    place = scope.place(node)
-    generator = ir.Generator(place, ir.Pattern(place, item, _ITEM), source, ())
-    return scope, None, ir.Local(place, item, _ITEM), (generator,)
+        return inner.expr(node.elt), generators
+    return _items_of(scope.place(node), *iterable(scope, node))
+
+
+def _items_of(place: ir.Place, source: ir.Expr, item: ir.Type, name: str = _ITEM) -> Each:
+    return ir.Local(place, item, name), (ir.Generator(place, ir.Pattern(place, item, name), source, ()),)
 
 
 def _quantified(quantifier: ir.Quantifier) -> Builtin:
@@ -62,7 +67,7 @@ def _quantified(quantifier: ir.Quantifier) -> Builtin:
             inner, generators = generate(scope, node.args[0].generators)
             body = condition(inner, node.args[0].elt)
         else:
-            _, _, body, generators = _each(scope, node.args[0])
+            body, generators = _each(scope, node.args[0])
             body = scope.as_type(body, ir.Bool(), quantifier.value)
         return ir.Quantified(scope.place(node), ir.Bool(), quantifier, body, generators)
 
@@ -71,43 +76,78 @@ def _quantified(quantifier: ir.Quantifier) -> Builtin:
 
 def _sum(scope: Scope, node: ast.Call, hint: ir.Type | None) -> ir.Expr:
     _arguments(scope, node, 1, 1)
-    _, _, body, generators = _each(scope, node.args[0])
+    body, generators = _each(scope, node.args[0])
     number = count(body) or scope.as_type(body, ir.Int(), "sum")
     return ir.Sum(scope.place(node), ir.Int(), number, generators)
 
 
+def _only(scope: Scope, node: ast.Call, hint: ir.Type | None) -> ir.Expr:
+    keywords = _arguments(scope, node, 1, 1, ("default",))
+    body, generators = _each(scope, node.args[0])
+    type_, body, default = _or_default(scope, body, keywords.get("default"))
+    return ir.OnlyOf(scope.place(node), type_, body, generators, default)
+
+
+def _or_default(scope: Scope, body: ir.Expr, given: ast.expr | None) -> tuple[ir.Type, ir.Expr, ir.Expr | None]:
+    """The type of what is an item or else the default, and both as values of it."""
+    default = None if given is None else scope.expr(given, body.type)
+    joined = default and ir.join(body.type, default.type)
+    if joined is None or default is None:
+        return body.type, body, default and scope.as_type(default, body.type, "default")
+    return joined, convert(body, joined) or body, convert(default, joined) or default
+
+
 def _extreme(extreme: ir.Extreme) -> Builtin:
     def lower(scope: Scope, node: ast.Call, hint: ir.Type | None) -> ir.Expr:
-        keywords = _arguments(scope, node, 1, _MANY, ("default",))
-        if len(node.args) > 1:
-            return _of_several(scope, node, extreme)
-        _, _, body, generators = _each(scope, node.args[0])
-        if isinstance(body.type, ir.OptionalT):
-            body = ir.Unwrap(body.place, body.type.item, body)
-        check_order(scope, node, body.type)
-        given = keywords.get("default")
-        default = None if given is None else scope.expr(given, body.type)
-        joined = body.type if default is None else ir.join(body.type, default.type)
-        if joined is None or default is None:
-            default = default and scope.as_type(default, body.type, "default")
-            return ir.ExtremeOf(scope.place(node), body.type, extreme, body, generators, default)
-        sides = [convert(side, joined) or side for side in (body, default)]
-        return ir.ExtremeOf(scope.place(node), joined, extreme, sides[0], generators, sides[1])
+        keywords = _arguments(scope, node, 1, _MANY, ("key",) if len(node.args) > 1 else ("key", "default"))
+        body, generators, key = _by_key(scope, node, keywords["key"]) if "key" in keywords else _by_value(scope, node)
+        check_order(scope, node, (key or body).type)
+        type_, body, default = _or_default(scope, body, keywords.get("default"))
+        return ir.ExtremeOf(scope.place(node), type_, extreme, body, generators, default, key)
 
     return lower
 
 
-def _of_several(scope: Scope, node: ast.Call, extreme: ir.Extreme) -> ir.Expr:
-    place = scope.place(node)
-    values = [scope.some(argument) for argument in node.args]
+Compared = tuple[ir.Expr, tuple[ir.Generator, ...], ir.Expr | None]
+"""What is handed to min or max: an item, where it comes from, and its key if it is not compared itself."""
+
+
+def _by_value(scope: Scope, node: ast.Call) -> Compared:
+    if len(node.args) > 1:
+        body, generators = _items_of(scope.place(node), *_several(scope, node, scope.some))
+    else:
+        body, generators = _each(scope, node.args[0])
+    if isinstance(body.type, ir.OptionalT):
+        body = ir.Unwrap(body.place, body.type.item, body)
+    return body, generators, None
+
+
+def _by_key(scope: Scope, node: ast.Call, key: ast.expr) -> Compared:
+    source, item = _several(scope, node, scope.expr) if len(node.args) > 1 else iterable(scope, node.args[0])
+    (name, asked), inner, place = _key_of(scope, key), scope.inner(), scope.place(node)
+    inner.forget(name)
+    inner.locals[name] = item
+    return *_items_of(place, source, item, name), inner.expr(asked)
+
+
+def _key_of(scope: Scope, key: ast.expr) -> tuple[str, ast.expr]:
+    """What a key calls an item, and what it makes of it; `key=f` is `lambda item: f(item)`."""
+    if not isinstance(key, ast.Lambda):
+        return _ITEM, ast.copy_location(ast.Call(key, [ast.copy_location(ast.Name(_ITEM), key)], []), key)
+    name = ast.unparse(key.args)
+    if not name.isidentifier() or name == "self":
+        raise scope.fail("wrong-arguments", key, function="a key", wanted="one item", actual=f"({name})")
+    return name, key.body
+
+
+def _several(scope: Scope, node: ast.Call, lower: Callable[[ast.expr], ir.Expr]) -> tuple[ir.Expr, ir.Type]:
+    """The arguments of a call as a sequence, and the type of its items."""
+    values = [lower(argument) for argument in node.args]
     item = ir.join_all([value.type for value in values])
     if item is None:
         words = {"left": ir.describe(values[0].type), "right": ir.describe(values[-1].type)}
         raise scope.fail("no-common-type", node, **words)
-    check_order(scope, node, item)
-    source = ir.MakeSeq(place, ir.SeqT(item), tuple(convert(value, item) or value for value in values))
-    generator = ir.Generator(place, ir.Pattern(place, item, _ITEM), source, ())
-    return ir.ExtremeOf(place, item, extreme, ir.Local(place, item, _ITEM), (generator,), None)
+    return ir.MakeSeq(scope.place(node), ir.SeqT(item), tuple(convert(value, item) or value for value in values)), item
 
 
 def _len(scope: Scope, node: ast.Call, hint: ir.Type | None) -> ir.Expr:
@@ -248,6 +288,25 @@ def _field(scope: Scope, type_: ir.RecordT, keyword: ast.keyword) -> ir.Expr:
     return scope.of(keyword.value, type_.item(name) or ir.Never(), f"{name} of {type_}")
 
 
+def _present(scope: Scope, node: ast.Call, hint: ir.Type | None) -> ir.Expr:
+    """A call of a helper with a guard, so that all that is known of those holds of it; it stands where the call is."""
+    _arguments(scope, node, 1, 1)
+    value = scope.expr(node.args[0])
+    if isinstance(value.type, ir.NoneT):
+        raise scope.fail("type-mismatch", node, name="present", wanted="what may have a value", actual="None")
+    if not isinstance(value.type, ir.OptionalT):
+        return value
+    guard = scope.session.adopted(_unless_none(scope.place(node), value.type))
+    return ir.Call(guard.place, guard.returns, (guard.name,), None, (value,))
+
+
+def _unless_none(place: ir.Place, type_: ir.OptionalT) -> ir.Function:
+    value = ir.Local(place, type_, "value")
+    there = ir.Not(place, ir.Bool(), ir.Equal(place, ir.Bool(), value, ir.Literal(place, type_, None)))
+    body = ir.Require(place, there), ir.Return(place, ir.Unwrap(place, type_.item, value))
+    return ir.Function(place, "present", None, (ir.Variable(place, value.name, type_),), type_.item, body)
+
+
 def _cast(scope: Scope, node: ast.Call, hint: ir.Type | None) -> ir.Expr:
     _arguments(scope, node, 2, 2)
     return scope.expr(node.args[1], hint)
@@ -275,6 +334,8 @@ BUILTINS: MappingProxyType[object, Builtin] = MappingProxyType(
         int: _int,
         Map: _map,
         rank: _rank,
+        only: _only,
+        present: _present,
         dataclasses.replace: _replace,
         typing.cast: _cast,
     }

@@ -88,7 +88,7 @@ def _is_in_order(node: ir.Node) -> bool:
     return places == sorted(places)
 
 
-_GENERATED = (ir.Quantified, ir.Sum, ir.ExtremeOf, ir.SetOf, ir.SeqOf, ir.MapOf)
+_GENERATED = (ir.Quantified, ir.Sum, ir.ExtremeOf, ir.OnlyOf, ir.SetOf, ir.SeqOf, ir.MapOf)
 
 
 def _foreign(program: ir.Program) -> Iterator[ModelError]:

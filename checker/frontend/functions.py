@@ -44,6 +44,7 @@ class Compiler:
         self._taken: set[str] = set()
         self._failed: set[Key] = set()
         self._running: list[Key] = []
+        self._adopted: dict[ir.Function, str] = {}
         self._written: dict[str, frozenset[str]] = {}
 
     # -- what a function takes -------------------------------------------------------------------------------------
@@ -120,6 +121,13 @@ class Compiler:
             self._running.pop()
             if key not in self._names:
                 self._failed.add(key)
+
+    def adopted(self, function: ir.Function) -> ir.Function:
+        """A function that has no source of its own as one of the program, under a name that no other has."""
+        if function not in self._adopted:
+            name = self._adopted[function] = self._unique(function.name, self._running[-1][0].__name__)
+            self.functions[name] = function.replaced(name=name)
+        return self.functions[self._adopted[function]]
 
     def written(self, *nodes: ir.Node) -> frozenset[str]:
         """The fields that these may assign, by themselves or through helpers."""

@@ -20,7 +20,7 @@ AGAIN = frozenset(("range", "sorted"))
 ONCE = frozenset(("reversed", "enumerate", "zip"))
 """What is empty once somebody has gone through it."""
 
-_THROUGH = frozenset(("tuple", "frozenset", "sorted", "enumerate", "zip", "sum", "min", "max", "any", "all"))
+_THROUGH = frozenset(("tuple", "frozenset", "sorted", "enumerate", "zip", "sum", "min", "max", "any", "all", "only"))
 _COMPREHENSIONS = (ast.GeneratorExp, ast.ListComp, ast.SetComp, ast.DictComp)
 
 

@@ -10,6 +10,7 @@ from .. import ir
 from .errors import mistake
 from .listings import Lister, Listing, merged, singles, statements, unordered
 from .loops import assigned_once, other_selves, pattern_names, tells_apart, unsafe
+from .ties import may_tie
 
 
 @dataclass(frozen=True)
@@ -138,6 +139,8 @@ class OrderAnalysis:
                 self.report(expr.place, source, "keep a set, or sort what has an order")
         if isinstance(expr, ir.MapOf):
             self._keys(expr)
+        if isinstance(expr, ir.ExtremeOf) and expr.key is not None:
+            self._ties(expr, expr.key)
         for child in ir.children(expr):
             if isinstance(child, ir.Generator):
                 self.expr(child.iterable, True)
@@ -158,6 +161,15 @@ class OrderAnalysis:
             if _varies(made.value) and not tells_apart(made.key, generator, again):
                 for source in self.lister.listing(generator.iterable).sources:
                     self.report(made.place, source, "give each item a key of its own")
+
+    def _ties(self, made: ir.ExtremeOf, key: ir.Expr) -> None:
+        """Of two items with the best key the first one is taken."""
+        (generator,) = made.generators
+        if may_tie(key, generator.target, self.lister.names_in):
+            best = f"best = {made.extreme.value}(KEY for x in ...)"
+            advice = f"let the key tell all items apart, or write {best}, then only(x for x in ... if KEY == best)"
+            for source in self.lister.listing(generator.iterable).sources:
+                self.report(made.place, source, advice)
 
 
 def _goes_through(expr: ir.Expr, part: ir.Expr) -> bool:

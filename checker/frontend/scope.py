@@ -63,6 +63,10 @@ class Session(Protocol):
         """The compiled function, for an owner and these types of arguments."""
         ...
 
+    def adopted(self, function: ir.Function) -> ir.Function:
+        """A function that has no source of its own as one of the program, under a name that no other has."""
+        ...
+
     def written(self, *nodes: ir.Node) -> frozenset[str]:
         """The fields that these may assign, by themselves or through helpers."""
         ...

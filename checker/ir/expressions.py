@@ -455,9 +455,21 @@ class Extreme(Enum):
 
 
 class ExtremeOf(Expr):
-    """`max(body for ...)`, or the default, which is computed in any case; a model error when there is neither."""
+    """`max(body for ...)`, or the default, which is computed in any case; a model error when there is neither.
+
+    With a `key` it is the body of the first round in which that is greatest.
+    """
 
     extreme: Extreme
+    body: Expr
+    generators: tuple[Generator, ...]
+    default: Expr | None
+    key: Expr | None = None
+
+
+class OnlyOf(Expr):
+    """`only(body for ...)`, or the default, which is computed in any case; a model error for neither, or several."""
+
     body: Expr
     generators: tuple[Generator, ...]
     default: Expr | None

@@ -183,9 +183,9 @@ def _slice(e: ir.Slice) -> str:
     return f"{show_expr(e.value)}[{lo}:{hi}]"
 
 
-def _extreme(e: ir.ExtremeOf) -> str:
-    default = "" if e.default is None else f", default={show_expr(e.default)}"
-    return f"{e.extreme.value}({_generated(show_expr(e.body), e.generators)}{default})"
+def _picked(word: str, e: ir.ExtremeOf | ir.OnlyOf, key: ir.Expr | None = None) -> str:
+    named = "".join(f", {name}={show_expr(given)}" for name, given in (("key", key), ("default", e.default)) if given)
+    return f"{word}({_generated(show_expr(e.body), e.generators)}{named})"
 
 
 def _call(e: ir.Call) -> str:
@@ -257,7 +257,8 @@ EXPRESSIONS: MappingProxyType[type[ir.Expr], Callable[[Any], str]] = MappingProx
         ir.ToSeq: _function_of("seq"),
         ir.Quantified: lambda e: f"{e.quantifier.value}({_generated(show_expr(e.body), e.generators)})",
         ir.Sum: lambda e: f"sum({_generated(show_expr(e.body), e.generators)})",
-        ir.ExtremeOf: _extreme,
+        ir.ExtremeOf: lambda e: _picked(e.extreme.value, e, e.key),
+        ir.OnlyOf: lambda e: _picked("only", e),
         ir.SetOf: lambda e: f"{{{_generated(show_expr(e.body), e.generators)}}}",
         ir.SeqOf: lambda e: f"[{_generated(show_expr(e.body), e.generators)}]",
         ir.MapOf: lambda e: f"{{{_generated(f'{show_expr(e.key)}: {show_expr(e.value)}', e.generators)}}}",

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from itertools import combinations, product, zip_longest
 from types import MappingProxyType
 from typing import Any
@@ -131,7 +132,13 @@ def _choose_total(test: Formula, then: v.Total, other: v.Total) -> v.Total:
 
 
 def _choose_actor(test: Formula, then: v.Actor, other: v.Actor) -> v.Actor:
-    return v.Actor(then.world, choose(test, then.ref, other.ref))
+    """One may be a process before a step, and the other one after it."""
+    world, others = then.world, other.world.processes
+    if world.processes is not others:
+        ones = world.processes.items()
+        both = {ref: {name: choose(test, one[name], others[ref][name]) for name in one} for ref, one in ones}
+        world = replace(world, processes=both)
+    return v.Actor(world, choose(test, then.ref, other.ref))
 
 
 _CHOICES: MappingProxyType[type, Callable[[Formula, Any, Any], Value]] = MappingProxyType(

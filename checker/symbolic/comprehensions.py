@@ -96,18 +96,44 @@ def _sum(f: Frame, e: ir.Sum) -> Value:
 
 def _extreme(f: Frame, e: ir.ExtremeOf) -> Value:
     default = None if e.default is None else f.value(e.default)
-    found = [(frame, round_, frame.value(e.body)) for frame, round_ in _ways(f, e.generators)]
-    if any(round_.variables for _, round_, _ in found):
-        return _defined_extreme(f, e, [(r, value) for _, r, value in found], default)
+    if e.key is not None:
+        keyed = [(guard, frame.value(e.key), frame.value(e.body)) for frame, guard in _bounded(f, e)]
+        return _best(f, e, keyed, default)
+    found = [(round_, frame.value(e.body)) for frame, round_ in _ways(f, e.generators)]
+    if any(round_.variables for round_, _ in found):
+        return _defined_extreme(f, e, found, default)
+    return _best(f, e, [(round_.guard, value, value) for round_, value in found], default)
+
+
+def _best(f: Frame, e: ir.ExtremeOf, found: list[tuple[Formula, Value, Value]], default: Value) -> Value:
+    """The first item whose key is the extreme; of each, `found` has whether it is there, its key, and itself."""
     best: Value = None
+    kept: Value = None
     there: Formula = False
-    for _, round_, value in found:
-        best = value if best is None else choose(_replaces(e.extreme, round_.guard, there, value, best), value, best)
-        there = disj(there, round_.guard)
+    for guard, key, item in found:
+        replaces = best is None or _replaces(e.extreme, guard, there, key, best)
+        best = choose(replaces, key, best)
+        kept = best if e.key is None else choose(replaces, item, kept)
+        there = disj(there, guard)
+    return _or_default(f, e, there, kept, default)
+
+
+def _only(f: Frame, e: ir.OnlyOf) -> Value:
+    default = None if e.default is None else f.value(e.default)
+    kept: Value = None
+    there: Formula = False
+    for frame, guard in _bounded(f, e):
+        kept = choose(guard, frame.value(e.body), kept)
+        f.fail_unless(neg(conj(there, guard)))
+        there = disj(there, guard)
+    return _or_default(f, e, there, kept, default)
+
+
+def _or_default(f: Frame, e: ir.Expr, there: Formula, kept: Value, default: Value) -> Value:
     if default is None:
         f.fail_unless(there)
-        return anything(f, e.type) if best is None else best
-    return choose(there, best, default)
+        return anything(f, e.type) if kept is None else kept
+    return choose(there, kept, default)
 
 
 def _replaces(extreme: ir.Extreme, guard: Formula, there: Formula, value: Value, best: Value) -> Formula:
@@ -210,6 +236,7 @@ COMPREHENSIONS: MappingProxyType[type[ir.Expr], Callable[[Frame, Any], Value]] =
         ir.Quantified: _quantified,
         ir.Sum: _sum,
         ir.ExtremeOf: _extreme,
+        ir.OnlyOf: _only,
         ir.SetOf: _set_of,
         ir.SeqOf: _seq_of,
         ir.MapOf: _map_of,

@@ -10,7 +10,7 @@ from typing import Any
 
 import z3
 
-from ...models.language import Place, rank
+from ...models.language import Place, Process, rank
 from .. import ir
 from ..ir import types as t
 from . import order
@@ -319,6 +319,21 @@ def _unwrap(f: Frame, e: ir.Unwrap) -> Value:
 
 def anything(f: Frame, type_: t.Type) -> Value:
     """Some value of a type, where it does not matter which: the model fails there."""
+    match type_:
+        case t.ProcessT(classes=classes):
+            return v.Actor(f.world, anything(f, t.RefT(classes[0])))
+        case t.TupleT(items=items) | t.RecordT(items=items):
+            return v.Product(tuple(anything(f, item) for item in items))
+        case t.SentT(message=message):
+            return anything(f, t.TupleT((t.RefT(Process), t.RefT(Process), message)))
+        case t.OptionalT():
+            return v.Maybe(False, None)
+        case t.SeqT():
+            return v.Sequence(v.constant(0), ())
+        case t.SetT():
+            return v.Listing(())
+        case t.Int(lo=None, hi=None):
+            return v.constant(0)
     round_ = next(iter(everything(f.setting, type_)))
     f.effects.defined.append(True if not round_.variables else round_.guard)
     return round_.item

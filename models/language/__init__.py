@@ -22,6 +22,7 @@ from .marks import (
     invariant,
     knows_decision,
     lemma,
+    present,
     quorum,
     receive,
     require,
@@ -35,7 +36,7 @@ from .process import Process
 from .protocol import Cluster, Faults, Has, Invariants, Member, Protocol, Sent, StepInvariants, cluster
 from .records import message, record
 from .sizes import Figures, Size, Sizes
-from .values import Map, Ref, Symbol, every, rank
+from .values import Map, Ref, Symbol, every, only, rank
 
 __all__ = [
     "AtMost",
@@ -83,7 +84,9 @@ __all__ = [
     "knows_decision",
     "lemma",
     "message",
+    "only",
     "parameter",
+    "present",
     "quorum",
     "rank",
     "receive",

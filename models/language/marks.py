@@ -1,4 +1,4 @@
-"""The decorators that say what a method or a function is for, and the guard."""
+"""The decorators that say what a method or a function is for, and the guards."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ from enum import Enum
 from typing import Any, TypeVar
 
 F = TypeVar("F", bound=Callable[..., Any])
+T = TypeVar("T")
 
 
 class Mark(Enum):
@@ -222,3 +223,13 @@ def require(condition: bool) -> None:
     """The guard: unless `condition` is true, the step does not exist."""
     if not condition:
         raise Disabled
+
+
+def present(value: T | None) -> T:
+    """A guard with a value: `holder = present(self.holder)`; if that is None, the step does not exist.
+
+    It is `require(value is not None)` in a form from which a type checker learns it, too.
+    """
+    if value is None:
+        raise Disabled
+    return value

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
-from typing import Any, ClassVar, Generic, TypeVar, cast, final
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any, ClassVar, Generic, TypeVar, cast, final, overload
+
+from .errors import ModelError
 
 P_co = TypeVar("P_co", covariant=True)
 K = TypeVar("K")
 V = TypeVar("V")
+D = TypeVar("D")
 S = TypeVar("S", bound="Symbol")
 
 
@@ -127,3 +130,28 @@ class Every:
 def every(value: V) -> Map[Any, V]:
     """The default of a map field that has this value for each key: `volatile(every(1))`."""
     return cast(Map[Any, V], Every(value))
+
+
+_NO_DEFAULT = object()
+
+
+@overload
+def only(items: Iterable[V], /) -> V: ...
+@overload
+def only(items: Iterable[V], /, *, default: D) -> V | D: ...
+def only(items: Iterable[object], /, *, default: object = _NO_DEFAULT) -> object:
+    """The one item that there is: `only(vote for vote in self.votes if vote.ballot == highest)`.
+
+    It needs no order, and so keeps symmetry. Equal items count as often as they occur: make a set of those that should
+    not. Errors: several items are a model error, and so is none unless there is a `default`.
+    """
+    found = tuple(items)
+    if len(found) > 1 or (not found and default is _NO_DEFAULT):
+        several = "narrow the condition, or make the choice a parameter of an @action: the checker tries each"
+        raise ModelError(
+            "not-only-one",
+            f"only(...) finds {len(found) or 'no'} items",
+            because="it claims that there is exactly one",
+            instead=several if found else "guard the step, or write only(..., default=None)",
+        )
+    return found[0] if found else default

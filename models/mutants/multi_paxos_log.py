@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Annotated
 
-from ..language import Map, Range, Ref, every, require, volatile
+from ..language import Map, Range, Ref, every, present, require, volatile
 from ..paxos import Ballot, LastBallot, Value
 from ..paxos._state_machine import Command, Commit, Slot
 from ..paxos.multi_paxos import MultiPaxos, Prepare, Promise, Replica, Vote
@@ -22,10 +22,9 @@ class CommitsOwnVote(Replica):
     """A replica executes what it voted for in an earlier ballot, when a later one has decided the slot otherwise."""
 
     def on_commit(self, m: Commit) -> None:
-        vote = self.votes[m.slot]
-        require(self.decided[m.slot] is None and vote is not None)
-        if vote is not None:
-            self.decide(m.slot, vote.command)
+        require(self.decided[m.slot] is None)
+        vote = present(self.votes[m.slot])
+        self.decide(m.slot, vote.command)
 
 
 @source(f"{MODERATE}, on leaders: pmax picks the proposal of the highest ballot for each slot")

@@ -1,6 +1,17 @@
 """Small models that show each feature of the language once, for every engine."""
 
-from . import assumptions, control, faults, networks, optionals, properties, symmetry, values
+from . import assumptions, control, faults, networks, optionals, picking, properties, symmetry, values
 from .shown import ZOO
 
-__all__ = ["ZOO", "assumptions", "control", "faults", "networks", "optionals", "properties", "symmetry", "values"]
+__all__ = [
+    "ZOO",
+    "assumptions",
+    "control",
+    "faults",
+    "networks",
+    "optionals",
+    "picking",
+    "properties",
+    "symmetry",
+    "values",
+]

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from quorate.models.language import Protocol, action, invariant, require, shared
+from quorate.models.language import Protocol, action, invariant, present, require, shared
 
 from .properties import Small
 from .shown import shows
@@ -93,3 +93,22 @@ class NoLongerKnown(Slot):
         require(self.seen is not None)
         self.held = None
         self.copy = self.seen
+
+
+@shows("11 states, 67 steps, copied by induction")
+class Present(Slot):
+    """A guard only where Python comes to it, also behind an assignment; 0 is there."""
+
+    @action
+    def take(self) -> None:
+        self.copy = present(self.held)
+
+    @action
+    def swap(self) -> None:
+        self.held, self.copy = self.copy, self.held
+        self.copy = 2 - present(self.copy)
+
+    @action
+    def perhaps(self, wanted: bool) -> None:
+        require(self.copy == 0 or present(self.look()) > 0)
+        self.copy = present(self.held) if wanted else 1

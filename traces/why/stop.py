@@ -33,8 +33,8 @@ class Stop(NamedTuple):
 
 
 def explain_guard(disabled: BaseException) -> Stop | None:
-    """The `require` that was not met, None if it cannot be found."""
-    return _stop(disabled, lambda node: isinstance(node, ast.Call) and _condition(node) is not None)
+    """The `require` or `present` that was not met, None if it cannot be found."""
+    return _stop(disabled, lambda node: any(_argument(node, word) for word in ("require", "present")))
 
 
 def explain_assertion(failure: AssertionError) -> Stop | None:
@@ -63,6 +63,8 @@ def _with_message(reason: Reason, message: str) -> Reason:
 def _raised(cause: BaseException) -> str:
     if isinstance(cause, semantics.Stray):
         return f"{cause.where} becomes {show(cause.value)}, which is not {cause.domain}"
+    if isinstance(cause, language.ModelError):
+        return cause.what
     return f"{type(cause).__name__}: {cause}" if str(cause) else type(cause).__name__
 
 
@@ -100,15 +102,19 @@ def _innermost(scope: Scope, line: int, column: int, wanted: Callable[[ast.AST],
 
 
 def _because(node: ast.expr | ast.stmt, scope: Scope) -> tuple[Reason, ...]:
-    condition = node.test if isinstance(node, ast.Assert) else _condition(node)
+    if absent := _argument(node, "present"):
+        text = scope.source.segment(absent)
+        return (Reason(f"{text} is not None", shown_path(scope.source.file), absent.lineno, ((text, "None"),)),)
+    condition = node.test if isinstance(node, ast.Assert) else _argument(node, "require")
     try:
         return () if condition is None else tuple(blame(condition, scope, False))
     except Exception:
         return ()
 
 
-def _condition(node: ast.AST) -> ast.expr | None:
+def _argument(node: ast.AST, word: str) -> ast.expr | None:
+    """What a node gives to a word of the language, if it is a call of that."""
     match node:
-        case ast.Call(func=ast.Name(id="require"), args=[condition]):
-            return condition
+        case ast.Call(func=ast.Name(id=name), args=[argument]) if name == word:
+            return argument
     return None

@@ -208,12 +208,20 @@ def _quantified(f: Frame, e: ir.Quantified) -> bool:
 
 def _extreme(f: Frame, e: ir.ExtremeOf) -> Any:
     default = None if e.default is None else f.value(e.default)
-    found = list(_bodies(f, e))
+    found = [(inner.value(e.key or e.body), inner.value(e.body)) for inner in _each(f, e.generators)]
     if not found and e.default is None:
         raise _mistake("empty-extreme", f"{e.extreme.value} of nothing has no value", e.place)
     if not found:
         return default
-    return min(found) if e.extreme is ir.Extreme.LEAST else max(found)
+    return (min if e.extreme is ir.Extreme.LEAST else max)(found, key=operator.itemgetter(0))[1]
+
+
+def _only(f: Frame, e: ir.OnlyOf) -> Any:
+    default = [] if e.default is None else [f.value(e.default)]
+    found = list(_bodies(f, e)) or default
+    if len(found) != 1:
+        raise _mistake("not-only-one", f"there are {len(found)} items", e.place)
+    return found[0]
 
 
 def _map_of(f: Frame, e: ir.MapOf) -> Any:
@@ -284,6 +292,7 @@ EXPRESSIONS: MappingProxyType[type[ir.Expr], Callable[[Frame, Any], Any]] = Mapp
         ir.Quantified: _quantified,
         ir.Sum: lambda f, e: sum(_bodies(f, e)),
         ir.ExtremeOf: _extreme,
+        ir.OnlyOf: _only,
         ir.SetOf: lambda f, e: frozenset(_bodies(f, e)),
         ir.SeqOf: lambda f, e: tuple(_bodies(f, e)),
         ir.MapOf: _map_of,

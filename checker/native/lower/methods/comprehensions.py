@@ -170,39 +170,62 @@ def _sum(f: Frame, e: ir.Sum) -> Value:
     return number(total, min(ends) * MOST_SUMMED, max(ends) * MOST_SUMMED, (None, None))
 
 
-# -- least and greatest ----------------------------------------------------------------------------------------------
+# -- the least, greatest, only one -----------------------------------------------------------------------------------
 
 
 def _extreme(f: Frame, e: ir.ExtremeOf) -> Value:
     default = None if e.default is None else flat(f, f.value(e.default))
-    few = _of_few(f, e) or _of_known(f, e, default)
-    if few is not None:
-        return few
-    rep = _body_rep(f, e.generators, e.body)
-    if rep is None:
-        if default is None:
-            f.writer.stop_unless(0, FAILED)
-            return nothing_of(f, e.type)
-        return default
-    kept = rep if default is None else alike_reps(f, rep, default.rep)
-    start = (0,) * kept.cells if default is None else flat(f, default, kept).cells
-    names = tuple(f.writer.variable(cell) for cell in start)
-    seen = f.writer.variable(0)
-    through(f, e.generators, lambda g: _better(g, e, kept, names, seen))
-    if default is None:
-        f.writer.stop_unless(seen, FAILED)
-    return Flat(kept, names)
+    if e.key is None:
+        return _of_few(f, e) or _of_known(f, e, default) or _picked(f, e, default, partial(_better, e, None))
+    rep = _body_rep(f, e.generators, e.key)
+    best = rep and Flat(rep, tuple(f.writer.variable(0) for _ in range(rep.cells)))
+    return _picked(f, e, default, partial(_better, e, best))
 
 
-def _better(f: Frame, e: ir.ExtremeOf, rep: Rep, names: Sequence[str], seen: str) -> None:
-    one = flat(f, f.value(e.body), rep)
-    one = Flat(rep, tuple(f.writer.named(cell) for cell in one.cells))
-    best = Flat(rep, tuple(names))
-    a, b = (one, best) if e.extreme is ir.Extreme.LEAST else (best, one)
+def _only(f: Frame, e: ir.OnlyOf) -> Value:
+    def take(g: Frame, one: Flat, kept: Flat, seen: str) -> None:
+        g.writer.stop_unless(negation(seen), FAILED)
+        _keep(g, one, kept)
+
+    return _picked(f, e, None if e.default is None else flat(f, f.value(e.default)), take)
+
+
+Take = Callable[[Frame, Flat, Flat, str], None]
+"""Writes one round, given its item, the variables of the item that is kept, and one that says if any was seen."""
+
+
+def _picked(f: Frame, e: ir.ExtremeOf | ir.OnlyOf, default: Flat | None, take: Take) -> Value:
+    """The item that is kept after all rounds, or the default."""
+    found = _body_rep(f, e.generators, e.body)
+    if found is None:
+        f.writer.stop_unless(int(default is not None), FAILED)
+        return default or nothing_of(f, e.type)
+    rep = found if default is None else alike_reps(f, found, default.rep)
+    start = (0,) * rep.cells if default is None else flat(f, default, rep).cells
+    kept, seen = Flat(rep, tuple(f.writer.variable(cell) for cell in start)), f.writer.variable(0)
+
+    def leaf(g: Frame) -> None:
+        take(g, _named(g, flat(g, g.value(e.body), rep)), kept, seen)
+        g.writer.set(seen, 1)
+
+    through(f, e.generators, leaf)
+    f.writer.stop_unless(seen if default is None else 1, FAILED)
+    return kept
+
+
+def _better(e: ir.ExtremeOf, best: Flat | None, f: Frame, one: Flat, kept: Flat, seen: str) -> None:
+    """Keep an item that is better than all before it; `best` are the variables of the key, if there is one."""
+    new, old = (_named(f, flat(f, f.value(e.key), best.rep)), best) if e.key and best else (one, kept)
+    a, b = (new, old) if e.extreme is ir.Extreme.LEAST else (old, new)
     with f.writer.under(f"if not {seen} or {before(f, a, b, True)}:"):
-        for name, cell in zip(names, one.cells, strict=True):
-            f.writer.set(name, cell)
-    f.writer.set(seen, 1)
+        _keep(f, one, kept)
+        if best:
+            _keep(f, new, best)
+
+
+def _keep(f: Frame, value: Flat, variables: Flat) -> None:
+    for name, cell in zip(variables.cells, value.cells, strict=True):
+        f.writer.set(str(name), cell)
 
 
 def _of_known(f: Frame, e: ir.ExtremeOf, default: Flat | None) -> Value | None:
@@ -366,6 +389,7 @@ EXPRESSIONS: MappingProxyType[type[ir.Expr], Meaning] = MappingProxyType(
         ir.Quantified: _quantified,
         ir.Sum: _sum,
         ir.ExtremeOf: _extreme,
+        ir.OnlyOf: _only,
         ir.SetOf: _set_of,
         ir.SeqOf: _seq_of,
         ir.MapOf: _map_of,

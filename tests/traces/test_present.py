@@ -1,0 +1,16 @@
+"""`present` is a guard, and is told as one where it stops a step."""
+
+from quorate.models.semantics import Kind, Outcome, Step, System
+from quorate.traces.missing import missing
+
+from ..zoo.optionals import Present
+
+
+def test_it_is_said_what_is_none() -> None:
+    system = System(Present())
+    ((_, first),) = system.initial()
+    assert isinstance(first, Outcome)
+    guard = missing(system, first.state, Step(Kind.ACTION, "take")).guard
+    assert guard is not None
+    assert guard.statement == "present(self.held)"
+    assert [(r.expression, r.bindings) for r in guard.because] == [("self.held is not None", (("self.held", "None"),))]
