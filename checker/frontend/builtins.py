@@ -91,7 +91,7 @@ def _only(scope: Scope, node: ast.Call, hint: ir.Type | None) -> ir.Expr:
 def _or_default(scope: Scope, body: ir.Expr, given: ast.expr | None) -> tuple[ir.Type, ir.Expr, ir.Expr | None]:
     """The type of what is an item or else the default, and both as values of it."""
     default = None if given is None else scope.expr(given, body.type)
-    joined = default and ir.join(body.type, default.type)
+    joined = None if default is None else ir.join(body.type, default.type)
     if joined is None or default is None:
         return body.type, body, default and scope.as_type(default, body.type, "default")
     return joined, convert(body, joined) or body, convert(default, joined) or default

@@ -178,7 +178,7 @@ def _extreme(f: Frame, e: ir.ExtremeOf) -> Value:
     if e.key is None:
         return _of_few(f, e) or _of_known(f, e, default) or _picked(f, e, default, partial(_better, e, None))
     rep = _body_rep(f, e.generators, e.key)
-    best = rep and Flat(rep, tuple(f.writer.variable(0) for _ in range(rep.cells)))
+    best = None if rep is None else Flat(rep, tuple(f.writer.variable(0) for _ in range(rep.cells)))
     return _picked(f, e, default, partial(_better, e, best))
 
 
