@@ -9,8 +9,20 @@ from typing import NamedTuple
 
 from ...models.language import Fifo
 from .. import ir
-from ..ir.reach import called, reached, reached_functions
-from .accumulate import Key, Rounds, Write, accumulates, is_own, key_of, reads, rounds_of, values_in
+from ..ir.reach import reached
+from .accumulate import (
+    Key,
+    Rounds,
+    Write,
+    accumulates,
+    is_own,
+    key_of,
+    own_slot,
+    reads,
+    rounds_of,
+    values_in,
+    with_extremes,
+)
 
 
 def pattern_names(pattern: ir.Pattern) -> Iterator[str]:
@@ -46,7 +58,7 @@ def unsafe(
 
     `known` are the locals that there are before it, `selves` other names of `self`.
     """
-    nodes = list(ir.walk(*loop.body))
+    nodes = _nodes(program, loop.body)
     unique = frozenset(_unique(loop)) - _assigned(nodes)
     helpers = [(n.place, inside) for n in nodes if isinstance(n, ir.Call) for inside in _inside(program, n, unique)]
     writes = [w for w in _writes(nodes, unique) if isinstance(w.target, ir.ToField) or w.target.name in known]
@@ -67,12 +79,15 @@ Inside = tuple[list[ir.Node], frozenset[str]]
 
 def _inside(program: ir.Program, call: ir.Call, unique: frozenset[str]) -> Iterator[Inside]:
     """The nodes of each function that a call leads to, and its parameters that differ from round to round."""
-    found = {f.name: (f, list(ir.walk(*f.body))) for f in reached_functions(program, *call.functions)}
-    again = set(called(*(f for f, _ in found.values())))
-    for name, (function, nodes) in found.items():
-        direct = name in call.functions and name not in again
-        pairs = zip(function.parameters, call.arguments, strict=False) if direct else ()
-        yield nodes, frozenset(p.name for p, a in pairs if is_own(a, unique)) - _assigned(nodes)
+    for function in map(program.functions.__getitem__, call.functions):
+        nodes, pairs = _nodes(program, function.body), zip(function.parameters, call.arguments, strict=False)
+        own = frozenset(p.name for p, a in pairs if is_own(a, unique)) - _assigned(nodes)
+        yield nodes, own
+        yield from (inside for n in nodes if isinstance(n, ir.Call) for inside in _inside(program, n, own))
+
+
+def _nodes(program: ir.Program, body: Sequence[ir.Stmt]) -> list[ir.Node]:
+    return list(ir.walk(*with_extremes(body, partial(_acts, program))))
 
 
 def _assigned(nodes: Iterable[ir.Node]) -> frozenset[str]:
@@ -110,10 +125,7 @@ def _unique(loop: ir.For | ir.Generator) -> Iterator[str]:
 
 def tells_apart(key: ir.Expr, generator: ir.Generator, again: Set[str]) -> bool:
     """Whether two rounds of a generator never give the same key; the names in `again` are given to something else."""
-    match key:
-        case ir.MakeTuple(items=items) | ir.MakeRecord(items=items):
-            return any(tells_apart(item, generator, again) for item in items)
-    return is_own(key, frozenset(_unique(generator)) - again)
+    return own_slot(key, frozenset(_unique(generator)) - again) is not None
 
 
 def _exposed(nodes: Iterable[ir.Node], rounds: Rounds) -> Iterator[ir.Place]:
