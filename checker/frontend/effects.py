@@ -23,7 +23,7 @@ def effects(program: ir.Program, *names: str) -> Iterator[Effect]:
 
 def check_effects(program: ir.Program) -> Iterator[ModelError]:
     """Properties only look; history variables write only ghost fields of the protocol."""
-    for prop in program.properties:
+    for prop in (*program.properties, *program.assumptions):
         names = [prop.function, *([prop.witness] if prop.witness else [])]
         yield from _pure(program, prop.name, *names)
     for name in program.constraints:
@@ -88,7 +88,7 @@ def _is_in_order(node: ir.Node) -> bool:
     return places == sorted(places)
 
 
-_GENERATED = (ir.Quantified, ir.Sum, ir.ExtremeOf, ir.SetOf, ir.SeqOf, ir.MapOf)
+_GENERATED = (ir.Quantified, ir.Sum, ir.ExtremeOf, ir.OnlyOf, ir.SetOf, ir.SeqOf, ir.MapOf)
 
 
 def _foreign(program: ir.Program) -> Iterator[ModelError]:

@@ -10,6 +10,7 @@ from .faults import Crash, LostDisk, Partition
 from .fields import durable, ghost, parameter, shared, volatile
 from .marks import (
     action,
+    assume,
     between_crashes,
     constraint,
     failure,
@@ -21,6 +22,7 @@ from .marks import (
     invariant,
     knows_decision,
     lemma,
+    present,
     quorum,
     receive,
     require,
@@ -34,7 +36,7 @@ from .process import Process
 from .protocol import Cluster, Faults, Has, Invariants, Member, Protocol, Sent, StepInvariants, cluster
 from .records import message, record
 from .sizes import Figures, Size, Sizes
-from .values import Map, Ref, Symbol, every, rank
+from .values import Map, Ref, Symbol, every, only, rank
 
 __all__ = [
     "AtMost",
@@ -64,6 +66,7 @@ __all__ = [
     "StepInvariants",
     "Symbol",
     "action",
+    "assume",
     "between_crashes",
     "cluster",
     "constraint",
@@ -81,7 +84,9 @@ __all__ = [
     "knows_decision",
     "lemma",
     "message",
+    "only",
     "parameter",
+    "present",
     "quorum",
     "rank",
     "receive",

@@ -1,4 +1,4 @@
-"""The decorators that say what a method or a function is for, and the guard."""
+"""The decorators that say what a method or a function is for, and the guards."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ from enum import Enum
 from typing import Any, TypeVar, overload
 
 F = TypeVar("F", bound=Callable[..., Any])
+T = TypeVar("T")
 
 
 class Mark(Enum):
@@ -21,6 +22,7 @@ class Mark(Enum):
     STEP_INVARIANT = "step invariant"
     LEMMA = "lemma"
     CONSTRAINT = "constraint"
+    ASSUME = "assume"
     FITS = "fits"
 
 
@@ -130,6 +132,15 @@ def constraint(method: F) -> F:
     return _marked(method, Mark.CONSTRAINT)
 
 
+def assume(method: F) -> F:
+    """A method of a protocol that says what it takes for granted, of clocks or failures: `def in_time(self) -> bool`.
+
+    A step to a state where it is false does not exist, nor does such an initial state: no property is asked of them.
+    It sees the ghost fields as the step's history leaves them. Every result names the assumptions of its model.
+    """
+    return _marked(method, Mark.ASSUME)
+
+
 def fits(method: F) -> F:
     """A method of a protocol that says whether its parameters go together: `def quorums_meet(self) -> bool`.
 
@@ -229,3 +240,13 @@ def require(condition: bool) -> None:
     """The guard: unless `condition` is true, the step does not exist."""
     if not condition:
         raise Disabled
+
+
+def present(value: T | None) -> T:
+    """A guard with a value: `holder = present(self.holder)`; if that is None, the step does not exist.
+
+    It is `require(value is not None)` in a form from which a type checker learns it, too.
+    """
+    if value is None:
+        raise Disabled
+    return value

@@ -1,6 +1,18 @@
 """Small models that show each feature of the language once, for every engine."""
 
-from . import control, faults, networks, properties, symmetry, unions, values
+from . import assumptions, control, faults, networks, optionals, picking, properties, symmetry, unions, values
 from .shown import ZOO
 
-__all__ = ["ZOO", "control", "faults", "networks", "properties", "symmetry", "unions", "values"]
+__all__ = [
+    "ZOO",
+    "assumptions",
+    "control",
+    "faults",
+    "networks",
+    "optionals",
+    "picking",
+    "properties",
+    "symmetry",
+    "unions",
+    "values",
+]
