@@ -24,7 +24,8 @@ WALKS, LENGTH, ACTIONS = 4, 25, 60
 SMALL = [
     model
     for model, said in ZOO.values()
-    if model.__module__.endswith((".control", ".networks", ".values")) and not said.startswith("fails")
+    if model.__module__.endswith((".control", ".networks", ".optionals", ".picking", ".values"))
+    and not said.startswith("fails")
 ]
 MODELS = [*bundled(), *dict.fromkeys(mutant.protocol for mutant in some_mutants().values()), *SMALL]
 RUN_CODE = (Kind.ACTION, Kind.RECEIVE, Kind.DUPLICATE)

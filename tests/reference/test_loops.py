@@ -52,7 +52,8 @@ HARMFUL = {
     "reads the way back": [EACH + "self.links |= {(a, b): not self.links[b, a]}"],
     "key from the set": ["if (a, self.some(a, len(self.pairs))) not in self.pairs: self.pairs |= {(a, a)}"],
     "row and column": [
-        EACH + "self.rows |= {a: self.rows[a] | {b: True}}; self.rows |= {b: self.rows[b] | {a: False}}"
+        "self.rows |= {a: Map({c: True for c in self.domain(Value)})}",
+        EACH + "self.rows |= {b: self.rows[b] | {a: False}}",
     ],
     "another's row": [EACH + "self.rows |= {a: self.rows[b] | {b: True}}"],
     "sum and product": ["self.n = self.n * 2 + int(a in self.s)"],

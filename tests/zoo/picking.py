@@ -156,8 +156,9 @@ class LastLamp(OneLamp):
         self.chosen = max(frozenset(lamp.id for lamp in self.lamps if lamp.on), key=rank, default=None)
 
 
-@shows("20 states (7 by symmetry), 31 steps, none_is_switched after 1, deadlock after 3, chosen_is_on by induction")
+@shows("20 states (7 by symmetry), 31 steps, last_stays_off after 3, deadlock after 3, chosen_is_on by induction")
 class BeforeOrAfter(OneLamp):
     @step_invariant
-    def none_is_switched(self, after: BeforeOrAfter) -> bool:
-        return all(max(old, after.lamps[old.id], key=lambda lamp: lamp.on).on == old.on for old in self.lamps)
+    def last_stays_off(self, after: BeforeOrAfter) -> bool:
+        lit = all(lamp.on for lamp in after.lamps)
+        return all(max(old, after.lamps[old.id], key=lambda lamp: lit and lamp.on).on == old.on for old in self.lamps)
