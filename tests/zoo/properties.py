@@ -164,10 +164,7 @@ class Counter(Protocol):
 # -- mistakes of a model, where it runs --------------------------------------------------------------------------------
 
 
-@shows(
-    "fails after 3: stumble raised IndexError: tuple index out of range, "
-    "not by formulas: the solver gave up on runs of 2 steps"
-)
+@shows("fails after 3: stumble raised IndexError: tuple index out of range")
 class Stumbling(Walk):
     @action
     def stumble(self) -> None:
