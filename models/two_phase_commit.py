@@ -18,6 +18,7 @@ from .language import (
     Symbol,
     action,
     every,
+    in_phase,
     invariant,
     lemma,
     record,
@@ -73,6 +74,7 @@ class TwoPhaseCommit(Protocol):
     orders: frozenset[Order] = shared(frozenset())
 
     @action
+    @in_phase("decide")
     def commit(self) -> None:
         """TMCommit: everybody is prepared."""
         require(self.decision is Decision.OPEN)
@@ -81,6 +83,7 @@ class TwoPhaseCommit(Protocol):
         self.orders |= {Order.COMMIT}
 
     @action
+    @in_phase("decide")
     def abort(self) -> None:
         """TMAbort: at any time before the decision."""
         require(self.decision is Decision.OPEN)
@@ -88,6 +91,7 @@ class TwoPhaseCommit(Protocol):
         self.orders |= {Order.ABORT}
 
     @action
+    @in_phase("decide")
     def on_prepared(self, m: Prepared) -> None:
         """TMRcvPrepared: the transaction manager notes who is prepared."""
         require(self.decision is Decision.OPEN)
@@ -95,6 +99,7 @@ class TwoPhaseCommit(Protocol):
         self.ready |= {m.sender}
 
     @action
+    @in_phase("vote")
     def prepare(self, rm: Manager) -> None:
         """RMPrepare: from here on the manager must wait for the decision."""
         require(self.local[rm] is Local.WORKING)
@@ -102,18 +107,21 @@ class TwoPhaseCommit(Protocol):
         self.prepared |= {Prepared(rm)}
 
     @action
+    @in_phase("vote")
     def choose_to_abort(self, rm: Manager) -> None:
         """RMChooseToAbort: alone, while that is still possible."""
         require(self.local[rm] is Local.WORKING)
         self.local |= {rm: Local.ABORTED}
 
     @action
+    @in_phase("notify")
     def on_commit(self, rm: Manager) -> None:
         """RMRcvCommitMsg: a manager is told to commit."""
         require(Order.COMMIT in self.orders)
         self.local |= {rm: Local.COMMITTED}
 
     @action
+    @in_phase("notify")
     def on_abort(self, rm: Manager) -> None:
         """RMRcvAbortMsg: a manager is told to abort."""
         require(Order.ABORT in self.orders)

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any, Literal
 
 from ..models.language import ModelError
 from ..models.language.errors import near
+from ..models.language.phases import Phase
 from ..models.language.protocol import candidates, written
 from ..models.semantics import Envelope, State, Step, System
 from ..models.semantics import Kind as StepKind
@@ -122,6 +123,13 @@ class Trace:
         from .format import encode_moment
 
         return [encode_moment(self.system, number, moment) for number, moment in enumerate(self.moments)]
+
+    @cached_property
+    def phases(self) -> tuple[Phase | None, ...]:
+        """The phase that each moment belongs to, as the model says with `@in_phase`; None where it says nothing."""
+        from .phases import phases
+
+        return phases(self)
 
     @cached_property
     def values(self) -> list[dict[str, str]]:

@@ -30,6 +30,7 @@ from .marks import (
 )
 from .networks import Bag, Fifo, MessageSet, Network
 from .parameters import derived
+from .phases import in_phase
 from .process import Process
 from .protocol import Cluster, Faults, Has, Invariants, Member, Protocol, Sent, StepInvariants, cluster
 from .records import message, record
@@ -76,6 +77,7 @@ __all__ = [
     "ghost",
     "has_answer",
     "history",
+    "in_phase",
     "initial",
     "invariant",
     "knows_decision",

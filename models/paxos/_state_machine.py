@@ -4,7 +4,20 @@ from __future__ import annotations
 
 from typing import Annotated
 
-from ..language import AtMost, Map, Process, Range, every, knows_decision, message, receive, record, require, volatile
+from ..language import (
+    AtMost,
+    Map,
+    Process,
+    Range,
+    every,
+    in_phase,
+    knows_decision,
+    message,
+    receive,
+    record,
+    require,
+    volatile,
+)
 from .paxos import Value
 
 Slot = Annotated[int, Range(1, "slots")]
@@ -39,6 +52,7 @@ class StateMachine(Process):
     executed: Log = volatile(())
 
     @receive
+    @in_phase("notify")
     def on_commit(self, m: Commit) -> None:
         """Learn what a slot was decided on."""
         require(self.decisions()[m.slot] is None)

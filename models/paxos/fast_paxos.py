@@ -29,6 +29,7 @@ from ..language import (
     derived,
     durable,
     fits,
+    in_phase,
     message,
     parameter,
     receive,
@@ -113,6 +114,7 @@ class Coordinator(FastAgent, Proposer):
         return self.is_quorum_in(self.ballot, self.promises)
 
     @action
+    @in_phase("initialise")
     def let_clients_choose(self) -> None:
         """Phase 2a of a fast ballot in which any value will do."""
         require(self.phase is Phase.PREPARE and self.has_quorum() and self.ballot < self.fast)
@@ -122,6 +124,7 @@ class Coordinator(FastAgent, Proposer):
         self.forget_promises()
 
     @action
+    @in_phase("vote")
     def choose(self, value: Value) -> None:
         """Phase 2a: propose the value that may have been chosen; if there is none, the own client's."""
         require(self.phase is Phase.PREPARE and self.has_quorum())
@@ -170,6 +173,7 @@ class FastAcceptor(Acceptor):
         self.allowed = m.ballot
 
     @receive
+    @in_phase("vote")
     def on_ask(self, m: Ask) -> None:
         """Phase 2b of a fast ballot: vote for a client's value."""
         require(self.allowed >= 0)

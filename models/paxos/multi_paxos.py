@@ -52,6 +52,7 @@ from ..language import (
     from_client,
     ghost,
     history,
+    in_phase,
     message,
     parameter,
     rank,
@@ -138,6 +139,7 @@ class Replica(StateMachine):
     # -- phase 1, once for all slots -----------------------------------------------------------------------------------
 
     @action
+    @in_phase("initialise")
     def prepare(self, ballot: Ballot) -> None:
         """Phase 1a: start a ballot of its own, for all slots that it has not executed yet."""
         require(ballot > self.ballot and self.owns(ballot))
@@ -216,6 +218,7 @@ class Replica(StateMachine):
 
     @action
     @from_client
+    @in_phase("vote")
     def propose(self, value: Value) -> None:
         """Phase 2a: propose a client's command for the next slot, without waiting for those before it."""
         require(self.role is Role.LEADING and self.next_slot <= len(self.votes))
@@ -229,6 +232,7 @@ class Replica(StateMachine):
         self.count_vote(slot, self.id)
 
     @receive
+    @in_phase("vote")
     def on_accept(self, m: Accept, sender: Ref[Replica]) -> None:
         """Phase 2b: vote, unless a higher ballot was promised."""
         require(self.may_vote(m.ballot))
@@ -242,6 +246,7 @@ class Replica(StateMachine):
         return ballot >= self.ballot
 
     @receive
+    @in_phase("decide")
     def on_accepted(self, m: Accepted, sender: Ref[Replica]) -> None:
         """Count a vote for a proposal of the current ballot that has no quorum yet."""
         require(self.role is Role.LEADING and m.ballot == self.ballot and len(self.voters[m.slot]) > 0)

@@ -43,6 +43,7 @@ from ..language import (
     from_client,
     ghost,
     history,
+    in_phase,
     knows_decision,
     message,
     rank,
@@ -133,6 +134,7 @@ class Proposer(Agent):
 
     @action
     @from_client
+    @in_phase("initialise")
     def prepare(self, ballot: Ballot, value: Value) -> None:
         """Phase 1a: start a ballot of its own, higher than any before, on behalf of a client that wants a value."""
         require(ballot > self.ballot and self.owns(ballot))
@@ -189,6 +191,7 @@ class Acceptor(Agent):
         self.send(sender, Promise(m.ballot, self.vote))
 
     @receive
+    @in_phase("vote")
     def on_accept(self, m: Accept) -> None:
         """Phase 2b: vote, unless a higher ballot was promised."""
         require(self.may_vote(m.ballot))
@@ -239,6 +242,7 @@ class Learner(Agent):
     decided: Value | None = volatile(None)
 
     @receive
+    @in_phase("decide")
     def on_accepted(self, m: Accepted, sender: Ref[Acceptor]) -> None:
         """Count the votes of each ballot until a value has a quorum of them: it is chosen."""
         require(self.decided is None)

@@ -14,7 +14,7 @@ from __future__ import annotations
 
 from typing import Annotated
 
-from ..language import AtMost, Ref, action, durable, record, require, volatile
+from ..language import AtMost, Ref, action, durable, in_phase, record, require, volatile
 from ._messages import Index, Log, Value
 from .raft import Role, Server
 
@@ -71,6 +71,7 @@ class AppliesChanges(Server):
     # -- a change ------------------------------------------------------------------------------------------------------
 
     @action
+    @in_phase("vote")
     def change(self, voters: Voters, joint: bool, value: Value) -> None:
         """Append a configuration: at most one voter more or less, or any others by way of a joint one."""
         now = self.in_force()
@@ -79,6 +80,7 @@ class AppliesChanges(Server):
         self.appoint(voters, now.voters if joint else voters, value)
 
     @action
+    @in_phase("vote")
     def leave_joint(self, value: Value) -> None:
         """Append the latest configuration without its outgoing voters, if it has any."""
         require(self.may_change())

@@ -20,6 +20,7 @@ from ..language import (
     action,
     cluster,
     durable,
+    in_phase,
     message,
     receive,
     require,
@@ -60,6 +61,7 @@ class CompactingServer(Server):
     # -- the leader's side (section 5.3) -------------------------------------------------------------------------------
 
     @action
+    @in_phase("notify")
     def send_snapshot(self, to: Ref[Server]) -> None:
         """Send the snapshot to a server that lacks entries which are discarded."""
         require(self.leads() and to != self.id and self.needs_snapshot(to))

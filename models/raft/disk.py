@@ -17,7 +17,20 @@ from ...invariants.logs import (
     match_monotonic,
 )
 from ...invariants.replication import committed_by_own_entry, election_restriction
-from ..language import Cluster, Figures, Ref, Size, Sizes, StepInvariants, action, cluster, durable, require, restart
+from ..language import (
+    Cluster,
+    Figures,
+    Ref,
+    Size,
+    Sizes,
+    StepInvariants,
+    action,
+    cluster,
+    durable,
+    in_phase,
+    require,
+    restart,
+)
 from ._messages import AppendEntries, Index, Log
 from .raft import Raft, Server
 
@@ -28,6 +41,7 @@ class DiskServer(Server):
     flushed: Index = durable(0)
 
     @action
+    @in_phase("vote")
     def flush(self) -> None:
         """Get everything written so far to disk; a leader may then commit."""
         require(self.flushed < self.last_index())

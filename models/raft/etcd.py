@@ -31,6 +31,8 @@ from ..language import (
     action,
     cluster,
     durable,
+    failure,
+    in_phase,
     receive,
     require,
     volatile,
@@ -81,6 +83,8 @@ class EtcdServer(AppliesChanges):
         self.has_leader = False
 
     @action
+    @failure
+    @in_phase("initialise")
     def step_down(self, term: Term) -> None:
         """Follow in this term or a later one, for a reason that is not in the model.
 
@@ -114,6 +118,7 @@ class EtcdServer(AppliesChanges):
         self.send(to, Heartbeat(self.term, commit))
 
     @action
+    @in_phase("notify")
     def send_snapshot(self, to: Ref[Server], index: Index) -> None:
         """Send a server the state of the state machine at a committed index (`maybeSendSnapshot`)."""
         require(self.leads() and to != self.id and 0 < index <= self.commit)

@@ -8,7 +8,7 @@ after C-new they are equal.
 
 from __future__ import annotations
 
-from ..language import Cluster, Figures, Size, Sizes, action, cluster, require
+from ..language import Cluster, Figures, Size, Sizes, action, cluster, in_phase, require
 from ._configurations import ConfiguredRaft, ConfiguredServer, Majorities, Members
 from ._messages import Value
 
@@ -29,6 +29,7 @@ class JointServer(ConfiguredServer):
         return self.earlier_members() != self.latest_members()
 
     @action
+    @in_phase("vote")
     def reconfigure(self, members: Members, value: Value) -> None:
         """Append C-old,new, if no change is on the way."""
         require(self.leads() and not self.is_joint() and self.is_settled())
@@ -36,6 +37,7 @@ class JointServer(ConfiguredServer):
         self.appoint(members, value)
 
     @action
+    @in_phase("vote")
     def complete(self, value: Value) -> None:
         """Append C-new once C-old,new is committed."""
         require(self.leads() and self.is_joint() and self.is_settled())

@@ -8,7 +8,7 @@ raft-dev mailing list, 2015).
 
 from __future__ import annotations
 
-from ..language import Cluster, Figures, Ref, Size, Sizes, action, cluster, require
+from ..language import Cluster, Figures, Ref, Size, Sizes, action, cluster, in_phase, require
 from ._configurations import ConfiguredRaft, ConfiguredServer, Members
 from ._messages import Value
 from .raft import Server
@@ -18,12 +18,14 @@ class MembershipServer(ConfiguredServer):
     """A server that, as leader, adds and removes servers (section 4.1)."""
 
     @action
+    @in_phase("vote")
     def add(self, server: Ref[Server], value: Value) -> None:
         """Append a configuration with one more server."""
         require(server not in self.latest_members())
         self.change(self.latest_members() | {server}, value)
 
     @action
+    @in_phase("vote")
     def remove(self, server: Ref[Server], value: Value) -> None:
         """Append a configuration with one server less, which may be the leader itself (section 4.2.2)."""
         require(server in self.latest_members() and len(self.latest_members()) > 1)

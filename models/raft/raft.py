@@ -61,6 +61,7 @@ from ..language import (
     from_client,
     ghost,
     history,
+    in_phase,
     knows_decision,
     receive,
     record,
@@ -103,6 +104,7 @@ class Server(Process):
     # -- leader election (section 5.2) ---------------------------------------------------------------------------------
 
     @action
+    @in_phase("initialise")
     def timeout(self) -> None:
         """Start an election."""
         require(self.role is not Role.LEADER)
@@ -192,6 +194,7 @@ class Server(Process):
 
     @action
     @from_client
+    @in_phase("vote")
     def client_request(self, value: Value) -> None:
         """Append a client's command to the leader's own log."""
         require(self.role is Role.LEADER)
@@ -199,12 +202,14 @@ class Server(Process):
         self.advance_commit()
 
     @action
+    @in_phase("vote")
     def replicate(self, to: Ref[Server], count: Annotated[int, Range(1, "batch")]) -> None:
         """Send a server the next entries that it may lack."""
         require(self.role is Role.LEADER and to != self.id and self.next_index[to] + count <= self.last_index() + 1)
         self.send_entries(to, count)
 
     @action
+    @in_phase("notify")
     def heartbeat(self, to: Ref[Server]) -> None:
         """Tell a server who leads, and how far the log is committed, without any entry (section 5.2)."""
         require(self.role is Role.LEADER and to != self.id)
@@ -271,6 +276,7 @@ class Server(Process):
         return index <= self.last_index() and self.term_at(index) == entry.term
 
     @receive
+    @in_phase("decide")
     def on_append_reply(self, m: AppendReply, sender: Ref[Server]) -> None:
         """Note how far a follower's log agrees, or try an earlier entry."""
         self.observe(m.term)

@@ -7,7 +7,20 @@ term, and voters compare logs as always: a transfer can fail, but it cannot do h
 
 from __future__ import annotations
 
-from ..language import Cluster, Figures, Ref, Size, Sizes, action, cluster, message, receive, require, volatile
+from ..language import (
+    Cluster,
+    Figures,
+    Ref,
+    Size,
+    Sizes,
+    action,
+    cluster,
+    in_phase,
+    message,
+    receive,
+    require,
+    volatile,
+)
 from ._messages import Term, Value
 from .raft import Raft, Role, Server
 
@@ -25,6 +38,7 @@ class TransferServer(Server):
     successor: Ref[Server] | None = volatile(None)
 
     @action
+    @in_phase("initialise")
     def begin_transfer(self, to: Ref[Server]) -> None:
         """Decide who is to lead next; from now on no request is taken."""
         require(self.role is Role.LEADER and to != self.id and self.successor is None)
@@ -36,6 +50,7 @@ class TransferServer(Server):
         super().client_request(value)
 
     @action
+    @in_phase("initialise")
     def hand_over(self, to: Ref[Server]) -> None:
         """Tell the successor to stand, once it has the whole log."""
         require(self.successor == to and self.is_ready(to))
@@ -46,6 +61,7 @@ class TransferServer(Server):
         return self.match_index[server] == self.last_index()
 
     @action
+    @in_phase("initialise")
     def abort_transfer(self) -> None:
         """Go on leading: no successor was elected in time."""
         require(self.successor is not None)

@@ -31,6 +31,7 @@ from ..language import (
     cluster,
     durable,
     from_client,
+    in_phase,
     message,
     rank,
     receive,
@@ -93,6 +94,7 @@ class Server(Process):
         self.send(sender, Newest(m.serial, self.version))
 
     @receive
+    @in_phase("vote")
     def on_store(self, m: Store, sender: Ref[User]) -> None:
         """Keep a version that is newer."""
         if self.is_newer(m.version):
@@ -130,6 +132,7 @@ class User(Client):
 
     @action
     @from_client
+    @in_phase("initialise")
     def write(self) -> None:
         """Begin to write a new value."""
         require(not self.busy)
@@ -137,6 +140,7 @@ class User(Client):
         self.query()
 
     @action
+    @in_phase("initialise")
     def read(self) -> None:
         """Begin to read."""
         require(not self.busy)
@@ -174,6 +178,7 @@ class User(Client):
         self.broadcast(Store(self.serial, version), to=Server)
 
     @receive
+    @in_phase("decide")
     def on_stored(self, m: Stored, sender: Ref[Server]) -> None:
         """When a majority keeps the version, the operation is done."""
         if self.phase is Phase.STORED and m.serial == self.serial:

@@ -34,6 +34,7 @@ from ..language import (
     from_client,
     ghost,
     history,
+    in_phase,
     invariant,
     knows_decision,
     message,
@@ -145,6 +146,7 @@ class Server(Process):
         self.process(m.value)
 
     @receive
+    @in_phase("vote")
     def on_forward(self, m: Forward, sender: Ref[Server]) -> None:
         """Take an update from the predecessor."""
         require(not self.halted and self.is_next(sender, self.id))
@@ -179,6 +181,7 @@ class Server(Process):
     # -- what may not have got to the tail (section 3.1) ---------------------------------------------------------------
 
     @receive
+    @in_phase("notify")
     def on_ack(self, m: Ack, sender: Ref[Server]) -> None:
         """Forget what has got to the tail, and tell the predecessor."""
         require(not self.halted and self.is_next(self.id, sender))
@@ -286,6 +289,7 @@ class Master(Process):
     """Who has left the chain."""
 
     @receive
+    @in_phase("initialise")
     def on_failed(self, m: Failed, sender: Ref[Server]) -> None:
         """Take a server out of the chain, and tell a neighbour; of two, the later one first."""
         before = frozenset(server for server in self.members(Server) if self.is_next(server, sender))
@@ -316,6 +320,7 @@ class User(Client):
 
     @action
     @from_client
+    @in_phase("vote")
     def write(self, to: Ref[Server]) -> None:
         """Begin to write a new value."""
         require(not self.busy)
@@ -330,6 +335,7 @@ class User(Client):
         self.send(to, Query(self.serial))
 
     @receive
+    @in_phase("notify")
     def on_reply(self, m: Reply) -> None:
         """Tell the client; a writer may hear of its update from two tails."""
         if self.busy and m.serial == self.serial:

@@ -43,6 +43,7 @@ from ..language import (
     from_client,
     ghost,
     history,
+    in_phase,
     knows_decision,
     rank,
     receive,
@@ -131,6 +132,7 @@ class Replica(Process):
 
     @action
     @from_client
+    @in_phase("vote")
     def request(self, operation: Operation) -> None:
         """The primary receives a request, and asks the backups to prepare it."""
         require(self.leads())
@@ -155,6 +157,7 @@ class Replica(Process):
         return number == len(self.log) + 1
 
     @receive
+    @in_phase("decide")
     def on_prepare_ok(self, m: PrepareOk, sender: Ref[Replica]) -> None:
         """The primary notes how far a backup's log goes."""
         require(self.counts(m) and m.number > self.prepared[sender])
@@ -175,6 +178,7 @@ class Replica(Process):
         return self.is_quorum(frozenset(r for r in self.peers if self.prepared[r] >= number) | {self.id})
 
     @action
+    @in_phase("notify")
     def announce(self) -> None:
         """The primary tells what is committed, when there is no request that would carry it."""
         require(self.leads() and self.commit > 0)
@@ -194,6 +198,7 @@ class Replica(Process):
 
     @action
     @failure
+    @in_phase("initialise")
     def timeout(self) -> None:
         """A replica that hears nothing from the primary wants the next view."""
         require(self.status is not Status.RECOVERING and not self.leads())
@@ -296,6 +301,7 @@ class Replica(Process):
         self.broadcast(Recovery(self.nonce))
 
     @receive
+    @in_phase("initialise")
     def on_recovery(self, m: Recovery, sender: Ref[Replica]) -> None:
         """Answer in normal operation; the primary adds its log."""
         require(self.may_answer())

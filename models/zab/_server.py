@@ -19,6 +19,7 @@ from ..language import (
     failure,
     from_client,
     ghost,
+    in_phase,
     knows_decision,
     receive,
     require,
@@ -91,6 +92,7 @@ class Server(Process):
     # -- election and failures -----------------------------------------------------------------------------------------
 
     @action
+    @in_phase("initialise")
     def lead(self) -> None:
         """An oracle names this server leader (any will do: section 4, phase 0)."""
         require(self.phase is Phase.ELECTION)
@@ -123,6 +125,7 @@ class Server(Process):
 
     @action
     @failure
+    @in_phase("initialise")
     def time_out(self) -> None:
         """Lose patience with the leader, or with the followers."""
         require(self.phase is not Phase.ELECTION)
@@ -130,6 +133,7 @@ class Server(Process):
         self.leave()
 
     @receive
+    @in_phase("initialise")
     def on_closed(self, m: Closed, sender: Ref[Server]) -> None:
         """Notice that a connection is gone; a leader invites the other end anew."""
         require(self.leader in (sender, self.id))
@@ -322,6 +326,7 @@ class Server(Process):
 
     @action
     @from_client
+    @in_phase("vote")
     def request(self, value: Value) -> None:
         """Broadcast a client's request as the next transaction (l.3.1)."""
         require(self.leader == self.id and self.phase is Phase.BROADCAST)
@@ -356,6 +361,7 @@ class Server(Process):
         return zxid == Zxid(last.epoch, last.counter + 1) or (zxid.epoch > last.epoch and zxid.counter == 1)
 
     @receive
+    @in_phase("decide")
     def on_ack(self, m: Ack, sender: Ref[Server]) -> None:
         """Commit what a quorum has (l.3.2)."""
         index = self.index_of(m.zxid)
@@ -379,6 +385,7 @@ class Server(Process):
         return self.is_enough(frozenset(follower for follower in self.peers if self.acked[follower] >= index))
 
     @receive
+    @in_phase("notify")
     def on_commit(self, m: Commit, sender: Ref[Server]) -> None:
         """Deliver the next transaction (f.3.2)."""
         require(self.leader == sender)

@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import Any
 
 from ..trace import Trace
-from ..words import say, say_envelope, say_step
-from .text import closing_lines, told
+from ..words import say, say_envelope
+from .text import closing_lines, headline, told
 
 Fields = dict[str, dict[str, Any]]
 """What a state is made of, in words: for each owner, a process or what no process has, its fields."""
@@ -25,7 +25,7 @@ def sheet(trace: Trace) -> dict[str, Any]:
     for number, step in enumerate(trace.steps):
         fields = known if step["state"] is None else {**_watched(trace, number), **_fields(step["state"], messages)}
         causes = sorted(set(graph.predecessors(number))) if number in graph else []
-        about = {"said": say_step(step), "process": step["process"], "notes": notes.get(number, [])}
+        about = {"said": headline(trace, number), "process": step["process"], "notes": notes.get(number, [])}
         steps.append({**about, "causes": causes, "fields": _changed(known, fields)})
         known = fields
     return {"model": trace.name, "violated": list(closing_lines(trace)), "steps": steps, "messages": list(messages)}

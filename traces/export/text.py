@@ -22,8 +22,14 @@ def text(trace: Trace) -> str:
     """
     lines = [*opening_lines(trace)]
     for step, notes in told(trace):
-        lines += [f"{step['number']:>4}  {say_step(step)}", *(f"        {note}" for note in notes)]
+        lines += [f"{step['number']:>4}  {headline(trace, step['number'])}", *(f"        {note}" for note in notes)]
     return "\n".join([*lines, *closing_lines(trace)]) + "\n"
+
+
+def headline(trace: Trace, number: int) -> str:
+    """A step in one line, with its phase if it has one: `servers[0] timeout()  [initialise]`."""
+    said, phase = say_step(trace.steps[number]), trace.phases[number]
+    return f"{said}  [{phase}]" if phase else said
 
 
 def title(trace: Trace) -> str:

@@ -17,17 +17,18 @@ _SCREEN = 1250
 
 
 class Columns:
-    """The columns, one for each of these names."""
+    """The columns, one for each of these names, after an `indent` of so many pixels."""
 
-    def __init__(self, names: Sequence[str]) -> None:
+    def __init__(self, names: Sequence[str], indent: float) -> None:
         self.names = tuple(names)
-        wanted = (_SCREEN / len(names) - BETWEEN) / CHARACTER
+        self._left = MARGIN + indent
+        wanted = ((_SCREEN - indent) / len(names) - BETWEEN) / CHARACTER
         self._box = max(22, min(36, round(wanted))) * CHARACTER + 12
-        self.width = 2 * MARGIN + len(names) * (self._box + BETWEEN) - BETWEEN
+        self.width = self._left + MARGIN + len(names) * (self._box + BETWEEN) - BETWEEN
 
     def left(self, name: str) -> float:
         """The left edge of the boxes of a process, or of those of all if this is none."""
-        return MARGIN + (self.names.index(name) * (self._box + BETWEEN) if name in self.names else 0)
+        return self._left + (self.names.index(name) * (self._box + BETWEEN) if name in self.names else 0)
 
     def right(self, name: str) -> float:
         """The right edge."""

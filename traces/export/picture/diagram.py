@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from importlib import resources
+from itertools import groupby
 
 from ...canvas import LINE, Element, add, canvas, lines, written
 from ...trace import Trace
@@ -14,6 +15,7 @@ from ..text import closing_lines, title
 from .arrows import Arrow, Arrows
 from .boxes import Box, boxes
 from .columns import MARGIN, Columns
+from .lanes import LEGEND, NAME, draw_lane, draw_legend
 
 _MANY = 200
 """More steps than these are looked over rather than read, and a browser is slow with much text."""
@@ -39,28 +41,47 @@ def picture(trace: Trace, numbers: Iterable[int]) -> Element:
 class _Diagram:
     def __init__(self, trace: Trace, numbers: set[int]) -> None:
         self._trace = trace
-        self._columns = Columns([repr(ref) for ref in trace.system.refs] or [type(trace.system.protocol).__name__])
+        self._has_phases = any(trace.phases)
+        names = [repr(ref) for ref in trace.system.refs] or [type(trace.system.protocol).__name__]
+        self._columns = Columns(names, NAME * self._has_phases)
+        self._width = max(self._columns.width, LEGEND * self._has_phases)
         told = boxes(trace, self._columns, briefly=len(numbers) > _MANY)
         self._boxes = {box.number: box for box in told if box.number in numbers}
         self._tops: dict[int, float] = {}
         self._y: float = MARGIN
 
     def drawn(self) -> Element:
-        """Everything, with the lifelines and the arrows behind the boxes."""
+        """Everything, with the lanes, the lifelines and the arrows behind the boxes."""
         behind, messages, front, heads = Element("g"), Element("g"), Element("g"), Element("g")
+        self._legend(behind)
         self._heads(front, heads)
         self._tops[0] = first = self._y
         self._rows(front)
+        self._lanes(behind)
         for name in self._columns.names:
             middle = self._columns.middle(name)
             add(behind, "line", class_="life", x1=middle, x2=middle, y1=first - 4, y2=self._y)
         for arrow in Arrows(self._trace, self._columns, self._boxes, self._tops).all():
             _draw_arrow(messages, arrow)
         self._across(front, "wrong", list(closing_lines(self._trace)))
-        drawing = canvas(self._columns.width, self._y + MARGIN - ROW, title(self._trace), _style())
+        drawing = canvas(self._width, self._y + MARGIN - ROW, title(self._trace), _style())
         _mark_ends(drawing)
         drawing.extend((behind, messages, front, heads))
         return drawing
+
+    def _legend(self, parent: Element) -> None:
+        if self._has_phases:
+            draw_legend(parent, self._y)
+            self._y += LINE + ROW + 4
+
+    def _lanes(self, parent: Element) -> None:
+        """One lane for steps of the same phase that follow each other; none goes over steps that are left out."""
+        places = {number: (self._trace.phases[number], number - row) for row, number in enumerate(self._boxes)}
+        for (phase, _), steps in groupby(places, places.__getitem__):
+            numbers = list(steps)
+            top, bottom = self._tops[numbers[0]], self._tops[numbers[-1]] + self._boxes[numbers[-1]].height
+            if phase:
+                draw_lane(parent, phase, (0, self._width), (top - 6, bottom + 6))
 
     def _heads(self, parent: Element, names: Element) -> None:
         """The name of each process, and of a first state that is assumed what is not as at the start.
@@ -71,7 +92,7 @@ class _Diagram:
         if self._trace.from_anywhere:
             self._across(parent, "note", [f"0  {say_assumed(self._trace.assumes)}", *told.get("", [])])
         names.set("class", "heads")
-        add(names, "rect", x=0, y=self._y - 4, width=self._columns.width, height=LINE + 7)
+        add(names, "rect", x=0, y=self._y - 4, width=self._width, height=LINE + 7)
         for name in self._columns.names:
             self._centred(names, "head", name, name, 0)
             for i, field in enumerate(self._fields(told.get(name, []))):
@@ -106,14 +127,14 @@ class _Diagram:
 
     def _across(self, parent: Element, kind: str, said: list[str]) -> None:
         """Lines that belong to no process, over the whole width; nothing if there are none."""
-        size, characters = self._columns.width - 2 * MARGIN, self._columns.characters("")
+        left, right, characters = self._columns.left(""), self._columns.right(""), self._columns.characters("")
         found = [part for line in said for part in lines(line, characters, 3)]
         if not found:
             return
         group = add(parent, "g", class_=kind)
-        add(group, "rect", x=MARGIN, y=self._y, width=size, height=len(found) * LINE + 9, rx=4)
+        add(group, "rect", x=left, y=self._y, width=right - left, height=len(found) * LINE + 9, rx=4)
         for i, line in enumerate(found):
-            add(group, "text", line, class_="change" if i else "title", x=MARGIN + 6, y=self._y + 14 + i * LINE)
+            add(group, "text", line, class_="change" if i else "title", x=left + 6, y=self._y + 14 + i * LINE)
         self._y += len(found) * LINE + 9 + ROW
 
 

@@ -1,0 +1,30 @@
+"""Phases in a drawing: a coloured lane behind the steps of each, with its name for those who see no colours."""
+
+from __future__ import annotations
+
+from ....models.language.phases import PHASES, Phase
+from ...canvas import CHARACTER, LINE, Element, add
+from .columns import MARGIN
+
+NAME = max(map(len, PHASES)) * CHARACTER + MARGIN
+"""Pixels that the name of a phase takes."""
+
+LEGEND = len(PHASES) * (NAME + MARGIN)
+"""Pixels that the legend takes."""
+
+
+def draw_legend(parent: Element, top: float) -> None:
+    """All phases in their order, each in its colour."""
+    legend = add(parent, "g", class_="legend")
+    for number, phase in enumerate(PHASES):
+        left = number * (NAME + MARGIN)
+        draw_lane(legend, phase, (left, left + NAME + 4), (top, top + LINE + 7))
+
+
+def draw_lane(parent: Element, phase: Phase, across: tuple[float, float], down: tuple[float, float]) -> None:
+    """An area in the colour of a phase, with the name in its corner."""
+    (left, right), (top, bottom) = across, down
+    lane = add(parent, "g", class_=f"phase {phase}")
+    add(lane, "path", d=f"M{left:.0f},{top:.0f} H{right:.0f} V{bottom:.0f} H{left:.0f} z")
+    add(lane, "line", x1=left + 2, x2=left + 2, y1=top, y2=bottom)
+    add(lane, "text", phase, x=left + 9, y=top + LINE)
