@@ -11,6 +11,7 @@ from ...traces import write as as_json
 from ...traces.naming import readable
 from ..cost.costs import Cost, cost, scaled
 from ..cost.plot import plotted
+from ..loading.bundled import with_processes
 from ..loading.model import Asked
 from . import options
 from .command import Command
@@ -32,6 +33,13 @@ from .quantities import as_counts
     callback=as_counts,
     help="How many processes the largest cluster of each MODEL has.",
 )
+@click.option(
+    "--states",
+    metavar="N",
+    type=click.IntRange(min=1),
+    help="Try crashes in so many states: all of an undisturbed run, and then those nearest to it. "
+    "By default in as many as take seconds.",
+)
 @options.text_or_json
 @options.output
 @click.option("--plot", metavar="FILE", callback=options.as_path, help="Draw the figures by these numbers, as SVG.")
@@ -46,19 +54,21 @@ def command(
     candidates: tuple[str, ...],
     parameters: dict[str, str],
     sizes: tuple[int, ...],
+    states: int | None,
     style: str,
     output: Path | None,
     plot: Path | None,
     traces: Path | None,
 ) -> None:
-    """Say what one decision of each MODEL costs: message delays, messages, and writes to disk.
+    """Say what one decision of each MODEL costs: message delays, messages, writes to disk; and the crashes it survives.
 
     The figures are those of the best run in which no message is lost. Where <=8 stands there is a run with 8, and no
     proof that none is better.
     """
     require_writable(output, plot)
     require_folder(traces)
-    found = [each for model in models for each in _costs(Asked(model, candidates, None, parameters), sizes)]
+    asked = [Asked(with_processes(model), candidates, None, parameters) for model in models]
+    found = [each for model in asked for each in _costs(model, sizes, states)]
     if traces:
         _keep(traces, found)
     if plot:
@@ -66,14 +76,17 @@ def command(
     deliver(data(found) if style == "json" else table(found), output)
 
 
-def _costs(asked: Asked, sizes: Sequence[int]) -> Iterable[Cost]:
+def _costs(asked: Asked, sizes: Sequence[int], states: int | None) -> Iterable[Cost]:
     protocol = asked.protocol()
     cluster = scaled(type(protocol))
     numbers = [protocol.parameters[cluster]] if cluster in asked.parameters else sizes
-    return [cost(protocol.with_parameters(**{cluster: n}), asked.parameters, str(asked)) for n in numbers]
+    return [cost(protocol.with_parameters(**{cluster: n}), asked.parameters, str(asked), states) for n in numbers]
 
 
 def _keep(folder: Path, found: Iterable[Cost]) -> None:
     for each in found:
-        for name, delay in each.delays.items():
-            write_into(folder, f"{readable(each.model)}-{each.processes}-{name}.json", as_json(delay.trace))
+        traces = {name: delay.trace for name, delay in each.delays.items()}
+        if each.tolerance.blocked:
+            traces["blocked"] = each.tolerance.blocked.trace
+        for name, trace in traces.items():
+            write_into(folder, f"{readable(each.model)}-{each.processes}-{name}.json", as_json(trace))

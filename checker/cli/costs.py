@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 from ..cost.costs import DELAYS, Cost
+from ..cost.tolerance import Blocked, Tolerance
 from .covered import aligned
 
 SCHEMA = "quorate.cost/1"
@@ -17,9 +18,9 @@ FIGURES = ("messages", "busiest", "writes", "quorums", "crashes")
 
 
 def table(costs: Sequence[Cost]) -> str:
-    """A row for each protocol and number of processes, and what the columns mean."""
+    """A row for each protocol and number of processes, what the columns mean, and where crashes were tried."""
     head = ("", "n", *(name.replace("_", " ") for name in DELAYS), *FIGURES)
-    return f"{aligned([head, *map(_row, costs)])}\n\n{LEGEND}"
+    return "\n\n".join([aligned([head, *map(_row, costs)]), LEGEND, "\n".join(map(_covered, costs))])
 
 
 LEGEND = "\n".join(
@@ -31,11 +32,27 @@ LEGEND = "\n".join(
         "  busiest       from and to the process that has most of them",
         "  writes        to disk in all",
         "how many of the n must work",
-        "  quorums       to elect a leader, if there is one, and to decide under it",
-        "  crashes       after so many a request can still be decided",
+        "  quorums       to initialise, if that takes any, and to vote",
+        "  crashes       whichever so many stay down, a decision can be reached from each state that was tried",
     ]
 )
 """What the columns mean."""
+
+
+def _covered(cost: Cost) -> str:
+    """In which states crashes were tried, and where one more blocks."""
+    found = cost.tolerance
+    states = f"all {found.states:,} states" if found.is_exhaustive else f"{found.states:,} states, not all,"
+    bounds = "".join(f" {name}={value}" for name, value in found.bounds.items())
+    tried = f"{cost.model}: crashes tried in {states} with n={cost.processes}{bounds}"
+    return f"{tried}\n  {_blocks(found.blocked)}" if found.blocked else tried
+
+
+def _blocks(blocked: Blocked) -> str:
+    verdict = "blocked" if blocked.is_certain else "no decision found, and none ruled out,"
+    when = f"after step {blocked.since}" if blocked.since else "from the start"
+    who = f"without {', '.join(map(repr, blocked.crashed))}" if blocked.crashed else "though nobody crashes"
+    return f"{verdict} {when} {who}"
 
 
 def _row(cost: Cost) -> tuple[str, ...]:
@@ -45,14 +62,14 @@ def _row(cost: Cost) -> tuple[str, ...]:
 def cells(cost: Cost) -> tuple[str, ...]:
     """The figures of a protocol in the order of the columns; a dash where it has none."""
     traffic = cost.traffic
-    quorums = (str(each) for each in (cost.quorums.electing, cost.quorums.deciding) if each is not None)
+    quorums = (str(each) for each in (cost.quorums.initialise, cost.quorums.vote) if each is not None)
     return (
         *(str(cost.delays.get(name, "-")) for name in DELAYS),
         str(traffic.messages),
         f"{traffic.sent}+{traffic.received}",
         str(traffic.writes),
         ", ".join(quorums),
-        str(cost.crashes),
+        str(cost.tolerance),
     )
 
 
@@ -71,5 +88,12 @@ def _data(cost: Cost) -> Iterator[tuple[str, Any]]:
     yield "messages", cost.traffic.messages
     yield "busiest", {"from": cost.traffic.sent, "to": cost.traffic.received}
     yield "writes", cost.traffic.writes
-    yield "quorums", {"electing": cost.quorums.electing, "deciding": cost.quorums.deciding}
-    yield "crashes", cost.crashes
+    yield "quorums", {"initialise": cost.quorums.initialise, "vote": cost.quorums.vote}
+    yield from _tolerance(cost.tolerance)
+
+
+def _tolerance(found: Tolerance) -> Iterator[tuple[str, Any]]:
+    yield "crashes", found.crashes
+    yield "tried", {"states": found.states, "exhaustive": found.is_exhaustive, "bounds": found.bounds}
+    run = found.blocked
+    yield "blocked", run and {"step": run.since, "crashed": list(map(repr, run.crashed)), "certain": run.is_certain}

@@ -7,7 +7,7 @@ so what no process can know by then, it knows in no run.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Callable, Collection, Iterator
 from typing import Any
 
 from ...models.language import Ref
@@ -15,15 +15,14 @@ from ...models.language.marks import Part
 from ...models.semantics import Envelope, Kind, State, System
 from ...models.semantics.moves import Effect, Move
 from ...models.semantics.state import Locals
-from .aims import Reached
-from .parts import Parts
+from .parts import Parts, Says
 
 MOST = 12_000
 """So many messages are tried on processes at most, which takes seconds."""
 
 
 class Earliest:
-    """What each process may have come to, round by round, if only `asked` takes a request and some are `silent`."""
+    """What each process may have come to, round by round, if only the `asked` take requests; some are `silent`."""
 
     def __init__(
         self,
@@ -31,7 +30,7 @@ class Earliest:
         parts: Parts,
         state: State,
         sent: Collection[Envelope],
-        asked: Ref[Any],
+        asked: Collection[Ref[Any]],
         silent: Collection[Ref[Any]],
         calm: bool,
     ) -> None:
@@ -46,7 +45,7 @@ class Earliest:
         self._sent = dict.fromkeys(sent)
         self._tried = 0
 
-    def rounds(self, goal: Reached, most: int) -> int:
+    def rounds(self, goal: Callable[[Says], bool], most: int) -> int:
         """The first round in which a goal may be reached, or `most` if that is not before.
 
         It is the round that it came to if there is too much to try.
@@ -56,11 +55,11 @@ class Earliest:
                 self._round()
             except _TooMuch:
                 return number
-            if goal(self._knows, self._asked):
+            if goal(self._knows):
                 return number
         return most
 
-    def never(self, goal: Reached) -> bool:
+    def never(self, goal: Callable[[Says], bool]) -> bool:
         """Whether it is certain that a goal is never reached: all that there is to do and to send was tried."""
         size = 0
         while size < (size := self._size()) or self._arriving:
@@ -68,7 +67,7 @@ class Earliest:
                 self._round()
             except _TooMuch:
                 return False
-            if goal(self._knows, self._asked):
+            if goal(self._knows):
                 return False
         return True
 

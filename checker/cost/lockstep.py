@@ -15,6 +15,9 @@ from ...traces import Moment
 from .alike import Alike
 from .parts import Parts
 
+LONGEST = 40
+"""Rounds after which a protocol that goes on sending is taken for one that always does."""
+
 
 @dataclass(frozen=True)
 class Point:
@@ -101,6 +104,12 @@ class Lockstep:
                     left.remove(envelope)
         return point.then(moments, state, self._waiting(state, (*left, *_sent(moments))), 1)
 
+    def settled(self, point: Point) -> Point:
+        """The round from which on nobody receives anything, if nobody acts."""
+        while point.rounds < LONGEST and (after := self.received(point)).moments:
+            point = after
+        return point
+
     def _waiting(self, state: State, envelopes: Iterable[Envelope]) -> tuple[Envelope, ...]:
         """Those of these messages that are under way to somebody who is not silent, each once."""
         there = self._system.under_way(state)
@@ -123,7 +132,7 @@ class Lockstep:
                 yield self._did(point, each)
 
     def _allows(self, point: Point, step: Step) -> bool:
-        return self._parts.allows(step, None if point.asked else step.process, self._calm)
+        return self._parts.allows(step, () if point.asked else self._parts.askable, self._calm)
 
     def _alone(self, point: Point, steps: list[Step]) -> Iterable[list[Step]]:
         """What one process may do for others, without what others might do just as well."""

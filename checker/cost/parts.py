@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from typing import Any
 
 from ...models.language import ModelError, Protocol, Ref
@@ -42,10 +42,10 @@ class Parts:
         """Whether a step takes what a client asks for, or is a failure."""
         return step.process is not None and self._methods[part].get(step.process.cluster) == step.name
 
-    def allows(self, step: Step, asked: Ref[Any] | None, calm: bool) -> bool:
-        """Whether a step may be in a run in which only this process, if any, takes a request; no failure if `calm`."""
+    def allows(self, step: Step, asked: Collection[Ref[Any]], calm: bool) -> bool:
+        """Whether a step may be in a run in which only these processes take requests; no failure if `calm`."""
         is_request = self.is_part(Part.REQUEST, step)
-        return not (calm and self.is_part(Part.FAILURE, step)) and (step.process == asked or not is_request)
+        return not (calm and self.is_part(Part.FAILURE, step)) and (step.process in asked or not is_request)
 
     def says(self, part: Part, process: Ref[Any], fields: Locals) -> bool:
         """Whether a process with these fields could take a request, knows a decision, or has its answer."""

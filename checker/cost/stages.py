@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any
@@ -11,14 +11,12 @@ from ...models.language import Ref
 from ...models.language.marks import Part
 from ...models.semantics import Kind, Outcome, Step, System
 from ...traces import Moment
+from ...traces.phases import marked
 from .aims import Aim, Reached, reached
 from .alike import Alike
 from .earliest import Earliest
-from .lockstep import Lockstep, Point
-from .parts import Parts
-
-LONGEST = 40
-"""Rounds after which a protocol that goes on sending is taken for one that always does."""
+from .lockstep import LONGEST, Lockstep, Point
+from .parts import Parts, Says
 
 MOST = 500
 """States that are looked at for a run."""
@@ -63,11 +61,9 @@ class Stage:
                 return Found(quicker or point, least)
         return None
 
-    def reaches(self, aim: Aim) -> bool:
-        """Whether there is a run to an aim."""
-        return any(
-            not self._never(aim, calm) and self._within(aim, LONGEST, calm) is not None for calm in (True, False)
-        )
+    def reaches(self, aim: Aim, calm: bool) -> bool:
+        """Whether there is a run to an aim; one in which nobody is taken for failed, if `calm`."""
+        return not self._never(aim, calm) and self._within(aim, LONGEST, calm) is not None
 
     @cached_property
     def serving(self) -> Stage | None:
@@ -76,8 +72,18 @@ class Stage:
         lockstep = Lockstep(self.system, self.parts, self.alike, self.silent, True)
         if point is None:
             return None
-        while point.rounds < LONGEST and (after := lockstep.received(point)).moments:
-            point = after
+        return self._from(lockstep.settled(point))
+
+    def voting(self) -> Stage | None:
+        """The stage that begins just before the first step that is marked as a vote on a request; None without one."""
+        lockstep = Lockstep(self.system, self.parts, self.alike, self.silent, True)
+        point = lockstep.reach(self.start, self._has_vote, LONGEST, MOST)
+        return self._from(point.before) if point and point.before else None
+
+    def _has_vote(self, point: Point) -> bool:
+        return point.asked is not None and any(marked(self.system, each.step) == "vote" for each in point.moments)
+
+    def _from(self, point: Point) -> Stage:
         return replace(self, start=replace(point, rounds=0, acts=0, sent=0), since=len(point.run()) - 1)
 
     def leader(self) -> Ref[Any] | None:
@@ -90,16 +96,16 @@ class Stage:
     def without(self, crashed: Ref[Any]) -> Stage:
         """The stage that begins when a process crashes for good: with a crash, if the protocol has that."""
         steps = [(s, t) for s, t in self.system.attempts(self.start.state) if s.process == crashed]
-        found = (Moment(s, t.sent, t.state) for s, t in steps if isinstance(t, Outcome) and self._is_crash(s))
+        found = (Moment(s, t.sent, t.state) for s, t in steps if isinstance(t, Outcome) and self.is_crash(s))
         moments = [*found][:1]
         state = moments[0].state if moments else self.start.state
         assert state is not None
         waiting = (*self.start.waiting, *(envelope for moment in moments for envelope in moment.sent))
         waiting = tuple(envelope for envelope in waiting if envelope.target != crashed)
-        start = Point(state, waiting, moments=tuple(moments), before=self.start)
+        start = Point(state, waiting, self.start.asked, moments=tuple(moments), before=self.start)
         return replace(self, start=start, since=len(self.start.run()) - 1, silent=self.silent | {crashed})
 
-    def _is_crash(self, step: Step) -> bool:
+    def is_crash(self, step: Step) -> bool:
         """Whether a process crashes: by a fault of the protocol or, where it has none, by a failure of its own."""
         return step.kind is Kind.CRASH if self.system.breakages else self.parts.is_part(Part.FAILURE, step)
 
@@ -123,18 +129,22 @@ class Stage:
         """The rounds that a run takes at least, whoever is asked, if one is known that takes `most`."""
         goal = reached(aim, self.parts, self.silent)
         assert goal is not None, "there is a run to it"
-        for earliest in self._earliest(calm):
-            most = earliest.rounds(goal, most)
+        for earliest, known in self._earliest(goal, calm):
+            most = earliest.rounds(known, most)
         return most
 
     def _never(self, aim: Aim, calm: bool) -> bool:
         """Whether it is certain that no run comes to an aim."""
         goal = reached(aim, self.parts, self.silent)
-        return goal is None or all(earliest.never(goal) for earliest in self._earliest(calm))
+        return goal is None or all(earliest.never(known) for earliest, known in self._earliest(goal, calm))
 
-    def _earliest(self, calm: bool) -> Iterator[Earliest]:
+    def _earliest(self, goal: Reached, calm: bool) -> Iterator[tuple[Earliest, Callable[[Says], bool]]]:
         """What processes can come to, for each that may be asked; of those that could change places, for one."""
         state = self.start.state
         sent = {envelope for moment in self.start.run()[self.since + 1 :] for envelope in moment.sent}
         for asked in self.alike.different(state, self._askable()):
-            yield Earliest(self.system, self.parts, state, sent, asked, self.silent, calm)
+            yield Earliest(self.system, self.parts, state, sent, [asked], self.silent, calm), _of(goal, asked)
+
+
+def _of(goal: Reached, asked: Ref[Any]) -> Callable[[Says], bool]:
+    return lambda says: goal(says, asked)

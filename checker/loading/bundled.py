@@ -62,6 +62,11 @@ def canonical(name: str) -> str:
     return name.replace("-", "_").lower()
 
 
+def with_processes(name: str) -> str:
+    """For a specification that is written globally, the same protocol with processes; any other name as it is."""
+    return {"two_phase_commit": "two_phase_sites"}.get(canonical(name), name)
+
+
 def defined(module: ModuleType, kind: type[T]) -> dict[str, type[T]]:
     """The protocols, or processes, that a module defines itself, by name, in the order of their definition."""
     classes = ((name, value) for name, value in vars(module).items() if isinstance(value, type))

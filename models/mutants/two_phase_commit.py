@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from ..language import require
+from ..language import Cluster, cluster, require
 from ..two_phase_commit import Decision, Local, Manager, Order, TwoPhaseCommit
+from ..two_phase_sites import Site, TwoPhaseSites
 from .mutant import mutant, source
 
 PAPER = 'Gray and Lamport, "Consensus on Transaction Commit", 2006, section 3'
@@ -39,3 +40,18 @@ class TwoPhaseCommitChangesItsMind(TwoPhaseCommit):
     def abort(self) -> None:
         self.decision = Decision.ABORTED
         self.orders |= {Order.ABORT}
+
+
+class ImpatientSite(Site):
+    """Aborts though it is prepared."""
+
+    def may_abort(self) -> bool:
+        return True
+
+
+@source(f"{PAPER}: a prepared resource manager waits for the decision, which is why the protocol blocks")
+@mutant("two-phase-sites-time-out", TwoPhaseSites, "consistent", 4, sites=2)
+class TwoPhaseSitesTimeOut(TwoPhaseSites):
+    """A site that is prepared takes the coordinator for failed and aborts, but the coordinator commits."""
+
+    sites: Cluster[ImpatientSite] = cluster(3)

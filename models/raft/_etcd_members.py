@@ -74,8 +74,9 @@ class AppliesChanges(Server):
     @in_phase("vote")
     def change(self, voters: Voters, joint: bool, value: Value) -> None:
         """Append a configuration: at most one voter more or less, or any others by way of a joint one."""
+        require(self.may_change())
         now = self.in_force()
-        require(self.may_change() and now.voters == now.outgoing and len(voters) > 0)
+        require(now.voters == now.outgoing and len(voters) > 0)
         require(joint or len(voters - now.voters) + len(now.voters - voters) <= 1)
         self.appoint(voters, now.voters if joint else voters, value)
 

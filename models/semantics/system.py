@@ -97,7 +97,8 @@ class System:
         for number, ref in enumerate(self.refs):
             if not self._is_down(state, ref):
                 for move in self.moves.actions(number, state.processes[number]):
-                    yield self._moved(state, number, move, state.network)
+                    if not self.without or self.takes(move[0].title):  # what is left out may be most of the work
+                        yield self._moved(state, number, move, state.network)
         for envelope in self.carrier.deliverable(state.network):
             yield from self._delivered(state, envelope)
         yield from self._failures(state)

@@ -19,8 +19,13 @@ def test_the_figures_of_a_protocol_with_their_runs(quorate: Quorate) -> None:
     (found,) = json.loads(result.stdout)["costs"]
     assert found["delays"]["after_crash"] == {"delays": 4, "least": 4}
     assert (found["messages"], found["busiest"], found["crashes"]) == (6, {"from": 4, "to": 2}, 1)
+    assert found["quorums"] == {"initialise": 2, "vote": 2}
+    assert found["tried"] == {"states": 89, "exhaustive": True, "bounds": {"ballots": 1, "slots": 1}}
+    assert found["blocked"] == {"step": 0, "crashed": ["replicas[0]", "replicas[1]"], "certain": True}
     runs = sorted(Path("runs").iterdir())
-    assert [run.name for run in runs] == [f"multi_paxos-3-{name}.json" for name in sorted(found["delays"])]
+    assert [run.name for run in runs] == [
+        f"multi_paxos-3-{name}.json" for name in sorted([*found["delays"], "blocked"])
+    ]
     assert quorate("replay", *runs).exit_code == 0
     texts = [text.text for text in ElementTree.parse("a.svg").iter("{http://www.w3.org/2000/svg}text")]
     assert "2 multi_paxos" in texts
@@ -28,17 +33,23 @@ def test_the_figures_of_a_protocol_with_their_runs(quorate: Quorate) -> None:
 
 
 def test_protocols_stand_below_each_other(quorate: Quorate) -> None:
-    result = quorate("cost", "paxos", "abd", "--processes", "3")
+    result = quorate("cost", "paxos", "abd", "two-phase-commit", "--processes", "3", "--states", "80")
     assert result.exit_code == 0
     paxos, abd = result.stdout.splitlines()[1:3]
-    assert paxos.split() == ["paxos", "3", "4", "-", "4", "4", "-", "12", "6+3", "7", "2", "1"]
-    assert abd.split() == ["abd", "3", "4", "4", "-", "4", "-", "12", "6+6", "8", "2", "1"]
+    assert paxos.split() == ["paxos", "3", "4", "-", "4", "4", "-", "12", "6+3", "7", "2,", "2", "1"]
+    assert abd.split() == ["abd", "3", "4", "4", "-", "4", "-", "12", "6+6", "8", "2,", "2", "1"]
+    assert result.stdout.splitlines()[-4:] == [
+        "abd: crashes tried in 80 states, not all, with n=3 operations=1",
+        "  blocked from the start without servers[0], servers[1]",
+        "two_phase_sites: crashes tried in all 77 states with n=3",
+        "  blocked after step 3 without sites[0]",
+    ]
 
 
 @pytest.mark.parametrize(
     ("arguments", "said"),
     [
-        (["two-phase-commit"], "TwoPhaseCommit has no processes"),
+        (["paxos_sets"], "PaxosSets has no processes"),
         (["votes.py"], "has no process with a method marked @from_client"),
         (["raft", "-p", "terms=0", "--processes", "3"], "no run of raft was found that decides anything"),
         (["raft", "--processes", "three"], "'three' are no numbers of processes"),

@@ -9,6 +9,7 @@ import pytest
 
 from quorate.checker.cost.costs import Cost, cost
 from quorate.models.language import ModelError, Protocol
+from quorate.models.paxos.flexible_paxos import FlexiblePaxos
 from quorate.models.paxos.paxos import Paxos
 from quorate.models.raft import Raft
 from quorate.models.two_phase_commit import TwoPhaseCommit
@@ -19,7 +20,7 @@ from .toys import Careful, Prepared, Relay, Twice
 
 @cache
 def of_raft() -> Cost:
-    return cost(Raft())
+    return cost(Raft(), states=1)
 
 
 def shown(found: Cost) -> dict[str, str]:
@@ -49,7 +50,7 @@ def test_a_figure_that_was_not_proved_to_be_least_says_so() -> None:
 @pytest.mark.parametrize("name", ["decision", "from_nothing"])
 @pytest.mark.parametrize("protocol", [Relay(), Raft(servers=2), Paxos(acceptors=2)], ids=lambda p: type(p).__name__)
 def test_no_run_at_all_is_better_than_an_exact_figure(protocol: Protocol, name: str) -> None:
-    delay = cost(protocol).delays[name]
+    delay = cost(protocol, states=1).delays[name]
     assert delay.is_exact
     assert is_reached_within(delay, delay.delays)
     assert not is_reached_within(delay, delay.delays - 1)
@@ -70,7 +71,13 @@ def test_raft_costs_what_the_textbooks_say() -> None:
     # two AppendEntries and two heartbeats that tell of the commit, each with a reply
     assert (found.traffic.messages, found.traffic.sent, found.traffic.received) == (8, 4, 4)
     assert found.traffic.writes == 3
-    assert (found.quorums.electing, found.quorums.deciding, found.crashes) == (2, 2, 1)
+    assert (found.quorums.initialise, found.quorums.vote, found.tolerance.crashes) == (2, 2, 1)
+
+
+@pytest.mark.parametrize("second", [1, 3])
+def test_each_phase_has_a_quorum_of_its_own(second: int) -> None:
+    found = cost(FlexiblePaxos(acceptors=4, quorum_two=second), states=1).quorums
+    assert (found.initialise, found.vote) == (5 - second, second)
 
 
 def test_a_protocol_says_what_is_missing() -> None:

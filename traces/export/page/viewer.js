@@ -112,7 +112,7 @@ function keepHeads() {
   const drawing = viewer.heads.ownerSVGElement.getBoundingClientRect();
   const panel = document.querySelector(".panel").getBoundingClientRect();
   const covered = panel.left <= $("stage").getBoundingClientRect().left ? panel.bottom : 0;  // on a narrow screen
-  const hidden = Math.min(covered - drawing.top, drawing.height - 30);
+  const hidden = Math.min(covered - drawing.top, drawing.height - 30) - viewer.heads.getBBox().y;
   viewer.heads.setAttribute("transform", `translate(0 ${Math.max(0, hidden)})`);
 }
 addEventListener("scroll", keepHeads, { passive: true });

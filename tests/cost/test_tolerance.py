@@ -1,0 +1,119 @@
+"""Crashes in every state: against the whole graph of states, and where bounds or restarts could mislead."""
+
+from __future__ import annotations
+
+from itertools import combinations
+from typing import Any
+
+import networkx
+import pytest
+
+from quorate.checker.cost import earliest, survivors
+from quorate.checker.cost.costs import cost
+from quorate.checker.cost.parts import Parts
+from quorate.models.language import Protocol, Ref, action, rank, require, restart
+from quorate.models.language.marks import Part
+from quorate.models.paxos.multi_paxos import MultiPaxos
+from quorate.models.raft import Raft
+from quorate.models.raft.raft import Server
+from quorate.models.semantics import Kind, Outcome, State, System
+from quorate.models.two_phase_commit import Local
+from quorate.models.two_phase_sites import Decided, Site, TwoPhaseSites
+
+
+class Deputy(Site):
+    """The last site may abort as well, so that it takes the first and the last to block."""
+
+    def may_abort(self) -> bool:
+        return super().may_abort() or rank(self.id) == len(self.peers)
+
+
+class Recovers(Site):
+    """Frees the others when it is back, which one that stays down never is."""
+
+    @restart
+    def recover(self) -> None:
+        self.broadcast(Decided(self.local is Local.COMMITTED))
+
+
+class Dozes(Site):
+    """Waits for ever, and may be prepared without saying so: no undisturbed run shows it."""
+
+    @action
+    def doze(self) -> None:
+        require(self.local is Local.WORKING)
+        self.local = Local.PREPARED
+
+    def may_abort(self) -> bool:
+        return False
+
+
+class Loyal(Server):
+    """Does not stand again once it has voted: it survives a crash in the initial state only."""
+
+    def timeout(self) -> None:
+        require(self.voted_for is None)
+        super().timeout()
+
+
+def graph_of(system: System) -> networkx.MultiDiGraph[State]:
+    """All states, and between them an edge for each process that has such a step."""
+    graph: networkx.MultiDiGraph[State] = networkx.MultiDiGraph()
+    states = [tried.state for _, tried in system.initial() if isinstance(tried, Outcome)]
+    for state in states:
+        for step, tried in system.successors(state):
+            assert isinstance(tried, Outcome)
+            states += [tried.state] * (tried.state not in graph)
+            graph.add_edge(state, tried.state, process=step.process)
+    return graph
+
+
+def survives(system: System, graph: networkx.MultiDiGraph[State], down: tuple[Ref[Any], ...]) -> bool:
+    parts, working = Parts(system), set(system.refs) - set(down)
+    good = {state for state in graph if any(parts.in_state(state)(Part.DECISION, ref) for ref in working)}
+    edges = [(old, new) for old, new, edge in graph.edges(data=True) if edge["process"] in working]
+    while more := {old for old, new in edges if new in good} - good:
+        good |= more
+    return len(good) == len(graph)
+
+
+@pytest.mark.parametrize(("site", "crashes"), [(Deputy, 1), (Recovers, 0), (Dozes, None)])
+def test_the_figure_is_that_of_the_whole_graph(site: type[Site], crashes: int | None) -> None:
+    system = System(TwoPhaseSites.with_process(site)(crashes=0))
+    graph, found = graph_of(system), cost(system.protocol).tolerance
+    survived = [n for n in range(4) if all(survives(system, graph, down) for down in combinations(system.refs, n))]
+    assert found.crashes == max(survived, default=None) == crashes
+    assert (found.states, found.is_exhaustive) == (len(graph), True)
+    assert found.blocked
+    assert found.blocked.is_certain
+    assert not survives(system, graph, found.blocked.crashed)
+
+
+def test_two_phase_commit_blocks_when_all_are_prepared_and_the_coordinator_crashes() -> None:
+    blocked = cost(TwoPhaseSites()).tolerance.blocked
+    assert blocked
+    *before, last = (moment.step for moment in blocked.trace.moments[1:])
+    assert [step.name for step in before] == ["begin", "on_prepare", "on_prepare"]
+    assert (last.kind, last.process) == (Kind.CRASH, before[0].process)
+
+
+@pytest.mark.parametrize(("states", "are_all"), [(76, False), (77, True)])
+def test_one_state_less_than_all_is_not_all(states: int, are_all: bool) -> None:
+    found = cost(TwoPhaseSites(), states=states).tolerance
+    assert (found.states, found.is_exhaustive) == (states, are_all)
+
+
+@pytest.mark.parametrize("protocol", [Raft(terms=1), MultiPaxos(ballots=1)], ids=["raft", "multi_paxos"])
+def test_who_has_used_the_last_term_is_not_stuck(protocol: Protocol) -> None:
+    assert str(cost(protocol, protocol.parameters.keys() - {"messages"}, states=50).tolerance) == "1"
+
+
+def test_a_crash_in_the_midst_of_an_election_counts() -> None:
+    found = cost(Raft.with_process(Loyal)(), ["terms", "entries", "batch"], states=1)
+    assert (found.quorums.initialise, found.quorums.vote, str(found.tolerance)) == (2, 2, "0")
+
+
+def test_a_search_that_gave_up_rules_nothing_out(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(earliest, "MOST", 0)
+    monkeypatch.setattr(survivors, "MOST", 1)
+    assert str(cost(Raft(), states=1).tolerance) == "1?"

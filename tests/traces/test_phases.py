@@ -1,0 +1,66 @@
+"""The phase of each step: from marks and messages, in the text, the picture and the page."""
+
+from __future__ import annotations
+
+from functools import cache
+from typing import Any
+from xml.etree import ElementTree
+
+import pytest
+
+from quorate.checker.cost.costs import cost
+from quorate.checker.loading.model import load
+from quorate.models.language import ModelError, in_phase
+from quorate.models.language.phases import PHASES, phase_of
+from quorate.models.raft.raft import Server
+from quorate.traces import Trace, read, write
+from quorate.traces.export.sheet import sheet
+
+
+@cache
+def run_of(model: str) -> Trace:
+    return cost(load(model).model(), states=1).delays["everybody"].trace
+
+
+@pytest.mark.parametrize("model", ["multi_paxos", "raft", "zab", "two_phase_sites"])
+def test_protocols_go_through_the_same_four_phases(model: str) -> None:
+    assert tuple(dict.fromkeys(run_of(model).phases[1:])) == PHASES
+
+
+def test_a_handler_without_a_mark_is_in_the_phase_of_the_sender() -> None:
+    lines = [line for line in str(run_of("raft")).splitlines() if "receives AppendEntries" in line]
+    assert [line.split()[-1] for line in lines] == ["[vote]", "[vote]", "[notify]", "[notify]"]
+
+
+def test_an_override_keeps_the_phase_unless_it_names_another() -> None:
+    class Other(Server):
+        def timeout(self) -> None: ...
+
+        @in_phase("decide")
+        def client_request(self, value: Any) -> None: ...
+
+    assert (phase_of(Other, "timeout"), phase_of(Other, "client_request")) == ("initialise", "decide")
+
+
+def test_a_file_need_not_tell_them() -> None:
+    trace = run_of("raft")
+    assert "initialise" not in write(trace)
+    assert sheet(read(write(trace), trace.system))["steps"][1]["said"] == "servers[0] timeout()  [initialise]"
+
+
+def test_each_step_is_drawn_in_the_lane_of_its_phase() -> None:
+    trace = run_of("raft")
+    picture = ElementTree.fromstring(trace.export("svg"))
+    assert tuple(text.text for text in picture.findall(".//*[@class='legend']//{*}text")) == PHASES
+    lanes = [
+        (phase, line.attrib) for phase in PHASES for line in picture.findall(f".//*[@class='phase {phase}']/{{*}}line")
+    ]
+    tops = [float(box.attrib["y"]) for box in picture.findall(".//*[@data-step]/{*}rect")]
+    drawn = [phase for top in tops for phase, line in lanes if float(line["y1"]) < top < float(line["y2"])]
+    assert tuple(drawn) == trace.phases[1:]
+
+
+@pytest.mark.parametrize(("given", "said"), [("elect", "there is no phase 'elect'"), (len, "names no phase")])
+def test_there_are_no_other_phases(given: Any, said: str) -> None:
+    with pytest.raises(ModelError, match=said):
+        in_phase(given)
