@@ -60,7 +60,7 @@ def command(
     plot: Path | None,
     traces: Path | None,
 ) -> None:
-    """Say what one decision of each MODEL costs: message delays, messages, writes to disk; and the crashes it survives.
+    """Say what one decision of each MODEL costs: message delays, messages, and writes to disk.
 
     The figures are those of the best run in which no message is lost. Where <=8 stands there is a run with 8, and no
     proof that none is better.

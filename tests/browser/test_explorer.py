@@ -46,7 +46,7 @@ def raft(server: Explorer, page: Page) -> Explorer:
 def test_one_takes_a_step_and_goes_back(page: Page, raft: Explorer) -> None:
     page.locator("#choices button").first.focus()
     page.keyboard.press("Enter")
-    expect(page.locator("#step")).to_have_text("Step 1 of 1: servers[0] timeout()")
+    expect(page.locator("#step")).to_have_text("Step 1 of 1: servers[0] timeout() [initialise]")
     expect(page.locator("#further")).to_be_focused()
     assert page.url == f"{raft.address}#walk=0.0"
     page.keyboard.press("m")
@@ -66,7 +66,7 @@ def test_from_an_earlier_step_the_walk_goes_another_way(page: Page, raft: Explor
     page.keyboard.press("Home")
     expect(page.locator("#choices li")).to_have_count(3)
     page.click("text=servers[2] timeout()")
-    expect(page.locator("#step")).to_have_text("Step 1 of 1: servers[2] timeout()")
+    expect(page.locator("#step")).to_have_text("Step 1 of 1: servers[2] timeout() [initialise]")
 
 
 def test_the_page_says_why_a_step_cannot_be_taken_and_what_is_true(page: Page, raft: Explorer) -> None:
@@ -96,7 +96,7 @@ def test_a_search_leads_on_and_can_be_stopped(page: Page, raft: Explorer, monkey
     assert ended.wait(60)
     page.fill("#reach input", "True")
     page.keyboard.press("Enter")
-    expect(page.locator("#step")).to_have_text("Step 1 of 1: servers[1] timeout()")
+    expect(page.locator("#step")).to_have_text("Step 1 of 1: servers[1] timeout() [initialise]")
     expect(page.locator("#found")).to_contain_text("quorate check")
 
 
