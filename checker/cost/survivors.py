@@ -82,7 +82,9 @@ class Survivors:
         return any(says(part, ref) for ref in self._working)
 
     def _seen_of(self, state: State) -> Hashable:
-        """All that their future depends on: their fields, and the messages to them."""
+        """All that their future depends on: their fields, and the messages to them; an assumption sees everything."""
+        if self._system.shape.assumptions:
+            return state
         return tuple(state.processes[self._system.number(ref)] for ref in self._working), self._mail(state)
 
     def _mail(self, state: State) -> tuple[Envelope, ...]:

@@ -9,7 +9,7 @@ from math import comb
 from typing import Any, NamedTuple
 
 from ...models.language import Ref
-from ...models.semantics import System
+from ...models.semantics import State, System
 from ...traces import Trace
 from .lockstep import Point
 from .stages import Stage
@@ -97,6 +97,14 @@ class Adversary:
         silent = frozenset(crashed)
         if silent not in self._survivors:
             self._survivors[silent] = Survivors(replace(self._first, silent=silent), self._usual)
+        return self._survivors[silent].fate(self._left(point, crashed))
+
+    def _left(self, point: Point, crashed: Sequence[Ref[Any]]) -> State:
+        """The state from which the others go on."""
+        system = self._first.system
+        if not system.breakages:
+            return self.after(point, crashed).state
+        if not system.shape.assumptions:  # nothing else sees what a process has forgotten
+            return point.state
         # the step of a fault has the restart in it, and what that sends must help nobody
-        start = point if self._first.system.breakages else self.after(point, crashed)
-        return self._survivors[silent].fate(start.state)
+        return self.after(point, crashed).state._replace(network=point.state.network)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from itertools import combinations
 from typing import Any
 
@@ -11,7 +12,8 @@ import pytest
 from quorate.checker.cost import earliest, survivors
 from quorate.checker.cost.costs import cost
 from quorate.checker.cost.parts import Parts
-from quorate.models.language import Protocol, Ref, action, rank, require, restart
+from quorate.checker.cost.stages import Stage
+from quorate.models.language import Protocol, Ref, action, assume, rank, require, restart
 from quorate.models.language.marks import Part
 from quorate.models.paxos.multi_paxos import MultiPaxos
 from quorate.models.raft import Raft
@@ -54,6 +56,23 @@ class Loyal(Server):
     def timeout(self) -> None:
         require(self.voted_for is None)
         super().timeout()
+
+
+class Detected(Raft):
+    """A leader that has crashed leads no longer, so that this keeps nobody waiting."""
+
+    @assume
+    def nobody_stands_against_a_leader(self) -> bool:
+        return all(other.term <= one.term for one in self.servers if one.leads() for other in self.servers)
+
+
+class Bound(TwoPhaseSites):
+    """What the others may do depends on what the coordinator has on its disk."""
+
+    @assume
+    def no_abort_after_the_beginning(self) -> bool:
+        begun = any(site.coordinates() and site.local is Local.PREPARED for site in self.sites)
+        return not (begun and any(site.local is Local.ABORTED for site in self.sites))
 
 
 def graph_of(system: System) -> networkx.MultiDiGraph[State]:
@@ -111,6 +130,25 @@ def test_who_has_used_the_last_term_is_not_stuck(protocol: Protocol) -> None:
 def test_a_crash_in_the_midst_of_an_election_counts() -> None:
     found = cost(Raft.with_process(Loyal)(), ["terms", "entries", "batch"], states=1)
     assert (found.quorums.initialise, found.quorums.vote, str(found.tolerance)) == (2, 2, "0")
+
+
+def test_the_same_fields_with_other_messages_have_another_fate(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(earliest, "MOST", 0)  # so that all runs are gone through
+    trace = cost(TwoPhaseSites(), states=1).delays["decision"].trace
+    stage = replace(Stage.first(trace.system, frozenset({"sites"})), silent=frozenset(trace.system.refs[:1]))
+    others = survivors.Survivors(stage, trace.system)
+    fates = [others.fate(moment.state).name for moment in trace.moments[:-3:-1] if moment.state]
+    assert fates == ["DECIDES", "BLOCKED"]
+
+
+def test_an_assumption_sees_what_a_crash_has_taken() -> None:
+    assert str(cost(Detected(), states=1).tolerance) == "1"
+
+
+def test_a_run_that_breaks_an_assumption_saves_nobody() -> None:
+    blocked = cost(Bound(), states=1).tolerance.blocked
+    assert blocked
+    assert (blocked.since, len(blocked.crashed), blocked.is_certain) == (1, 1, True)
 
 
 def test_a_search_that_gave_up_rules_nothing_out(monkeypatch: pytest.MonkeyPatch) -> None:
