@@ -155,3 +155,13 @@ def test_a_search_that_gave_up_rules_nothing_out(monkeypatch: pytest.MonkeyPatch
     monkeypatch.setattr(earliest, "MOST", 0)
     monkeypatch.setattr(survivors, "MOST", 1)
     assert str(cost(Raft(), states=1).tolerance) == "1?"
+
+
+def test_under_an_assumption_the_fields_of_the_crashed_tell_states_apart() -> None:
+    system = System(Bound())
+    stage = replace(Stage.first(system, frozenset({"sites"})), silent=frozenset(system.refs[:1]))
+    first, others = stage.start.state, survivors.Survivors(stage, system)
+    _, begun = next(system.successors(first))
+    assert isinstance(begun, Outcome)
+    unheard = begun.state._replace(network=first.network)
+    assert [others.fate(state).name for state in (first, unheard)] == ["DECIDES", "BLOCKED"]
