@@ -14,7 +14,7 @@ from __future__ import annotations
 
 from typing import Annotated
 
-from ..language import AtMost, Ref, action, durable, record, require, volatile
+from ..language import AtMost, Ref, action, durable, in_phase, record, require, volatile
 from ._messages import Index, Log, Value
 from .raft import Role, Server
 
@@ -71,14 +71,17 @@ class AppliesChanges(Server):
     # -- a change ------------------------------------------------------------------------------------------------------
 
     @action
+    @in_phase("vote")
     def change(self, voters: Voters, joint: bool, value: Value) -> None:
         """Append a configuration: at most one voter more or less, or any others by way of a joint one."""
+        require(self.may_change())
         now = self.in_force()
-        require(self.may_change() and now.voters == now.outgoing and len(voters) > 0)
+        require(now.voters == now.outgoing and len(voters) > 0)
         require(joint or len(voters - now.voters) + len(now.voters - voters) <= 1)
         self.appoint(voters, now.voters if joint else voters, value)
 
     @action
+    @in_phase("vote")
     def leave_joint(self, value: Value) -> None:
         """Append the latest configuration without its outgoing voters, if it has any."""
         require(self.may_change())
