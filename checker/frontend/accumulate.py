@@ -121,7 +121,12 @@ def rounds_of(
 
 def _ways(writes: Sequence[Write], rounds: Rounds) -> set[object]:
     """The ways in which a target is changed."""
-    return {way for w in writes for way in _ways_of(w.value, replace(rounds, unique=w.unique))}
+    # a helper's local may have the name of one of the loop; who does read one of those is refused for that
+    return {way for w in writes for way in _ways_of(w.value, rounds.inside(w.unique) if _is_field(w) else rounds)}
+
+
+def _is_field(write: Write) -> bool:
+    return isinstance(write.target, ir.ToField)
 
 
 def _ways_of(value: ir.Expr, rounds: Rounds) -> Iterator[object]:
@@ -178,12 +183,8 @@ def _adds(value: ir.Expr, is_old: Callable[[ir.Expr], bool], rounds: Rounds) -> 
             sides = [(left, right)] + ([(right, left)] if op in _SYMMETRIC else [])
         case ir.Arithmetic(op=op, left=left, right=right) if op in (*_COMMUTES, ir.ArithmeticOp.SUBTRACT):
             sides = [(left, right)] + ([(right, left)] if op in _COMMUTES else [])
-        case (
-            ir.Logic(items=items)
-            | ir.ExtremeOf(
-                body=ir.Local(), generators=[ir.Generator(iterable=ir.MakeSeq(items=items), conditions=[])], key=None
-            )
-        ):
+        case ir.Logic() | ir.ExtremeOf():
+            items = value.items if isinstance(value, ir.Logic) else _compared(value)
             new = [item for item in items if not is_old(item)]
             # `and` and `or` go no further than needed
             skipped = isinstance(value, ir.Logic) and any(map(rounds.acts, new))
@@ -191,6 +192,14 @@ def _adds(value: ir.Expr, is_old: Callable[[ir.Expr], bool], rounds: Rounds) -> 
         case _:
             return False
     return any((is_old(old) or _goes_on(value, old, is_old, rounds)) and not reads(new, rounds) for old, new in sides)
+
+
+def _compared(extreme: ir.ExtremeOf) -> tuple[ir.Expr, ...]:
+    """The `a` and `b` of `max(a, b)`; none if it is the greatest of anything but just these."""
+    match extreme.body, extreme.generators, extreme.key:
+        case ir.Local(name=name), [ir.Generator(target=each, iterable=ir.MakeSeq(items=items), conditions=[])], None:
+            return items if name == each.name else ()
+    return ()
 
 
 def _goes_on(whole: ir.Expr, part: ir.Expr, is_old: Callable[[ir.Expr], bool], rounds: Rounds) -> bool:

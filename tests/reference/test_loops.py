@@ -21,6 +21,9 @@ MORE = """
     def pass_on(self, i: ITEM, n: int) -> None:
         self.put(i, n)
 
+    def put_next(self, i: ITEM, total: int) -> None:
+        self.m |= {i: total + 1}
+
     def some(self, i: ITEM, n: int) -> ITEM:
         return i
 
@@ -65,11 +68,13 @@ HARMFUL = {
     "greatest at first": ["x = 1 + int(a in self.s)", "if self.n == 0 and x > self.n: self.n = x"],
     "larger set": ["x = frozenset({a})", "if x > self.k: self.k = x"],
     "greatest of other things": ["self.n = max(x + 1 for x in (self.n, 2 * int(a in self.s)))"],
+    "greatest of neither": ["y = int(a in self.s)", "self.n = max(y for x in (self.n, 0))"],
+    "a helper's namesake": ["total += 1", "self.put_next(a, 0)", EACH + "self.m |= {b: self.m[b] + 1}"],
 }
 
 
 def said_of(body: list[str], folder: Path) -> str:
-    lines = ("for a in self.domain(Value):", *(f"    {line}" for line in body), "return len(self.m) == 0")
+    lines = ("total = 0", "for a in self.domain(Value):", *(f"    {line}" for line in body), "return len(self.m) == 0")
     return judged(Drawing(VALUES, lines), str(folder))
 
 
