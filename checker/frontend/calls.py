@@ -16,7 +16,7 @@ from .collections import collection_method
 from .errors import close
 from .facts import method
 from .scope import Scope, Signature
-from .static import MISSING, outside, spelled_type, static
+from .static import MISSING, constant, outside, spelled_type, static
 from .types import is_finite
 
 _ONLY_STATEMENTS = {
@@ -124,10 +124,8 @@ def _wrong(scope: Scope, node: ast.Call, signature: Signature) -> Exception:
 
 def _argument(scope: Scope, node: ast.Call, signature: Signature, name: str, given: ast.expr | None) -> ir.Expr:
     type_ = dict(zip(signature.names, signature.types, strict=True))[name]
-    if given is None:
-        value: ir.Expr = ir.Literal(scope.place(node), type_ or ir.NoneT(), signature.defaults[name])
-        return value
-    value = scope.expr(given, type_)
+    named = ast.copy_location(ast.Name(f"the default of {name}"), node)
+    value = constant(scope, named, signature.defaults[name]) if given is None else scope.expr(given, type_)
     if type_ is None or (signature.takes_heirs and ir.derives(value.type, type_)):
         return value
     return scope.as_type(value, type_, f"{name} of {signature.name}")

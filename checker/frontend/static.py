@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import ast
 import builtins
+import dataclasses
 import enum
 from types import MappingProxyType, ModuleType
 from typing import Final
 
-from ...models.language import Process, Protocol
+from ...models.language import Map, Process, Protocol
 from ...models.language.parameters import kind_of
 from .. import ir
 from .constants import constant_type
@@ -65,6 +66,7 @@ def constant(scope: Scope, node: ast.expr, value: object) -> ir.Expr:
     type_ = constant_type(value, scope.session.annotations, scope.session.facts.clusters)
     name = ast.unparse(node)
     if type_ is not None:
+        _check_records(scope, node, value)
         return ir.Literal(scope.place(node), type_, value)
     if isinstance(value, type) and issubclass(value, enum.Enum):
         return ir.Domain(scope.place(node), ir.SeqT(ir.EnumT(value)))
@@ -144,3 +146,14 @@ def outside(scope: Scope, node: ast.stmt | ast.expr, construct: str) -> Exceptio
     """The mistake of using a construct that is not in the language."""
     reason, advice = OUTSIDE.get(construct, ("", ""))
     return scope.fail("outside-subset", node, construct=construct, reason=reason, advice=advice)
+
+
+def _check_records(scope: Scope, node: ast.expr, value: object) -> None:
+    """Errors: `type-mismatch` if a record in a constant holds what its class does not declare, such as an heir."""
+    if isinstance(value, tuple | frozenset | Map):
+        for item in value.items() if isinstance(value, Map) else value:
+            _check_records(scope, node, item)
+    elif dataclasses.is_dataclass(value):
+        record = scope.session.annotations.record(type(value))
+        for name, wanted in zip(record.names, record.items, strict=True):
+            scope.as_type(constant(scope, node, getattr(value, name)), wanted, f"{name} of {record}")

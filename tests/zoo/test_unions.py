@@ -12,7 +12,7 @@ from quorate.checker.reduction.observed import observed
 from quorate.checker.symbolic.fresh import everything
 from quorate.checker.symbolic.setting import Setting
 from quorate.checker.symbolic.unions import by_class
-from quorate.models.language import MessageSet
+from quorate.models.language import MessageSet, invariant
 from quorate.models.semantics import System
 from quorate.traces.errors import TraceError
 from quorate.traces.export.itf import to_itf
@@ -64,3 +64,20 @@ def test_a_trace_names_the_class() -> None:
 def test_a_class_is_no_part_of_why_a_property_is_false() -> None:
     (found,) = check(Board(), properties=["first_round"], engine="reference").violations
     assert [reason.bindings for reason in found.trace.why] == [(("m", "Call(round=2)"),)]
+
+
+USUAL = Annex(1, Halt())
+
+
+def is_bare(m: Offer = USUAL) -> bool:
+    return not isinstance(m, Annex)
+
+
+class Defaulting(Board):
+    @invariant
+    def usually_bare(self) -> bool:
+        return is_bare()
+
+
+def test_a_default_keeps_its_own_class() -> None:
+    assert prove(Defaulting(), ["usually_bare"], (), jobs=1).answer is Answer.NOT_INDUCTIVE
