@@ -17,7 +17,8 @@ def unbounded_network(system: System, state: State) -> str:
     if not _is_unbounded(system):
         return ""
     for step, tried in system.attempts(state):
-        if isinstance(tried, Outcome) and tried.sent and step.envelope is None and _repeats(system, step, state):
+        uses_up = step.envelope is not None and not system.stays(step.envelope)
+        if isinstance(tried, Outcome) and tried.sent and not uses_up and _repeats(system, step, state):
             return f"{step.title} sends {type(tried.sent[0].message).__name__} without end"
     return ""
 

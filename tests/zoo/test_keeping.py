@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from quorate.checker import check
 from quorate.checker.reduction.lifting import grounded
-from quorate.models.language import Bag, receive
+from quorate.checker.search.unbounded import unbounded_network
+from quorate.models.language import Bag, Cluster, Network, cluster, receive
 from quorate.models.language.marks import keeps_message
-from quorate.models.semantics import Kind
+from quorate.models.semantics import Kind, System
 from quorate.traces.flights import flights
 
+from ..logs.telling import walk
 from .networks import InSet, LeftThere, Rereader, Word
 
 
@@ -30,3 +32,19 @@ def test_an_override_keeps_the_message_unless_it_is_marked_again() -> None:
 
     assert keeps_message(Unmarked, "on_word")
     assert not keeps_message(Marked, "on_word")
+
+
+class Parrot(Rereader):
+    def on_word(self, m: Word) -> None:
+        self.send(self.id, m)
+
+
+class Echoing(InSet):
+    listeners: Cluster[Parrot] = cluster(1)
+    network: Network = Bag()
+
+
+def test_answers_to_a_message_that_stays_fill_a_bag() -> None:
+    system = System(Echoing())
+    ((_, spoken),) = walk(system, 1, seed=0)
+    assert unbounded_network(system, spoken.state) == "listeners.on_word sends Word without end"
