@@ -12,6 +12,7 @@ from dataclasses import dataclass, replace
 from .statistics import Statistics
 
 INTERRUPTED = "the run was interrupted"
+OUT_OF_MEMORY = "the memory limit"
 
 
 class Reached(BaseException):
@@ -60,7 +61,12 @@ class Limits:
             raise Reached(f"the time limit of {self.seconds:g} s was reached")
         # the second question takes longer
         if self.memory is not None and _most_used() >= self.memory and memory_used() >= self.memory:
-            raise Reached(f"the memory limit of {self.memory // 2**20} MiB was reached")
+            raise Reached(memory_reached(self.memory))
+
+
+def memory_reached(limit: int) -> str:
+    """What is said of a run that needs more than so many bytes."""
+    return f"{OUT_OF_MEMORY} of {limit // 2**20} MiB was reached"
 
 
 def until_ended(work: Callable[[], object]) -> str:

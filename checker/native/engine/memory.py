@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ...search import Reached
-from ...search.limits import memory_used
+from ...search.limits import memory_reached, memory_used
 
 CELL = 8
 _HUGE = 2**22
@@ -65,14 +65,14 @@ class Region:
 class Memory:
     """Gives regions out, for a named purpose, up to a limit in bytes.
 
-    The limit is on the whole process if a user set it. Else it is on the regions, and is most of what is available
+    The limit is on the `whole` process, or on the regions. Without one these may have most of what is available
     now. `peak` says how many bytes each purpose had when all together had the most. `sizes` are for what grows.
     """
 
-    def __init__(self, limit: int | None, sizes: Sizes = SIZES) -> None:
+    def __init__(self, limit: int | None, sizes: Sizes = SIZES, *, whole: bool = True) -> None:
         self.sizes = sizes
         self._limit = most_available() if limit is None else limit
-        self._others = 0 if limit is None else memory_used()
+        self._others = memory_used() if whole and limit is not None else 0
         self._held: Counter[str] = Counter()
         self._reserved: Counter[str] = Counter()
         self._open: dict[int, Region] = {}
@@ -125,7 +125,7 @@ class Memory:
             raise self._reached()
 
     def _reached(self) -> MemoryReached:
-        return MemoryReached(f"the memory limit of {self._limit // 2**20} MiB was reached")
+        return MemoryReached(memory_reached(self._limit))
 
     def give_back(self, region: Region, purpose: str) -> None:
         """Take a region back that nobody uses."""
@@ -158,11 +158,12 @@ def _all_memory() -> int:
     return os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES")
 
 
-def _granted() -> int:
-    """What the container that this process is in may still take."""
-    group = Path("/sys/fs/cgroup")
+def _granted(group: Path = Path("/sys/fs/cgroup")) -> int:
+    """What the container that this process is in may still take; files that it has cached make room."""
     with suppress(OSError, ValueError):
-        return int((group / "memory.max").read_text()) - int((group / "memory.current").read_text())
+        left = int((group / "memory.max").read_text()) - int((group / "memory.current").read_text())
+        kinds = map(str.split, (group / "memory.stat").read_text().splitlines())
+        return left + sum(int(size) for kind, size in kinds if kind in ("active_file", "inactive_file"))
     return sys.maxsize
 
 
