@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from .bounds.touring import Tour, tour
     from .checking import check
     from .proving import bmc, prove
-    from .search import Limits, ModelFailed, Result, SelfCheckFailed, Verdict, Violation
+    from .search import Limits, ModelFailed, Result, Scale, SelfCheckFailed, Verdict, Violation
     from .symbolic.proof import Answer, Proof
 else:
     _FILES = {
@@ -29,7 +29,7 @@ else:
         "bounds.touring": ("Tour", "tour"),
         "checking": ("check",),
         "proving": ("bmc", "prove"),
-        "search": ("Limits", "ModelFailed", "Result", "SelfCheckFailed", "Verdict", "Violation"),
+        "search": ("Limits", "ModelFailed", "Result", "Scale", "SelfCheckFailed", "Verdict", "Violation"),
         "symbolic.proof": ("Answer", "Proof"),
     }
 
@@ -48,6 +48,7 @@ __all__ = [
     "Proof",
     "Refound",
     "Result",
+    "Scale",
     "SelfCheckFailed",
     "Tour",
     "Verdict",

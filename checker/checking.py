@@ -3,15 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import replace
 
 from ..models.language import Protocol
 from ..traces import Source
 from .engines import Engine, explorer, run_by
 from .native.engine import NativeExplorer
 from .problem import CompiledProblem, asking, compile_problem
-from .search import Kept, Limits, NotReducible, Options, Progress, Result
-from .unbounded import bounded, freely, has_messages
+from .search import Kept, Limits, Options, Progress, Result, Scale
+from .unbounded import freely_if_possible
 
 
 def check(
@@ -26,6 +25,7 @@ def check(
     go_on: bool = False,
     any_messages: bool = False,
     limits: Limits | None = None,
+    scale: Scale | None = None,
     engine: Engine = "auto",
     threads: int | None = None,
     cached: bool = True,
@@ -47,6 +47,7 @@ def check(
     are merged under symmetry anyway. Where messages have to be bounded the result says why.
     `engine` is `native` (machine code, with all cores or so many `threads`; what was compiled is kept on disk if
     `cached`), `reference` (the model's Python, the meaning of a run), or `auto`: native where the model allows it.
+    `scale` gives the native one checkpoints, a disk or a cluster; it then ends the level in which it finds something.
     Errors: `ModelError` if it is no model, or has nothing to check; its subclass `ModelFailed`, with a trace, if it
     fails while it runs; `SelfCheckFailed` if a counterexample does not replay, which is our own fault.
     """
@@ -54,13 +55,12 @@ def check(
     kept = Kept.of(begin)
     protocol, names = asking(protocol, properties, never)
     asked = compile_problem(protocol, names, deadlock=deadlock, symmetry=symmetry, without=without, begin=kept)
+    if scale is not None:
+        from .scaling import check_at  # with numpy, which takes longer to load than a small check does
 
-    def run(compiled: CompiledProblem) -> Result:
+        return check_at(scale, engine, asked, options, any_messages=any_messages)
+
+    def run(compiled: CompiledProblem, bounded: str = "") -> Result:
         return run_by(engine, compiled, options, explorer, NativeExplorer).result()
 
-    if any_messages and has_messages(asked.program):
-        try:
-            return freely(asked, run, options)
-        except NotReducible as why:
-            return replace(run(asked), bounded=bounded(protocol, why))
-    return run(asked)
+    return freely_if_possible(asked, run, options) if any_messages else run(asked)

@@ -20,6 +20,7 @@ from .reduction.lifting import grounded, lifted
 from .reduction.reducing import reduction_of
 from .search import (
     ANY,
+    FinishedRun,
     ModelFailed,
     NotReducible,
     NotSymmetric,
@@ -28,9 +29,25 @@ from .search import (
     Reached,
     Result,
     Statistics,
+    Verdict,
     state_graph,
     symmetry_of,
 )
+
+
+class Untraced(NotReducible):
+    """A run was ended before the steps to what it found were known, and only these tell whether the protocol allows it.
+
+    `result` is that of the run, but inconclusive.
+    """
+
+    def __init__(self, found: Result) -> None:
+        super().__init__("the steps to what was found with any number of them are not known")
+        reason = f"with any number of messages, which the protocol may not allow, {found.reason}"
+        undecided = dict.fromkeys(found.properties, Verdict.INCONCLUSIVE)
+        self.result = replace(
+            found, verdict=Verdict.INCONCLUSIVE, reason=reason, properties=undecided, violations=(), exhaustive=False
+        )
 
 
 def has_messages(program: Program) -> bool:
@@ -46,6 +63,20 @@ def bounded(protocol: Protocol, why: object) -> str:
     return str(why)
 
 
+def freely_if_possible(
+    asked: CompiledProblem, run: Callable[[CompiledProblem, str], Result], options: Options, why_not: str = ""
+) -> Result:
+    """As `freely`, or else within the bounds on messages: then `run` is told why, which may be known before."""
+    if has_messages(asked.program) and not why_not:
+        try:
+            return freely(asked, lambda free: run(free, ""), options)
+        except Untraced as stopped:
+            return stopped.result  # whoever wanted an end does not want another search, which might even hold
+        except NotReducible as why:
+            why_not = str(why)
+    return replace(run(asked, why_not), bounded=bounded(asked.problem.system.protocol, why_not))
+
+
 def freely(asked: CompiledProblem, run: Callable[[CompiledProblem], Result], options: Options) -> Result:
     """What a run finds of a protocol with any number of messages, each received any number of times or never.
 
@@ -59,8 +90,12 @@ def freely(asked: CompiledProblem, run: Callable[[CompiledProblem], Result], opt
     try:
         found = _found(asked, run, options)
     except ModelFailed as mistake:
+        if mistake.found is None and not _allows_any(protocol):
+            raise Untraced(FinishedRun("native", asked.problem, Statistics(), (), mistake.what).result()) from mistake
         [trace] = _on_one(protocol, [mistake.found])
         raise ModelFailed(trace, _cause(mistake), trace.violated if trace else "") from mistake.__cause__
+    if not all(violation.found for violation in found.violations) and not _allows_any(protocol):
+        raise Untraced(found)
     traces = _on_one(protocol, [violation.found for violation in found.violations])
     taken = next((trace.system.protocol for trace in traces if trace), None)
     return replace(
@@ -117,8 +152,6 @@ def _why_not(model: type[Protocol]) -> str:
 
 def _on_one(protocol: Protocol, traces: Sequence[Trace | None]) -> list[Trace | None]:
     """These runs as some of the protocol, all with the parameters that they take together. Errors: `NotReducible`."""
-    if None in traces and not _allows_any(protocol):
-        raise NotReducible("the steps to what was found with any number of them are not known")
     for trace in filter(None, traces):
         protocol = _run_of(protocol, trace).system.protocol
     return [trace and _run_of(protocol, trace) for trace in traces]

@@ -44,6 +44,22 @@ MAY_IMPORT: dict[str, set[str]] = {
         "checker/native/contract",
         "checker/native/dialect",
     },
+    "checker/native/shards": {
+        "models/language",
+        "models/semantics",
+        "checker/search",
+        "checker/native/contract",
+        "checker/native/engine",
+        "checker/native/layout",
+    },
+    "checker/cluster": {
+        "models/language",
+        "checker/search",
+        "checker/native/contract",
+        "checker/native/dialect",
+        "checker/native/engine",
+        "checker/native/shards",
+    },
     "checker/native": {
         "models/language",
         "models/semantics",
@@ -63,6 +79,8 @@ MAY_IMPORT: dict[str, set[str]] = {
         "checker/search",
     },
     "checker": {
+        "checker/cluster",
+        "checker/native/shards",
         "checker/ir",
         "checker/reduction",
         "checker/native",
@@ -76,6 +94,7 @@ MAY_IMPORT: dict[str, set[str]] = {
         "checker/symbolic",
     },
     "checker/bounds": {
+        "checker/cluster",
         "models/language",
         "models/semantics",
         "traces",

@@ -18,7 +18,7 @@ class Account:
     def __init__(self, bounds: Bounds) -> None:
         self._bounds = bounds
         self._stopped: list[tuple[Parameters, Result]] = []
-        self._walked = 0
+        self._walked = self._on_cluster = 0
         self._widest = bounds.given
 
     def note(self, done: Done) -> None:
@@ -27,6 +27,7 @@ class Account:
             return
         if done.job.walks:
             self._walked += done.result.generated_states
+            self._on_cluster += done.result.generated_states if done.job.on_cluster else 0
             self._widest = _widest(self._widest, done.job.parameters)
         else:
             self._stopped.append((done.job.parameters, done.result))
@@ -51,6 +52,7 @@ class Account:
             next=following,
             untried=tuple(name for name in following if name not in tried),
             fixed=self._bounds.fixed,
+            on_cluster=self._on_cluster,
         )
 
     def _changed(self, base: Parameters) -> list[tuple[Parameters, Result]]:

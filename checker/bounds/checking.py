@@ -25,6 +25,7 @@ from ..search import (
 from .question import Question
 from .search import Search
 from .shrinking import shortened
+from .swarm import require_possible
 from .wider import Bounds
 
 SECONDS = 10.0
@@ -49,6 +50,7 @@ def check_for(
     threads: int | None = None,
     cached: bool = True,
     seed: int = 0,
+    cluster: str | None = None,
     progress: Progress = lambda statistics: None,
 ) -> Result:
     """Check a protocol for so many seconds, within wider and wider bounds: `check_for(Raft(), 60)`.
@@ -61,14 +63,16 @@ def check_for(
     show it, which takes some seconds more. The search ends sooner if no higher bound could show more.
 
     Those on messages do not count in what is explored, if that can be; without `any_messages` they are bounds like any
-    others. `limits` are those in memory and the start of the clock; `seed` draws other bounds and other walks; the rest
-    is as in `check`, and so are the errors.
+    others. `limits` are those in memory and the start of the clock; `seed` draws other bounds and other walks; a
+    `cluster`, named as in `Scale`, takes walks on all its cores; the rest is as in `check`, and so are the errors.
     """
     (protocol, names), without = asking(protocol, properties, never), tuple(without)
     kept, limits = Kept.of(begin), (limits or Limits()).begun()
     asked = compile_problem(protocol, names, deadlock=deadlock, without=without, begin=kept)
     options = _shared_out(Options(limits, deadlock, go_on, threads=threads, cached=cached))
-    question = Question(asked.program, protocol, names, without, True, options, any_messages, kept)
+    question = Question(asked.program, protocol, names, without, True, options, any_messages, kept, cluster)
+    if cluster is not None:
+        require_possible(cluster, protocol)
     found = _Check(asked, question, seed, seconds, progress).result()
     return shortened(found, protocol.parameters, replace(options, limits=Limits(), progress=progress), kept)
 

@@ -12,7 +12,7 @@ from ..engines import explorer, run_by
 from ..native.engine import NativeExplorer, NativeWalker
 from ..problem import CompiledProblem
 from ..reference import Walker
-from ..search import NotReducible, Options, Parameters, Result, Runner, WalkOptions
+from ..search import ModelFailed, NotReducible, Options, Parameters, Result, Runner, WalkOptions
 from ..unbounded import freely
 from .question import Misfit, Question
 
@@ -27,7 +27,8 @@ FOREVER = 10**9
 class Job:
     """So many seconds of work within some bounds, once their model is compiled.
 
-    It is either a *rung*, there to see every state, perhaps with `any_messages`, or takes random `walks`.
+    It is either a *rung*, there to see every state, perhaps with `any_messages`, or takes random `walks`, perhaps
+    `on_cluster`.
     """
 
     parameters: Parameters
@@ -36,13 +37,14 @@ class Job:
     any_messages: bool = False
     seed: int = 0
     threads: int = 1
+    on_cluster: bool = False
 
 
 @dataclass(frozen=True)
 class Done:
     """What came of a job: a result; none if the system ended it, or for a misfit. `preparing` took so many seconds.
 
-    There is none either where messages have to be `bounded`, which says why.
+    There is none either where messages have to be `bounded`, which says why, or where a cluster has met a `mistake`.
     """
 
     job: Job
@@ -50,6 +52,7 @@ class Done:
     misfit: Misfit | None = None
     bounded: str = ""
     preparing: float = 0.0
+    mistake: ModelFailed | None = None
 
 
 def carry_out(question: Question, job: Job, ends: float) -> Done:

@@ -27,7 +27,7 @@ class Question:
     """Whether a protocol has some properties; `options` are those of each run that is to find out.
 
     With `any_messages` bounds on these do not count where every state is explored, if that can be. With `begin` it is
-    asked of what follows the end of a run, whose steps are taken again within any bounds.
+    asked of what follows the end of a run, whose steps are taken again within any bounds. A `cluster` helps with walks.
     """
 
     program: ir.Program
@@ -38,6 +38,7 @@ class Question:
     options: Options
     any_messages: bool = False
     begin: Kept | None = None
+    cluster: str | None = None
 
     def within(self, parameters: Parameters) -> CompiledProblem:
         """The question within some bounds. Errors: `ModelError`."""

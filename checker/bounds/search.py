@@ -17,10 +17,11 @@ from random import Random
 from ..search import Coverage, Reached, Result, Verdict
 from ..unbounded import bounded, has_messages
 from .account import Account
-from .jobs import Done, Job, carry_out
+from .jobs import FOREVER, Done, Job, carry_out
 from .lanes import Lanes
 from .question import Question
 from .rungs import Ladder
+from .swarm import met_again, swarm
 from .wider import Bounds
 
 TOO_MANY = "there are too many states with any number of them"
@@ -55,6 +56,7 @@ class Search:
         self._patience = patience
         self._workers = question.options.workers
         self._account = Account(bounds)
+        self._seed = seed
         self._beyond = self._walks(seed)
         self._again: Job | None = None
         self._without_steps: Result | None = None
@@ -75,7 +77,8 @@ class Search:
     @property
     def warnings(self) -> tuple[str, ...]:
         """What there is to object to, although it is no violation."""
-        return tuple(self._warnings)
+        is_idle = self._question.cluster and not (self.found or self.coverage.complete or self.coverage.on_cluster)
+        return (*self._warnings, *(["the cluster took no walk: it needs more time, or was lost"] if is_idle else []))
 
     @property
     def within(self) -> str:
@@ -95,6 +98,8 @@ class Search:
         `look` raises.
         """
         with Lanes[Done](max(2, self._workers)) as lanes:
+            if self._question.cluster:
+                lanes.listen(partial(self._swarm, self._question.cluster))
             try:
                 while not self.found and not self._ladder.is_complete and self._goes_on(lanes, look):
                     pass
@@ -139,7 +144,15 @@ class Search:
         for number, parameters in enumerate(self._bounds.beyond(Random(seed))):
             yield Job(parameters, WALK, walks=True, seed=number)
 
+    def _swarm(self, cluster: str) -> Iterator[Done]:
+        """Other walks than those that are taken here."""
+        others = self._walks(Random(self._seed).getrandbits(64))
+        jobs = (replace(job, seed=FOREVER + job.seed, on_cluster=True) for job in others)
+        return swarm(cluster, self._question, jobs, self._wanted)
+
     def _take(self, done: Done) -> None:
+        if done.mistake:
+            raise met_again(self._question, done.job, done.mistake)
         self._account.note(done)
         self._preparing = done.preparing
         if done.misfit and done.misfit.why:

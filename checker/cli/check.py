@@ -17,7 +17,7 @@ from ..engines import Engine
 from ..ir.roles import on_messages
 from ..loading.model import Asked
 from ..loading.recorded import opened_at
-from ..search import Progress
+from ..search import Progress, Scale
 from . import options
 from .command import Command
 from .curves import Curves, require_svg
@@ -54,6 +54,7 @@ REST = 20.0
 @click.option("--max-depth", type=click.IntRange(min=1), metavar="N", help="End inconclusive at paths of N states.")
 @options.limits
 @options.engine
+@options.scale
 @click.option(
     "--curves",
     metavar="FILE",
@@ -82,6 +83,11 @@ def command(
     deadlock: bool,
     go_on: bool,
     threads: int | None,
+    checkpoint: Path | None,
+    resume: bool,
+    disk: Path | None,
+    cluster: str | None,
+    shards: int | None,
     curves: Path | None,
     **report: Any,
 ) -> None:
@@ -89,7 +95,7 @@ def command(
 
     Without further options this takes 10 seconds, or up to a minute if the default bounds need it: it explores every
     state within these, then within wider ones, and random walks go beyond. With -p, --size or --exactly it explores
-    exactly these bounds, to the end.
+    exactly these bounds, to the end; so it does with --checkpoint or --disk.
 
     Wherever that is possible any number of messages is under way, each received any number of times or never. Bounds
     on them count if -p names one, and with --size and --exactly.
@@ -105,13 +111,15 @@ def command(
         raise click.UsageError(
             "--time looks for the bounds itself, so it does not go with --exactly, --engine or the limits of one search"
         )
-    if seconds is None and (any(one_search) or asked.names_bounds):
+    scale = _scale(Scale(checkpoint, resume, disk, cluster, shards), seconds)
+    if seconds is None and (any((*one_search, checkpoint, disk, shards)) or asked.names_bounds):
+        asking["scale"] = scale
         limits = limited(max_depth, max_states, time_limit, memory_limit)
         search: Callable[..., Result] = partial(check_named, symmetry=symmetry, engine=engine, limits=limits, **asking)
     else:
         seconds = time_limit if seconds is None else seconds
         limits = limited(None, None, (MINUTE if seconds is None else seconds) + REST, memory_limit)
-        search = partial(check_for, seconds=seconds, seed=seed, limits=limits, **asking)
+        search = partial(check_for, seconds=seconds, seed=seed, cluster=cluster, limits=limits, **asking)
 
     def checked(protocol: Protocol, progress: Progress) -> Result:
         any_messages = not any(one_search) and not _bounds_messages(asked, protocol)
@@ -124,6 +132,18 @@ def command(
     require_svg(curves)
     require_writable(curves, report["output"], report["trace"])
     run(asked, checked, Report(**report), limits)
+
+
+def _scale(given: Scale, seconds: float | None) -> Scale | None:
+    """What a search within named bounds may use, if that is anything. Errors: `click.UsageError`."""
+    if given.shards and not given.cluster:
+        raise click.UsageError("--shards are processes of a cluster: add --cluster ADDRESS")
+    if seconds is not None and any((given.checkpoint, given.disk, given.shards)):
+        raise click.UsageError(
+            "--time looks for the bounds itself, while --checkpoint, --disk and --shards are for one search within "
+            "named bounds: --time-limit ends that"
+        )
+    return None if given == Scale() else given
 
 
 def _bounds_messages(asked: Asked, protocol: Protocol) -> bool:

@@ -73,7 +73,7 @@ def _coverage(coverage: Coverage) -> dict[str, Any]:
             {"changed": _plain(begun.changed), "distinct_states": begun.distinct_states, "depth": begun.depth}
             for begun in coverage.begun
         ],
-        "walked": {"steps": coverage.walked, "widest": _plain(coverage.widest)},
+        "walked": {"steps": coverage.walked, "on_cluster": coverage.on_cluster, "widest": _plain(coverage.widest)},
         "next": _plain(coverage.next),
         "untried": list(coverage.untried),
         "fixed": list(coverage.fixed),
@@ -96,6 +96,10 @@ def _counted(result: Result) -> dict[str, Any]:
         "threads": result.usage.threads,
         "memory_bytes": dict(result.usage.memory),
         "collision_probability": result.usage.collisions,
+        "shards": [shard._asdict() for shard in result.usage.shards],
+        "shards_lost": result.usage.recovered,
+        "resumed_depth": result.usage.resumed or None,
+        "checkpoint_depth": result.usage.checkpoint or None,
         "actions": dict(result.actions),
         "levels": [level._asdict() | {"seconds": round(level.seconds, 6)} for level in result.levels],
     }

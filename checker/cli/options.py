@@ -177,6 +177,27 @@ engine = together(
     native,
 )
 
+_FOLDER: dict[str, Any] = {"metavar": "FOLDER", "type": click.Path(path_type=Path, readable=False)}
+
+scale = together(
+    click.option(
+        "--checkpoint", help="Keep the search in FOLDER level by level, so that it can be resumed.", **_FOLDER
+    ),
+    click.option("--resume", is_flag=True, help="Go on from the last checkpoint in that folder."),
+    click.option("--disk", help="Put into FOLDER what does not fit the memory, or --memory-limit.", **_FOLDER),
+    click.option(
+        "--cluster",
+        metavar="ADDRESS",
+        help="Use the machines of a Ray cluster: HOST:PORT, ray://HOST:PORT, auto (it runs here) or local (start one).",
+    ),
+    click.option(
+        "--shards",
+        type=click.IntRange(1, 1024),
+        metavar="N",
+        help="Share the states out to N processes of the cluster. By default one for each machine.",
+    ),
+)
+
 solver = together(
     click.option(
         "--time-limit", callback=as_seconds, metavar="TIME", help="Ask the solver for so long: 90 (s), 5m, 2h."

@@ -10,8 +10,9 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Literal, Protocol
 
-from ..search import Level
+from ..search import Level, ShardUsage
 from ..search.trend import trend
+from . import shards
 from .console import complain, is_interactive
 
 if TYPE_CHECKING:
@@ -30,6 +31,8 @@ class Figures(Protocol):
     unbounded: str
     compiling: bool
     within: str
+    doing: str
+    shards: tuple[ShardUsage, ...]
 
     @property
     def elapsed(self) -> float:
@@ -130,15 +133,16 @@ def _draw(live: Live, text: str) -> None:
 def line(name: str, figures: Figures, going: str = "") -> str:
     """The figures of a run on one line; `going` says where the frontier does."""
     elapsed = figures.elapsed
-    if figures.compiling:
-        return f"{name}  compiling  {clock(elapsed)}"
+    if figures.compiling or figures.doing:
+        return f"{name}  {figures.doing or 'compiling'}  {clock(elapsed)}"
     if figures.within:
         return f"{name}  within {figures.within}, and by random walks beyond  {clock(elapsed)}"
     rate = figures.distinct / elapsed if elapsed else 0.0
     unbounded = f"  {figures.unbounded}" if figures.unbounded else ""
+    held = f"  {shards.summary(figures.shards)}" if figures.shards else ""
     return (
         f"{name}  {figures.distinct:,} states  {rate:,.0f}/s  depth {figures.depth}  "
-        f"frontier {figures.frontier:,}{going}  {clock(elapsed)}{unbounded}"
+        f"frontier {figures.frontier:,}{going}  {clock(elapsed)}{held}{unbounded}"
     )
 
 

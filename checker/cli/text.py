@@ -11,7 +11,7 @@ from ...traces import EXPORTERS, Trace, needs
 from .. import Result, Violation
 from ..loading.parameters import shown
 from ..search import Beginning, Coverage
-from . import covered
+from . import covered, shards
 from .verdicts import WIDEST, word
 
 MANY = 100_000
@@ -22,7 +22,7 @@ def report(result: Result) -> str:
     """Everything that a run found, as text."""
     bounds = covered.chart(result.coverage, result.cut) if result.coverage and not result.violations else ""
     rest = _actions(result), _warnings(result), *_counterexamples(result)
-    blocks = [verdicts(result), _covered(result), bounds, *rest]
+    blocks = [verdicts(result), _covered(result), bounds, shards.chart(result.usage.shards), *rest]
     return "\n\n".join(block for block in blocks if block)
 
 
@@ -102,6 +102,7 @@ def _explored(result: Result) -> Iterator[tuple[str, str]]:
     yield "time", f"{result.elapsed_seconds:.2f} s,{rate} {_engine(result)}"
     if result.usage.memory:
         yield "memory", _memory(result)
+    yield from shards.rows(result)
     if result.coverage or result.any_messages:
         asked = (needs(violation.found) for violation in result.violations if violation.found)
         yield from (("needs", text) for text in asked if text)
@@ -118,7 +119,8 @@ def _beyond(result: Result, coverage: Coverage) -> Iterator[tuple[str, str]]:
     elif coverage.complete:
         yield "beyond", "nothing: no bound is left that could show more"
     else:
-        yield "beyond", f"{coverage.walked:,} random steps found nothing, which proves nothing"
+        there = f", {coverage.on_cluster:,} of them on the cluster," if coverage.on_cluster else ""
+        yield "beyond", f"{coverage.walked:,} random steps{there} found nothing, which proves nothing"
         yield "go on", covered.command(result, named, "--time 1m")
 
 

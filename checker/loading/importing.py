@@ -14,7 +14,7 @@ from types import ModuleType
 from ... import models
 from ...models import language
 from ...models.language import ModelError, Place
-from ..search.places import HOUSE, is_of_a_model, place_of
+from ..search.places import is_users, place_of
 from .advice import did_you_mean
 
 _ALONE = "quorate_file_"
@@ -69,7 +69,7 @@ class Imported:
             yield
         finally:
             found = {name: each for name, each in sys.modules.items() if each is not before.get(name)}
-            self._modules |= {name: each for name, each in found.items() if _is_users(each)}
+            self._modules |= {name: each for name, each in found.items() if is_users(each)}
             for name in self._modules:
                 sys.modules.pop(name, None)
             sys.modules.update({name: before[name] for name in self._modules if name in before})
@@ -78,12 +78,6 @@ class Imported:
         """Let Python know these modules from now on, but for those whose name another one has."""
         for name, module in self._modules.items():
             sys.modules.setdefault(name, module)
-
-
-def _is_users(module: ModuleType) -> bool:
-    """Whether a module was written for a model, and is neither installed nor our own."""
-    where = getattr(module, "__file__", None) or next(iter(getattr(module, "__path__", ())), "<nowhere>")
-    return is_of_a_model(where) and "site-packages" not in where and not Path(where).is_relative_to(HOUSE)
 
 
 def import_file(path: Path) -> ModuleType:

@@ -118,7 +118,7 @@ class NativeGaveUp(Exception):
         self.asked = asked
 
 
-class ModelCode(Protocol):
+class CodeText(Protocol):
     """A model as code: `text` defines the functions, with `constants` and `tables`.
 
     `words` a state; those from `mail` on hold nothing but the messages of a network without a bound, and `observes`
@@ -153,6 +153,11 @@ class ModelCode(Protocol):
     def constants(self) -> Mapping[str, int]: ...
     @property
     def tables(self) -> Mapping[str, tuple[int, ...]]: ...
+
+
+class ModelCode(CodeText, Protocol):
+    """A model as code, and its states as words."""
+
     def encode(self, state: State) -> list[int]:
         """The words of a state. Errors: `NativeGaveUp` if they cannot hold it."""
         ...
@@ -162,7 +167,7 @@ class ModelCode(Protocol):
         ...
 
 
-def could_not_judge(code: ModelCode, verdict: int) -> NativeGaveUp:
+def could_not_judge(code: CodeText, verdict: int) -> NativeGaveUp:
     """What a verdict that is `UNSURE` is about: invariants are numbered first, then witnesses, then bounds.
 
     Any other verdict says nothing: the machine code could not tell what a step leads to.

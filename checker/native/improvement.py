@@ -21,10 +21,11 @@ class Improvement(threading.Thread):
     has the code that it began with.
     """
 
-    def __init__(self, build: Build, model: NativeModel) -> None:
+    def __init__(self, build: Build, model: NativeModel, sharded: bool) -> None:
         super().__init__(name="quorate-improvement", daemon=True)
         self._build = build
         self._model = model
+        self._sharded = sharded
         self._over = threading.Event()
         self._compiler: Compiler | None = None
 
@@ -37,7 +38,7 @@ class Improvement(threading.Thread):
         with suppress(ModelError), Compiler(0) as self._compiler:
             if not self._over.is_set():  # else nobody may have seen that there is a compiler to end
                 machine = self._build.compiled("full", self._compiler)
-                self._model.program.become(loaded(machine, self._model.code))
+                self._model.program.become(loaded(machine, self._model.code, self._sharded))
 
     def __enter__(self) -> None:
         self.start()

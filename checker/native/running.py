@@ -64,12 +64,12 @@ def prepared(
     with uncollected():
         code = code_of(program, problem.system, problem.judge, problem.symmetry, slots, problem.reduction)
         # known again by what is compiled, not by what that was made of: a list of such things is never complete
-        build = Build(*source(code), cache=Cache(default_folder() if options.cached else None))
+        build = Build(*source(code, options.sharded), cache=Cache(default_folder() if options.cached else None))
         best = build.known("full")
         machine = best or build.known("quick") or _quickly(build, options)
     given = problem.system, problem.judge, problem.symmetry, problem.reduction
-    model = NativeModel(*given, code=code, program=loaded(machine, code))
-    return model, nullcontext() if best or options.brief else Improvement(build, model)
+    model = NativeModel(*given, code=code, program=loaded(machine, code, options.sharded), slots=slots)
+    return model, nullcontext() if best or options.brief else Improvement(build, model, options.sharded)
 
 
 def _quickly(build: Build, options: Options) -> Machine:

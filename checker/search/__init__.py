@@ -13,8 +13,9 @@ from .options import Options, Problem, WalkOptions
 from .reduction import NotReducible, Reduction, WronglyReduced, is_free, require_stuttering, without_messages
 from .report import FinishedRun, Runner
 from .result import Result, Usage, Verdict, Violation
+from .scale import Scale
 from .sending import all_sent
-from .statistics import Level, Progress, Statistics
+from .statistics import Level, Progress, ShardUsage, Statistics
 from .symmetry import Symmetry, symmetry_of
 from .unbounded import unbounded_network
 from .vacuity import going_nowhere, no_initial_state

@@ -40,6 +40,7 @@ class Coverage:
     has `begun` with others, and random walks have taken `walked` steps within bounds up to `widest`; neither says
     anything about the states that they missed. Beyond `seen`, more would show if `next` were raised, of which nothing
     `untried` was: each with its next value. The model's own code reads `fixed`, so that they stay as they are.
+    So many of the steps were taken `on_cluster`.
     """
 
     given: Parameters
@@ -50,6 +51,7 @@ class Coverage:
     next: Parameters
     untried: tuple[str, ...]
     fixed: tuple[str, ...]
+    on_cluster: int = 0
 
     @property
     def complete(self) -> bool:

@@ -10,7 +10,7 @@ import time
 import traceback
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
-from multiprocessing.connection import Connection
+from multiprocessing.connection import Connection, wait
 from typing import Any, Generic, TypeVar
 
 T = TypeVar("T")
@@ -53,8 +53,11 @@ class Forked(Generic[T]):
             with suppress(ProcessLookupError):
                 os.kill(self._process.pid, signal.SIGTERM)
 
-    def end(self) -> None:
-        """End the work, whatever it is at, with all processes that it has started."""
+    def end(self, after: float = 0.0) -> None:
+        """End the work, whatever it is at, with all processes that it has started; so long `after` asking it to."""
+        if after:
+            self.interrupt()
+            wait([self._process.sentinel], after)
         if self._process.pid is not None:
             _end(self._process.pid)
             self._process.join()

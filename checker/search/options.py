@@ -42,7 +42,8 @@ class Problem:
 class Options:
     """The limits of a run, what it reports, and the means that it has: each as in `check`.
 
-    A `brief` run is over before it would be worth to compile its model well.
+    A `brief` run is over before it would be worth to compile its model well; a `sharded` one has kernels of
+    its own.
     """
 
     limits: Limits = field(default_factory=Limits)
@@ -52,6 +53,7 @@ class Options:
     threads: int | None = None
     cached: bool = True
     brief: bool = False
+    sharded: bool = False
 
     @property
     def workers(self) -> int:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import traceback
 from pathlib import Path
+from types import ModuleType
 
 from ...models.language import Place
 
@@ -19,6 +20,12 @@ def is_of_a_model(file: str) -> bool:
     """Whether a file is a model's, bundled or a user's: neither the checker's nor Python's own."""
     in_python = Path(file).is_relative_to(_PYTHON) and "site-packages" not in file
     return not (file.startswith("<") or in_python or any(Path(file).is_relative_to(room) for room in _OURS))
+
+
+def is_users(module: ModuleType) -> bool:
+    """Whether a module was written for a model, and is neither installed nor our own."""
+    where = getattr(module, "__file__", None) or next(iter(getattr(module, "__path__", ())), "<nowhere>")
+    return is_of_a_model(where) and "site-packages" not in where and not Path(where).is_relative_to(HOUSE)
 
 
 def place_of(failure: BaseException | None) -> Place | None:

@@ -13,7 +13,7 @@ from ...traces.show import call
 from .beginning import Beginning
 from .coverage import Coverage
 from .finding import Sort
-from .statistics import Level
+from .statistics import Level, ShardUsage
 
 if TYPE_CHECKING:
     from .pictures.states import StateGraph
@@ -58,11 +58,17 @@ class Usage:
     """What a run took: `threads`, and at its peak the bytes of `memory` outside Python, by what they were for.
 
     An engine that tells states apart by fingerprints may take two for one; `collisions` is the probability that it did.
+    A search with checkpoints, on disk or on a cluster has `shards`, and has `recovered` so often from the loss of one.
+    It was `resumed` at a depth, and its last `checkpoint` is of one; 0 for none.
     """
 
     threads: int = 1
     memory: Mapping[str, int] = field(default_factory=dict)
     collisions: float = 0.0
+    shards: tuple[ShardUsage, ...] = ()
+    recovered: int = 0
+    resumed: int = 0
+    checkpoint: int = 0
 
 
 @dataclass(frozen=True)

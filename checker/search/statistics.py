@@ -20,6 +20,22 @@ class Level(NamedTuple):
     seconds: float
 
 
+class ShardUsage(NamedTuple):
+    """One part of a search that is shared out: the `host` that it runs on, its `threads`, and the `states` that it has.
+
+    In bytes: the most `memory` that it has taken for them, what it has written to `disk`, how much of that was
+    `spilled` for want of memory, and what it has `sent` to other shards.
+    """
+
+    host: str
+    threads: int
+    states: int
+    memory: int
+    disk: int
+    spilled: int
+    sent: int
+
+
 @dataclass
 class Statistics:
     """The figures of a run while it goes on.
@@ -30,7 +46,7 @@ class Statistics:
     handler and fault was taken; `frontier` states still to expand; `complete` once every state within the bounds was
     seen; `unbounded` says which step fills a network that nothing bounds; `compiling` before there is code to run;
     `within` names the bounds where the search finds them itself, and counts nothing here. `levels` has those that are
-    through.
+    through. A search that is shared out has `shards`, and says what it is `doing` if that is not to expand a level.
     """
 
     distinct: int = 0
@@ -45,25 +61,28 @@ class Statistics:
     actions: Counter[str] = field(default_factory=Counter)
     started: float = field(default_factory=time.monotonic)
     levels: list[Level] = field(default_factory=list)
+    shards: tuple[ShardUsage, ...] = ()
+    doing: str = ""
     _entered: Level = field(default=Level(0, 0, 0.0))
 
-    def descend(self, frontier: int, distinct: int) -> None:
-        """Go on to the next level, which has so many states to expand, when so many were found."""
+    def descend(self, frontier: int, distinct: int, elapsed: float | None = None) -> None:
+        """Go on to the next level, which has so many states to expand, when so many were found: now, or earlier."""
+        elapsed = self.elapsed if elapsed is None else elapsed
         if self.depth:
-            self.levels.append(self._level(distinct))
+            self.levels.append(self._level(distinct, elapsed))
         self.depth += 1
-        self._entered = Level(frontier, distinct, self.elapsed)
+        self._entered = Level(frontier, distinct, elapsed)
 
-    def _level(self, distinct: int) -> Level:
-        """What has come of the level that the search is at, if so many states were found by now."""
+    def _level(self, distinct: int, elapsed: float) -> Level:
+        """What has come of the level that the search is at, if so many states were found by then."""
         frontier, before, since = self._entered
         # whoever looks on while threads are at work may have counted just before this level began
-        return Level(frontier, max(0, distinct - before), self.elapsed - since)
+        return Level(frontier, max(0, distinct - before), elapsed - since)
 
     @property
     def course(self) -> tuple[Level, ...]:
         """Every level so far, that which the search is at included; none if nothing went from level to level."""
-        return (*self.levels, self._level(self.distinct))[: self.depth] if self._entered.frontier else ()
+        return (*self.levels, self._level(self.distinct, self.elapsed))[: self.depth] if self._entered.frontier else ()
 
     def enter(self, left_out: str | None) -> None:
         """Count a new state, which this constraint leaves out unless it is None."""

@@ -69,6 +69,10 @@ FIELDS: dict[str, Any] = {
     "threads": {"type": "integer", "minimum": 1},
     "memory_bytes": COUNTS,
     "collision_probability": {"type": "number", "minimum": 0, "maximum": 1},
+    "shards": {"type": "array"},
+    "shards_lost": {"type": "integer", "minimum": 0},
+    "resumed_depth": {"type": ["integer", "null"]},
+    "checkpoint_depth": {"type": ["integer", "null"]},
     "actions": COUNTS,
     "levels": {"type": "array", "items": LEVEL},
 }
@@ -203,6 +207,12 @@ def test_json_of_a_model_that_holds(quorate: Quorate) -> None:
     assert [(level["frontier"], level["found"]) for level in found.pop("levels")] == [(1, 1), (1, 1), (1, 1), (1, 0)]
     for figure in ("elapsed_seconds", "threads", "memory_bytes", "collision_probability"):
         del found[figure]
+    assert [found.pop(key) for key in ("shards", "shards_lost", "resumed_depth", "checkpoint_depth")] == [
+        [],
+        0,
+        None,
+        None,
+    ]
     assert found == {
         "schema": "quorate.result/1",
         "model": "counter.py",

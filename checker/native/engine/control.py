@@ -104,7 +104,11 @@ LEAST_FOUND = 36
 MOST_FOUND = 37
 GLANCE = 38
 """Not zero while states are judged and not expanded."""
-HEAD = 40
+SUSPICION = 39
+"""In a shard: BAD_STATE if something is wrong with the SUSPECT, BAD_STEP if with its steps."""
+GOES_ON = 40
+"""Not zero if the search goes on after a violation: only the reference tells a false assertion from a mistake."""
+HEAD = 48
 
 # -- a place, on a network without a bound: a state without its messages -----------------------------------------------
 HELD = 0
@@ -136,6 +140,17 @@ SENT = 4
 MOVE = 5
 """How many cells it has."""
 
+# -- a candidate, in a shard: a state that is new to the table, and perhaps to what is on disk -------------------------
+KEY = 0
+"""The fingerprint of its place."""
+NOVELTY = 1
+"""Whether it is OLD, has NEW_MAIL in a place that is known, or is the first of a NEW_PLACE."""
+CANDIDATE = 2
+"""Where its words begin."""
+OLD = 0
+NEW_MAIL = 1
+NEW_PLACE = 2
+
 # -- what the kernels fix for themselves ------------------------------------------------------------------------------
 BOXES = 2**10
 """So many sets of messages a thread remembers that a step has sent."""
@@ -143,6 +158,12 @@ LEAST_CHUNK = 2**20
 """So many cells a thread takes at once for places, or what eight visits may need if that is more."""
 BATCH = 16
 """How many parents are expanded together: so many cache misses are waited for at once."""
+AHEAD = 32
+"""So many states before it is looked at, a shard asks the memory for the slot of one."""
+SETS = 16
+"""For so many sets of messages a thread of a shard takes space at once."""
+RECENT = 2**16
+"""So many fingerprints of states that it has sent a thread of a shard remembers."""
 STRETCH = 64
 """How many steps of random walks are taken between two looks at the shared cells."""
 FIRST = 0x9E3779B97F4A7C15 - 2**64
@@ -177,6 +198,8 @@ CUTS = HEAD
 """how often each bound was,"""
 SEEN = HEAD
 """a state for each witness,"""
+SUSPECT = HEAD
+"""one with which something is wrong,"""
 SCRATCH = HEAD
 """what the model's code scribbles on, and what it does so in between,"""
 AGAIN = HEAD

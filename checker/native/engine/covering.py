@@ -48,6 +48,12 @@ BANDS = 12
 MANY_STATES = 2000
 
 
+def bands_between(least: int, most: int) -> list[tuple[int, int]]:
+    """The parts of a level whose states have so many messages: the fewest and the most of each, the highest first."""
+    width = -(-(most + 1 - least) // BANDS)
+    return [(fewest, fewest + width - 1) for fewest in range(least, most + 1, width)][::-1]
+
+
 class CoveringSearch(LevelSearch):
     """Visits, of all states that differ only in messages, those whose messages are not all in another one.
 
@@ -133,10 +139,7 @@ class CoveringSearch(LevelSearch):
         most = max(worker.cells[MOST_FOUND] for worker in self._workers)
         for worker in self._workers:
             worker.cells[LEAST_FOUND], worker.cells[MOST_FOUND] = NO_LIMIT, 0
-        width = max(1, -(-(most + 1 - least) // BANDS))
-        if states < MANY_STATES or most < least:
-            return [(0, NO_LIMIT)]
-        return [(fewest, fewest + width - 1) for fewest in range(least, most + 1, width)][::-1]
+        return [(0, NO_LIMIT)] if states < MANY_STATES or most < least else bands_between(least, most)
 
     def _advance(self, worker: SearchWorker, item: WorkItem) -> int:
         region, block, cover = worker.region, worker.block.region, self._model.program.cover

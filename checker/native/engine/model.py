@@ -33,11 +33,13 @@ T = TypeVar("T", bound=Tried | StepFailed)
 class NativeModel(Problem):
     """What is to be checked, also as code and as a program.
 
-    The semantics are not made for several threads at once: whoever asks them holds the `lock`.
+    The semantics are not made for several threads at once: whoever asks them holds the `lock`. A network without a
+    capacity has `slots` for so many messages.
     """
 
     code: ModelCode
     program: NativeProgram
+    slots: int = 0
     lock: threading.RLock = field(default_factory=threading.RLock)
 
     def canonical(self, words: list[int]) -> State:

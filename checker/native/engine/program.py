@@ -9,11 +9,11 @@ from dataclasses import dataclass
 from typing import NamedTuple, cast
 
 from .. import contract
-from ..contract import ModelCode, canon, judge, step
+from ..contract import CodeText, canon, judge, step
 from ..dialect import Machine, compile_module, interpret, source_of
 from ..dialect.intrinsics import Words
 from . import control
-from .kernels import covering, mail, places, search, table, walks
+from .kernels import covering, mail, places, search, spreading, table, visited, walks
 from .memory import Region
 
 Kernel = Callable[..., int]
@@ -37,20 +37,27 @@ _COVERING = (
     *(covering.go_on, covering.rename, covering.append_item, covering.settle, places.rehash_places),
 )
 """The kernels of a search on a network without a bound."""
+_SHARDED = (
+    *(table.mix, table.fingerprint, table.insert, table.rehash, places.rehash_places, search.look_for_witnesses),
+    *(mail.has_more, mail.lock, mail.put, mail.allot, places.has_words, covering.rename),
+    *(spreading.spread, spreading.dispatch, spreading.normalise, spreading.examine, spreading.with_messages),
+    *(spreading.receive_all, spreading.receive_some, spreading.take_sends, spreading.assess, spreading.suspect),
+    *(spreading.sort_out, spreading.blame, spreading.leads_to),
+    *(visited.owner_of, visited.scatter, visited.key_of, visited.absorb, visited.propose, visited.slot_of),
+    *(visited.hold, visited.is_covered, visited.covers, visited.survive, visited.strike, visited.is_among),
+)
+"""The kernels of a shard, on any network."""
 _FIXED = {
     name: value
     for name, value in (*vars(contract).items(), *vars(control).items())
     if name.isupper() and isinstance(value, int)
 }
 """The constants of the kernels, those that depend on the model with a value that stands for nothing."""
-_NO_SYMMETRY = """
-def canon(s: Words, m: Words) -> Word:
-    return 0
-
-
-def move_mail(u: Words, v: Words, r: Word) -> Word:
-    return 0
-"""
+_ABSENT = {
+    each.__name__: f"def {each.__name__}{inspect.signature(each)}:\n    return 0\n".replace("'", "")
+    for each in (canon, contract.move_mail, contract.spare, contract.still, contract.ready, contract.receive)
+}
+"""What kernels name although a model has it only under symmetry, or on a network without a bound."""
 _OURS = "engine_"
 """What the names of the engine begin with, so that they are none of the model's."""
 
@@ -64,6 +71,7 @@ class NativeProgram:
     """The functions that the driver calls, and where on a worker what is.
 
     Those from `expand` to `walk` are there unless the network has no bound; then there are `cover` and `settle`.
+    The program of a shard has those from `spread` on instead.
     """
 
     places: dict[str, int]
@@ -79,6 +87,15 @@ class NativeProgram:
     walk: Kernel = _missing
     cover: Kernel = _missing
     settle: Kernel = _missing
+    spread: Kernel = _missing
+    fingerprint: Kernel = _missing
+    normalise: Kernel = _missing
+    sort_out: Kernel = _missing
+    blame: Kernel = _missing
+    scatter: Kernel = _missing
+    absorb: Kernel = _missing
+    survive: Kernel = _missing
+    strike: Kernel = _missing
 
     def become(self, other: NativeProgram) -> None:
         """Go on with other code that was made of the same source: each function from its next call on.
@@ -94,18 +111,25 @@ _PLAIN: dict[str, Kernel] = {
     **{"place": search.place, "rehash": table.rehash, "walk": walks.walk},
 }
 _UNBOUNDED: dict[str, Kernel] = {"cover": covering.cover, "settle": covering.settle, "rehash": places.rehash_places}
+_OF_SHARDS: dict[str, Kernel] = {
+    **{"spread": spreading.spread, "normalise": spreading.normalise, "sort_out": spreading.sort_out},
+    **{"blame": spreading.blame, "scatter": visited.scatter, "absorb": visited.absorb},
+    **{"survive": visited.survive, "strike": visited.strike, "fingerprint": table.fingerprint},
+}
 """What the driver calls of the engine's kernels."""
 
 
-def _called(code: ModelCode) -> dict[str, tuple[str, int]]:
+def _called(code: CodeText, sharded: bool = False) -> dict[str, tuple[str, int]]:
     """The functions that the driver calls: under which name each is exported, and how many arguments it takes."""
     kernels = _UNBOUNDED if is_unbounded(code) else _PLAIN
+    if sharded:
+        kernels = {**_OF_SHARDS, "rehash": kernels["rehash"]}
     ours = {name: (_OURS + kernel.__name__, kernel) for name, kernel in kernels.items()}
     found = {**ours, **{name: (name, function) for name, function in _FROM_MODEL.items()}}
     return {name: (label, len(inspect.signature(each).parameters)) for name, (label, each) in found.items()}
 
 
-def is_unbounded(code: ModelCode) -> bool:
+def is_unbounded(code: CodeText) -> bool:
     """Whether a state stands for those with fewer messages, on a network without a bound."""
     return code.mail < code.words
 
@@ -119,35 +143,35 @@ class ProgramSource(NamedTuple):
     exports: tuple[str, ...]
 
 
-def compiled(code: ModelCode) -> NativeProgram:
+def compiled(code: CodeText) -> NativeProgram:
     """The program as machine code."""
     return loaded(compile_module(*source(code)), code)
 
 
-def loaded(machine: Machine, code: ModelCode) -> NativeProgram:
+def loaded(machine: Machine, code: CodeText, sharded: bool = False) -> NativeProgram:
     """The program, from machine code that was made of its `source`."""
-    called = _called(code).items()
+    called = _called(code, sharded).items()
     functions = {name: _on_addresses(machine.function(label, count)) for name, (label, count) in called}
     return NativeProgram(_places(code), **functions)
 
 
-def interpreted(code: ModelCode) -> NativeProgram:
+def interpreted(code: CodeText) -> NativeProgram:
     """The program run by Python: slow, and what the machine code is compared with."""
     functions = interpret(*source(code)[:3])
     return NativeProgram(_places(code), **{n: _on_words(functions[label]) for n, (label, _) in _called(code).items()})
 
 
-def source(code: ModelCode) -> ProgramSource:
+def source(code: CodeText, sharded: bool = False) -> ProgramSource:
     """The kernels of the engine and the code of a model, whose names nothing of the engine shares."""
-    symmetry = "" if "def canon(" in code.text else _NO_SYMMETRY
-    kernels = _COVERING if is_unbounded(code) else _KERNELS
+    absent = [text for name, text in _ABSENT.items() if f"def {name}(" not in code.text]
+    kernels = _SHARDED if sharded else _COVERING if is_unbounded(code) else _KERNELS
     ours = {**_FIXED, **_places(code), **sizes(code)}
     constants = {**code.constants, **{_OURS + name: value for name, value in ours.items()}}
-    exports = tuple(label for label, _ in _called(code).values())
-    return ProgramSource("\n".join((_apart(source_of(*kernels)), symmetry, code.text)), constants, code.tables, exports)
+    exports = tuple(label for label, _ in _called(code, sharded).values())
+    return ProgramSource("\n".join((_apart(source_of(*kernels)), *absent, code.text)), constants, code.tables, exports)
 
 
-def sizes(code: ModelCode) -> dict[str, int]:
+def sizes(code: CodeText) -> dict[str, int]:
     """How many words what has, by the names of `control`."""
     mail, messages = code.mail, code.words - code.mail
     head = control.PLACE_WORDS + mail
@@ -161,23 +185,24 @@ def sizes(code: ModelCode) -> dict[str, int]:
     }
 
 
-def worker_size(program: NativeProgram, code: ModelCode) -> int:
+def worker_size(program: NativeProgram, code: CodeText) -> int:
     """How many cells a worker has."""
     return program.places["STATES"] + control.BATCH * code.out * code.words
 
 
 def _apart(text: str) -> str:
-    names = [*_FIXED, *(kernel.__name__ for kernel in (*_KERNELS, *_COVERING))]
+    names = [*_FIXED, *(kernel.__name__ for kernel in (*_KERNELS, *_COVERING, *_SHARDED))]
     return re.sub(rf"\b({'|'.join(names)})\b", rf"{_OURS}\1", text)
 
 
-def _places(code: ModelCode) -> dict[str, int]:
+def _places(code: CodeText) -> dict[str, int]:
     """Where on a worker what is."""
     entries = control.BATCH * code.out
     sizes = {
         "COUNTS": len(code.titles),
         "CUTS": len(code.bounds),
         "SEEN": len(code.witnesses) * code.words,
+        "SUSPECT": code.words,
         "SCRATCH": code.scratch,
         "AGAIN": code.scratch if is_unbounded(code) else 0,
         "LETTERS": control.BOXES if is_unbounded(code) else 0,

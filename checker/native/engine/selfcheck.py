@@ -64,11 +64,11 @@ class SelfCheck:
         early = list(itertools.islice(numbers, self._left))
         self._left -= len(early)
         middle = level[len(level) // 2]
-        late = [(middle, (middle.start + middle.end) // 2)] if not early and _is_sampled(self._levels) else []
+        late = [(middle, (middle.start + middle.end) // 2)] if not early and is_sampled(self._levels) else []
         yield from (*early, *late)
 
 
-def _is_sampled(number: int) -> bool:
+def is_sampled(number: int) -> bool:
     """True for `_EVERY` numbers between each power of two and the next."""
     return number % max(1, (1 << number.bit_length() - 1) // _EVERY) == 0
 

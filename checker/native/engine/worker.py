@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Sequence
 
-from ..contract import ModelCode
+from ..contract import CodeText
 from .control import (
     BASE,
     DEADLOCKS,
@@ -38,7 +38,7 @@ class Worker:
     """One thread's counters, and the entries of the batch that it is at."""
 
     def __init__(
-        self, program: NativeProgram, code: ModelCode, memory: Memory, most: int | None, deadlocks: bool
+        self, program: NativeProgram, code: CodeText, memory: Memory, most: int | None, deadlocks: bool
     ) -> None:
         self.code = code
         self._at = program.places
@@ -128,7 +128,7 @@ class SearchWorker(Worker):
     def __init__(
         self,
         program: NativeProgram,
-        code: ModelCode,
+        code: CodeText,
         memory: Memory,
         frontier: Frontier,
         most: int | None,

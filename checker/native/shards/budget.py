@@ -1,0 +1,36 @@
+"""How a shard divides its memory."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from ...search.limits import memory_used
+from ..engine.control import CANDIDATE
+from ..engine.memory import CELL, most_available
+from .orders import Assignment
+
+_MOST_PIECE = 2**14
+_MOST_OUTBOX = 2**24
+
+
+class Budget(NamedTuple):
+    """Bytes in all, for the `table`, and for a `batch` that is looked up on disk; states in an `outbox` and a `piece`.
+
+    What is left over is for copies: batches are joined and sorted, outboxes ordered and received.
+    """
+
+    limit: int
+    table: int
+    batch: int
+    outbox: int
+    piece: int
+
+
+def budget_of(assignment: Assignment) -> Budget:
+    """What a shard may take, seen from its own process."""
+    limit = assignment.memory or most_available() // assignment.neighbours
+    free = max(0, limit - memory_used()) if assignment.memory else limit
+    row, thread = (CANDIDATE + assignment.code.words) * CELL, free // 32 // assignment.threads
+    outbox = max(assignment.code.out, min(thread, _MOST_OUTBOX * assignment.shards) // row)
+    table = free // 2 if assignment.disk else free * 7 // 8
+    return Budget(limit, table, free // 10, outbox, max(1, min(thread // row, _MOST_PIECE)))

@@ -1,0 +1,190 @@
+"""Checkpoints, the disk and clusters, with real processes that are really killed."""
+
+from __future__ import annotations
+
+import doctest
+import json
+import signal
+import subprocess
+import sys
+import time
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+import yaml
+
+from quorate.checker.cli.progress import line
+from quorate.checker.cluster import connection
+from quorate.checker.search import ShardUsage, Statistics
+
+from ..test_docs import blocks, commands
+from .conftest import Quorate, Spawn
+from .machines import Machines, machines
+
+PAGE = "docs/cluster.md"
+GRID = ("check", "grid.py", "--exactly", "--format", "json")
+
+
+def figures(text: str) -> list[Any]:
+    found = json.loads(text)
+    levels = [(level["frontier"], level["found"]) for level in found["levels"]]
+    steps = [each["trace"] | {"model": None} for each in found["violations"]]  # a module is named as it is loaded
+    return [levels, steps, *(found[key] for key in ("verdict", "distinct_states", "generated_states", "cut"))]
+
+
+def halted(process: subprocess.Popen[str], checkpoint: Path) -> None:
+    """Stop a run once it has a checkpoint and some states."""
+    while not any(checkpoint.glob("*.json")) or sum(file.stat().st_size for file in checkpoint.glob("*.states")) < 2000:
+        assert process.poll() is None, process.communicate()
+        time.sleep(0.005)
+    process.send_signal(signal.SIGSTOP)
+
+
+@pytest.mark.represented_by("SIGTERM")
+@pytest.mark.parametrize("name", ["SIGINT", "SIGTERM", "SIGKILL"])
+def test_a_run_that_is_ended_is_resumed(name: str, quorate: Quorate, spawn: Spawn, folder: Path) -> None:
+    asked = (*GRID, "-p", "side=400")
+    process = spawn(*asked, "--checkpoint", "run")
+    halted(process, folder / "run")
+    assert f"in use by process {process.pid}" in quorate(*asked, "--checkpoint", "run", "--resume").stderr
+    process.send_signal(signal.Signals[name])
+    process.send_signal(signal.SIGCONT)
+    first, _ = process.communicate()
+    again = quorate(*asked, "--checkpoint", "run", "--resume").stdout
+    assert figures(again) == figures(quorate(*asked).stdout)
+    if name != "SIGKILL":
+        assert (process.returncode, json.loads(first)["checkpoint_depth"]) == (130, json.loads(again)["resumed_depth"])
+
+
+@pytest.mark.exhaustive
+def test_the_page_prints_what_it_shows(spawn: Spawn) -> None:
+    told = [pair for block in blocks(PAGE, "console") for pair in commands(block)]
+    assert len(told) == 5
+    for words, shown in told:
+        output, _ = spawn(*words[1:]).communicate()
+        assert doctest.OutputChecker().check_output(shown, output, doctest.ELLIPSIS), output
+
+
+def test_the_other_examples_of_the_page(folder: Path) -> None:
+    exec(compile(blocks(PAGE, "python")[0], PAGE, "exec"), {})
+    spec = yaml.safe_load(blocks(PAGE, "yaml")[0])["spec"]
+    assert spec["authOptions"] == {"mode": "token"}
+
+
+@pytest.mark.parametrize(
+    ("words", "said"),
+    [
+        ("--resume", "no folder is named to resume from"),
+        ("--checkpoint nowhere --resume", "there is no folder nowhere"),
+        ("--checkpoint grid.py", "nothing can be written in grid.py: it is a file"),
+        ("--disk grid.py/below", "nothing can be written in grid.py/below"),
+        ("--disk here --time 5", "--time-limit ends that"),
+        ("--shards 2", "add --cluster ADDRESS"),
+        ("--cluster head", "that is no address of one"),
+        ("--cluster 127.0.0.1:1 --exactly", "Connection refused"),
+    ],
+)
+def test_what_cannot_be_done(quorate: Quorate, words: str, said: str) -> None:
+    result = quorate("check", "grid.py", *words.split())
+    assert (result.exit_code, said in result.stderr) == (2, True), result.stderr
+
+
+def test_without_ray(quorate: Quorate, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(connection, "find_spec", lambda name: None)
+    assert "pip install '.[ray]'" in quorate(*GRID, "--cluster", "local").stderr
+
+
+def test_a_plain_check_loads_neither_numpy_nor_ray() -> None:
+    program = "import sys, quorate.checker.cli.check; assert not {'numpy', 'ray'} & {*sys.modules}"
+    subprocess.run([sys.executable, "-c", program], check=True)
+
+
+def test_progress_tells_of_all_shards() -> None:
+    shards = tuple(ShardUsage("a", 1, states, states * 2**20, 2**30, 0, 0) for states in (90, 110))
+    assert line("it", Statistics(shards=shards)).endswith("2 shards, largest +10%  memory 110 MiB each  disk 2.0 GiB")
+
+
+# -- on a cluster ------------------------------------------------------------------------------------------------------
+
+
+@pytest.fixture(scope="module")
+def cluster() -> Iterator[Machines]:
+    with machines() as started:
+        yield started
+
+
+@pytest.mark.exhaustive
+def test_any_number_of_shards_by_either_kind_of_address(quorate: Quorate, cluster: Machines) -> None:
+    asked = ("check", "paxos", "-p", "ballots=2", "--format", "json")
+    expected = figures(quorate(*asked, "--disk", "here").stdout)
+    for address, shards in ((cluster.client, 1), (cluster.address, 3)):
+        result = quorate(*asked, "--cluster", address, "--shards", shards)
+        assert result.exit_code == 0, result.output
+        assert (figures(result.stdout), len(json.loads(result.stdout)["shards"])) == (expected, shards)
+
+
+@pytest.mark.exhaustive
+def test_a_driver_is_killed_and_then_a_machine(quorate: Quorate, spawn: Spawn, folder: Path, cluster: Machines) -> None:
+    asked = (*GRID, "--never", "self.x + self.y == 190")
+    far = (*asked, "--cluster", cluster.address, "--checkpoint", "run")
+    first = spawn(*far)
+    halted(first, folder / "run")
+    first.kill()
+    first.communicate()
+    before, second = {*(folder / "run").glob("*.json")}, spawn(*far, "--resume")
+    while {*(folder / "run").glob("*.json")} <= before and second.poll() is None:
+        time.sleep(0.005)
+    second.send_signal(signal.SIGSTOP)
+    cluster.do("kill")
+    second.send_signal(signal.SIGCONT)
+    output, _ = second.communicate()
+    cluster.do("add")
+    found = json.loads(output)
+    assert figures(output) == figures(quorate(*asked, "--disk", "here").stdout)
+    assert (found["resumed_depth"] > 0, found["shards_lost"], len(found["shards"])) == (True, 1, 1)
+
+
+ONLY_THERE = """
+from quorate.checker import __main__
+from quorate.checker.bounds.lanes import Lanes
+Lanes.idle = []
+__main__.main()
+"""
+
+
+@pytest.mark.exhaustive
+def test_walks_on_a_cluster_find_the_bug_of_a_file_that_is_only_here(folder: Path, cluster: Machines) -> None:
+    (folder / "mine").mkdir()
+    (folder / "mine/eager.py").write_text(blocks("README.md", "python")[0])
+    words = [
+        "check",
+        "raft",
+        "--with",
+        "mine/eager.py",
+        "--cluster",
+        cluster.address,
+        "--time",
+        "4m",
+        "--format",
+        "json",
+    ]
+    done = subprocess.run([sys.executable, "-c", ONLY_THERE, *words], capture_output=True, text=True, check=False)
+    assert done.returncode == 1, done.stderr
+    walked = json.loads(done.stdout)["coverage"]["walked"]
+    assert walked["steps"] == walked["on_cluster"] > 0
+
+
+@pytest.mark.exhaustive
+def test_a_mistake_that_a_cluster_meets_is_told_at_the_users_line(folder: Path, cluster: Machines) -> None:
+    words = ["check", "failing.py", "--cluster", cluster.address, "--time", "4m", "--progress", "off"]
+    done = subprocess.run([sys.executable, "-c", ONLY_THERE, *words], capture_output=True, text=True, check=False)
+    assert (done.returncode, "\nfailing.py:" in f"\n{done.stderr}") == (2, True), done.stderr
+
+
+@pytest.mark.exhaustive
+def test_nobody_gets_in_without_the_token(quorate: Quorate, cluster: Machines, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("RAY_AUTH_TOKEN", "guessed")
+    result = quorate(*GRID, "--cluster", cluster.address)
+    assert (result.exit_code, "token" in result.stderr) == (2, True), result.output
