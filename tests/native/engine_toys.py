@@ -173,6 +173,9 @@ class Graph(Alone):
 
     # -- as a system, a judge and a symmetry -----------------------------------------------------------------------
 
+    def ruled_out(self, state: object) -> tuple[str, ...]:
+        return ()
+
     def attempts(self, state: State | None) -> Iterator[tuple[Step, Tried | StepFailed]]:
         if state is None:
             for n in self.start:
