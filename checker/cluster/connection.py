@@ -5,9 +5,8 @@ from __future__ import annotations
 import logging
 import os
 import socket
-import sys
 from collections.abc import Iterator
-from contextlib import contextmanager, redirect_stdout
+from contextlib import contextmanager
 from importlib.util import find_spec
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -15,8 +14,9 @@ from urllib.parse import urlsplit
 
 from ...models.language import ModelError
 
-DEFAULTS = {"RAY_AUTH_MODE": "token", "RAY_USAGE_STATS_ENABLED": "0"}
-"""Unless the user says otherwise. Ray listens on all interfaces, and runs whatever it is sent."""
+DEFAULTS = {"RAY_AUTH_MODE": "token", "RAY_USAGE_STATS_ENABLED": "0", "RAY_worker_niceness": "0"}
+"""Unless the user says otherwise. Ray listens on all interfaces, and runs whatever it is sent; its workers would
+starve beside our own."""
 
 _FORMS = "HOST:PORT of its head, ray://HOST:PORT, auto for one that runs here, or local to start one"
 _PATIENCE = 10.0
@@ -43,6 +43,7 @@ def connected(address: str, sources: Path | None = None) -> Iterator[None]:
     require_reachable(address)
     for name, value in DEFAULTS.items():
         os.environ.setdefault(name, value)
+    _silence()
     import ray
 
     try:
@@ -50,6 +51,13 @@ def connected(address: str, sources: Path | None = None) -> Iterator[None]:
         yield
     finally:
         ray.shutdown()
+
+
+def _silence() -> None:
+    """Ray has logs of its own, and prints what looks like a crash when it is asked to end."""
+    with open(os.devnull, "wb") as nowhere:
+        for stream in (1, 2):
+            os.dup2(nowhere.fileno(), stream)
 
 
 def require_reachable(address: str) -> None:
@@ -78,8 +86,7 @@ def _connect(address: str, sources: Path | None, tries: int = 3) -> None:
     if sources and any(sources.iterdir()):
         own["runtime_env"] = {"working_dir": str(sources)}
     try:
-        with redirect_stdout(sys.stderr):
-            ray.init(address, log_to_driver=False, logging_level=logging.ERROR, **own)
+        ray.init(address, log_to_driver=False, logging_level=logging.ERROR, **own)
     except Exception as error:  # it has no class for all that can go wrong here
         if isinstance(error, ConnectionAbortedError) and tries > 1:
             ray.shutdown()  # behind ray:// a process is started for each client, which now and then does not come up

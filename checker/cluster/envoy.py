@@ -73,9 +73,8 @@ class Envoy:
 
 def _started(handle: int) -> subprocess.Popen[bytes]:
     program = f"import sys; sys.path[:] = {sys.path!r}; from {__name__} import serve; serve({handle})"
-    quiet = subprocess.DEVNULL  # Ray has logs of its own
     return subprocess.Popen(
-        [sys.executable, "-c", program], stdin=quiet, stdout=quiet, stderr=quiet, pass_fds=[handle], process_group=0
+        [sys.executable, "-c", program], stdin=subprocess.DEVNULL, pass_fds=[handle], process_group=0
     )
 
 

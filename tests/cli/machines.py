@@ -12,6 +12,8 @@ from contextlib import contextmanager
 from typing import Any
 from unittest.mock import patch
 
+from quorate.checker.cluster.connection import DEFAULTS
+
 NODE = {"num_cpus": 1, "object_store_memory": 2**28}
 
 
@@ -32,7 +34,7 @@ class Machines:
 @contextmanager
 def machines() -> Iterator[Machines]:
     """While it lasts, processes that are started have its token."""
-    settings = {"RAY_AUTH_TOKEN": secrets.token_hex(16), "RAY_USAGE_STATS_ENABLED": "0", "RAY_AUTH_MODE": "token"}
+    settings = DEFAULTS | {"RAY_AUTH_TOKEN": secrets.token_hex(16)}
     settings["GRPC_ENABLE_FORK_SUPPORT"] = "0"  # the server behind ray:// forks while gRPC is at work
     pipes: dict[str, Any] = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True}
     with patch.dict(os.environ, settings), subprocess.Popen([sys.executable, "-P", __file__], **pipes) as process:

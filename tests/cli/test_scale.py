@@ -45,7 +45,7 @@ def halted(process: subprocess.Popen[str], checkpoint: Path) -> None:
 @pytest.mark.represented_by("SIGTERM")
 @pytest.mark.parametrize("name", ["SIGINT", "SIGTERM", "SIGKILL"])
 def test_a_run_that_is_ended_is_resumed(name: str, quorate: Quorate, spawn: Spawn, folder: Path) -> None:
-    asked = (*GRID, "-p", "side=400")
+    asked = (*GRID, "-p", "side=1000")
     process = spawn(*asked, "--checkpoint", "run")
     halted(process, folder / "run")
     assert f"in use by process {process.pid}" in quorate(*asked, "--checkpoint", "run", "--resume").stderr
