@@ -1,12 +1,13 @@
 """How values and states are kept: as cells, one int for each scalar, and packed in words of 64 bits."""
 
+from .bitsets import BitSet
 from .domains import Reps, of_domain
 from .envelopes import Block, Envelopes, Part, Payload
 from .errors import NoLayout
 from .faults import CrashLayout, FaultLayout, PartitionLayout
 from .network import BagLayout, Bits, Channel, FifoLayout, NetworkLayout, Overflow, SetLayout, Slots
 from .pack import Packing, Place, RecordPlace
-from .reps import Array, BitSet, Maybe, Product, Rep, Scalar, Table, Unit
+from .reps import Array, Maybe, Product, Rep, Scalar, Table, Unit
 from .state import Record, StateLayout
 
 __all__ = [

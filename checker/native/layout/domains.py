@@ -9,8 +9,9 @@ from ....models.language import Ref
 from ....models.semantics import domains as d
 from ... import ir
 from ...ir.instance import ANY, Instance
+from .bitsets import BitSet
 from .errors import NoLayout
-from .reps import MOST_BITS, Array, BitSet, Maybe, Product, Rep, Scalar, Table, Unit, Variant, roomy
+from .reps import MOST_BITS, Array, Maybe, Product, Rep, Scalar, Table, Unit, Variant, roomy
 
 
 def of_domain(domain: d.Domain, refs: tuple[Ref[Any], ...]) -> Rep:

@@ -10,8 +10,9 @@ from typing import Any
 from ....models.language import Crash, LostDisk, Partition, Ref
 from ....models.language.faults import Fault
 from ....models.semantics import System
+from .bitsets import ones
 from .errors import NoLayout
-from .reps import CELL_BITS, Range, ones
+from .reps import CELL_BITS, Range
 
 
 @dataclass(frozen=True)

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from .bitsets import BitSet
 from .errors import NoLayout
-from .reps import CELL_BITS, MOST_BITS, BitSet, Rep, Scalar
+from .reps import CELL_BITS, MOST_BITS, Rep, Scalar
 
 MOST_CELLS = 1 << 16
 """The most cells of a field, and of a state."""

@@ -10,8 +10,9 @@ from typing import Any, ClassVar
 
 from ....models.language import Bag, Fifo, MessageSet
 from ....models.semantics import Envelope, System
+from .bitsets import bit_cells, bit_ranges, ones, with_ones
 from .envelopes import Envelopes
-from .reps import Range, bit_cells, bit_ranges, ones, with_ones
+from .reps import Range
 
 MOST_UNIVERSE = 512
 """Up to so many different envelopes, a set of them has a bit for each."""

@@ -75,7 +75,7 @@ def every(rep: Rep) -> tuple[tuple[int, ...], ...]:
     return tuple(tuple(rep.from_index(index)) for index in range(rep.size or 0))
 
 
-def _known(rep: Rep) -> int:
+def size_of(rep: Rep) -> int:
     """How many values there are. Errors: `OverflowError` if they are too many to number."""
     if rep.size is None:
         raise OverflowError(f"{rep} has too many values to number them")
@@ -260,13 +260,13 @@ class Product(Rep):
     def index(self, cells: Sequence[int]) -> int:
         index = 0
         for item, part in self._split(cells):
-            index = index * _known(item) + item.index(part)
+            index = index * size_of(item) + item.index(part)
         return index
 
     def from_index(self, index: int) -> list[int]:
         found: list[list[int]] = []
         for item in reversed(self.items):
-            index, digit = divmod(index, _known(item))
+            index, digit = divmod(index, size_of(item))
             found.insert(0, item.from_index(digit))
         return [cell for cells in found for cell in cells]
 
@@ -296,11 +296,11 @@ class Variant(Product):
 
     @cached_property
     def size(self) -> int | None:
-        return None if any(record.size is None for record in self.records) else sum(map(_known, self.records))
+        return None if any(record.size is None for record in self.records) else sum(map(size_of, self.records))
 
     def first(self, number: int) -> int:
         """The least index of the records of an item."""
-        return sum(map(_known, self.records[number + 1 :]))
+        return sum(map(size_of, self.records[number + 1 :]))
 
     def holder(self, index: int) -> int:
         """The item that is there in the value with this index."""
@@ -352,7 +352,7 @@ class Array(Rep):
 
     def _shorter(self, length: int) -> int:
         """How many sequences there are that are shorter than this."""
-        return sum(_known(self.item) ** n for n in range(length))
+        return sum(size_of(self.item) ** n for n in range(length))
 
     def _items(self, cells: Sequence[int]) -> list[Sequence[int]]:
         width = self.item.cells
@@ -365,7 +365,7 @@ class Array(Rep):
     def index(self, cells: Sequence[int]) -> int:
         index = 0
         for item in self._items(cells):
-            index = index * _known(self.item) + self.item.index(item)
+            index = index * size_of(self.item) + self.item.index(item)
         return self._shorter(cells[0]) + index
 
     def from_index(self, index: int) -> list[int]:
@@ -373,7 +373,7 @@ class Array(Rep):
         index -= self._shorter(length)
         items: list[list[int]] = []
         for _ in range(length):
-            index, digit = divmod(index, _known(self.item))
+            index, digit = divmod(index, size_of(self.item))
             items.insert(0, self.item.from_index(digit))
         return self._padded(items)
 
@@ -412,78 +412,6 @@ def roomy(rep: Rep) -> Rep:
         case Table(key=key, keys=keys, value=value):
             return Table(key, keys, roomy(value))
     return rep
-
-
-def bit_cells(bits: int) -> int:
-    """How many cells a set of so many bits has."""
-    return -(-bits // CELL_BITS)
-
-
-def bit_ranges(bits: int) -> list[Range]:
-    """What the cells of a set of so many bits can be."""
-    return [(0, (1 << min(CELL_BITS, bits - at)) - 1) for at in range(0, bits, CELL_BITS)]
-
-
-def ones(cells: Sequence[int]) -> Iterator[int]:
-    """The bits of a set that are set, in order."""
-    for number, cell in enumerate(cells):
-        while cell:
-            low = cell & -cell
-            yield number * CELL_BITS + low.bit_length() - 1
-            cell ^= low
-
-
-def with_ones(bits: Sequence[int], cells: int) -> list[int]:
-    """So many cells in which these bits are set."""
-    found = [0] * cells
-    for bit in bits:
-        found[bit // CELL_BITS] |= 1 << bit % CELL_BITS
-    return found
-
-
-@dataclass(frozen=True)
-class BitSet(Rep):
-    """A set: bit `i % 63` of cell `i // 63` says whether the value with index `i` is in it."""
-
-    item: Rep
-
-    @cached_property
-    def cells(self) -> int:
-        return bit_cells(_known(self.item))
-
-    @cached_property
-    def size(self) -> int | None:
-        return None if self.item.size is None or self.item.size > MOST_BITS else 1 << self.item.size
-
-    @property
-    def parts(self) -> tuple[Rep, ...]:
-        return (self.item,)
-
-    @cached_property
-    def _widths(self) -> list[int]:
-        return [hi.bit_length() for _, hi in self.cell_ranges()]
-
-    def index(self, cells: Sequence[int]) -> int:
-        index = 0
-        for cell, width in zip(cells, self._widths, strict=True):
-            index = index << width | cell
-        return index
-
-    def from_index(self, index: int) -> list[int]:
-        cells: list[int] = []
-        for width in reversed(self._widths):
-            cells.insert(0, index & (1 << width) - 1)
-            index >>= width
-        return cells
-
-    def flatten(self, value: Any) -> list[int]:
-        return with_ones([self.item.index(self.item.flatten(member)) for member in value], self.cells)
-
-    def unflatten(self, cells: Sequence[int]) -> Any:
-        return frozenset([self.item.unflatten(self.item.from_index(bit)) for bit in ones(cells)])
-
-    def cell_ranges(self) -> list[Range]:
-        return bit_ranges(_known(self.item))
 
 
 @dataclass(frozen=True)
@@ -525,13 +453,13 @@ class Table(Rep):
     def index(self, cells: Sequence[int]) -> int:
         index = 0
         for part in self._split(cells):
-            index = index * _known(self.value) + self.value.index(part)
+            index = index * size_of(self.value) + self.value.index(part)
         return index
 
     def from_index(self, index: int) -> list[int]:
         found: list[list[int]] = []
         for _ in self.keys:
-            index, digit = divmod(index, _known(self.value))
+            index, digit = divmod(index, size_of(self.value))
             found.insert(0, self.value.from_index(digit))
         return [cell for cells in found for cell in cells]
 

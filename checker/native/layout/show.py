@@ -6,8 +6,9 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from ....models.language import Crash
+from .bitsets import BitSet
 from .pack import Packing
-from .reps import Array, BitSet, Maybe, Product, Rep, Roomy, Scalar, Table, Unit, Variant
+from .reps import Array, Maybe, Product, Rep, Roomy, Scalar, Table, Unit, Variant
 
 
 @dataclass(frozen=True)

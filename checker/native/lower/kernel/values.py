@@ -7,7 +7,8 @@ from dataclasses import dataclass
 from typing import Any
 
 from ....ir import types as t
-from ...layout.reps import MODERATE, MOST_BITS, Array, BitSet, Maybe, Product, Range, Rep, Scalar, Table, Unit
+from ...layout.bitsets import BitSet
+from ...layout.reps import MODERATE, MOST_BITS, Array, Maybe, Product, Range, Rep, Scalar, Table, Unit
 from .cells import Cell
 
 

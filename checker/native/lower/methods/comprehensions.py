@@ -7,7 +7,8 @@ from functools import partial
 from types import MappingProxyType
 
 from .... import ir
-from ...layout.reps import Array, BitSet, Rep, Scalar
+from ...layout.bitsets import BitSet
+from ...layout.reps import Array, Rep, Scalar
 from ..errors import NotNative
 from ..kernel.cells import UNKNOWN, Cell, add, both, cheap, choose, compare, either, negation, times
 from ..kernel.frame import Frame, Meaning, names_of

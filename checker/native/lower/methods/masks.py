@@ -9,7 +9,8 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass
 
-from ...layout.reps import CELL_BITS, BitSet, every, with_ones
+from ...layout.bitsets import BitSet, with_ones
+from ...layout.reps import CELL_BITS, every
 from ..kernel.cells import Cell, both, both_bits, choose, compare, either, either_bits, has_bit, times
 from ..kernel.frame import Frame
 from ..kernel.values import Flat

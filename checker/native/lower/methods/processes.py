@@ -7,7 +7,8 @@ from functools import partial
 from types import MappingProxyType
 
 from .... import ir
-from ...layout.reps import Array, BitSet, Roomy, Scalar, bit_cells, with_ones
+from ...layout.bitsets import BitSet, bit_cells, with_ones
+from ...layout.reps import Array, Roomy, Scalar
 from ..errors import NotNative
 from ..kernel.cells import Cell, add, both, both_bits, compare, either, same, times, without_bits
 from ..kernel.context import Context

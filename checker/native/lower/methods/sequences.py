@@ -6,7 +6,8 @@ from functools import partial
 from types import MappingProxyType
 
 from .... import ir
-from ...layout.reps import Array, BitSet, Product, Rep
+from ...layout.bitsets import BitSet
+from ...layout.reps import Array, Product, Rep
 from ..errors import NotNative
 from ..kernel.cells import (
     Cell,

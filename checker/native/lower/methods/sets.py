@@ -5,7 +5,8 @@ from __future__ import annotations
 from types import MappingProxyType
 
 from .... import ir
-from ...layout.reps import CELL_BITS, BitSet, Rep, Table
+from ...layout.bitsets import BitSet
+from ...layout.reps import CELL_BITS, Rep, Table
 from ..kernel.cells import Cell, bit, both, both_bits, choose, compare, either_bits, other_bits, without_bits
 from ..kernel.frame import Frame, Meaning
 from ..kernel.values import Flat, Heap, Known, Pair, Value, joined, truth

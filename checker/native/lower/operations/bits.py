@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from ...layout.reps import CELL_BITS, Array, BitSet, Maybe, Product, Rep, Scalar, Table, Unit, Variant, with_ones
+from ...layout.bitsets import BitSet, with_ones
+from ...layout.reps import CELL_BITS, Array, Maybe, Product, Rep, Scalar, Table, Unit, Variant
 from ..kernel.cells import (
     Cell,
     add,

@@ -5,20 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from .... import ir
-from ...layout.reps import (
-    MODERATE,
-    Array,
-    BitSet,
-    Maybe,
-    Product,
-    Range,
-    Rep,
-    Scalar,
-    Table,
-    Unit,
-    bit_cells,
-    bit_ranges,
-)
+from ...layout.bitsets import BitSet, bit_cells, bit_ranges
+from ...layout.reps import MODERATE, Array, Maybe, Product, Range, Rep, Scalar, Table, Unit
 from ..kernel.cells import Cell, add, both, choose, compare, same, times
 from ..kernel.frame import Frame
 from ..kernel.values import (

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from .... import ir
-from ...layout.reps import Array, BitSet, Product, Rep, Table
+from ...layout.bitsets import BitSet
+from ...layout.reps import Array, Product, Rep, Table
 from ..errors import NotNative
 from ..kernel.cells import Cell, both, choose, compare, either, same, without_bits
 from ..kernel.frame import Frame

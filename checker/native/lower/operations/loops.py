@@ -6,7 +6,8 @@ from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Any
 
-from ...layout.reps import CELL_BITS, Array, BitSet, Product, Rep, Table, every
+from ...layout.bitsets import BitSet
+from ...layout.reps import CELL_BITS, Array, Product, Rep, Table, every
 from ..errors import NotNative
 from ..kernel.cells import Cell, Term, add, both_bits, call, compare, has_bit, negation, sub
 from ..kernel.frame import Frame

@@ -8,9 +8,10 @@ from functools import partial
 
 from .....models.language import Bag, Fifo
 from .... import ir
+from ...layout.bitsets import with_ones
 from ...layout.envelopes import Envelopes
 from ...layout.network import Bits, FifoLayout, Slots
-from ...layout.reps import CELL_BITS, Scalar, with_ones
+from ...layout.reps import CELL_BITS, Scalar
 from ..kernel.cells import Cell, add, both_bits, call, load, part, rest, right, same, sub, times
 from ..kernel.context import Context
 from ..kernel.frame import Frame

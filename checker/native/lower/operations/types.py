@@ -7,7 +7,8 @@ from functools import lru_cache
 
 from .....models.semantics import domains as d
 from .... import ir
-from ...layout.reps import CELL_BITS, Array, BitSet, Maybe, Product, Rep, Scalar, Table, Unit
+from ...layout.bitsets import BitSet
+from ...layout.reps import CELL_BITS, Array, Maybe, Product, Rep, Scalar, Table, Unit
 from ..errors import NotNative
 from ..kernel.cells import UNKNOWN
 from ..kernel.context import Context

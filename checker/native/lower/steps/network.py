@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from .....models.language import Bag
+from ...layout.bitsets import bit_cells, with_ones
 from ...layout.network import BagLayout, Bits, FifoLayout, SetLayout, Slots
-from ...layout.reps import CELL_BITS, bit_cells, with_ones
+from ...layout.reps import CELL_BITS
 from ..effects import disconnects
 from ..kernel.cells import Cell, add, compare, load, sub, times
 from ..kernel.context import Context

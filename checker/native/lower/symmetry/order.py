@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from ...layout.bitsets import BitSet
 from ...layout.faults import CrashLayout
 from ...layout.network import BagLayout, Bits, FifoLayout, SetLayout, Slots
-from ...layout.reps import Array, BitSet, Maybe, Product, Rep, Table
+from ...layout.reps import Array, Maybe, Product, Rep, Table
 from ..kernel.context import Context
 from ..kernel.writer import Writer
 from .turn import Turn

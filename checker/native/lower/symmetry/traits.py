@@ -7,7 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ...layout.reps import BitSet, Rep, Table
+from ...layout.bitsets import BitSet
+from ...layout.reps import Rep, Table
 from ..kernel.cells import Cell, add, both_bits, left, right
 from .order import order_of
 from .turn import Turn

@@ -11,7 +11,8 @@ from functools import cached_property
 
 from .....models.language import Ref
 from ....search.orbits import Orbit
-from ...layout.reps import Array, BitSet, Maybe, Product, Rep, Scalar, Table, Variant
+from ...layout.bitsets import BitSet
+from ...layout.reps import Array, Maybe, Product, Rep, Scalar, Table, Variant
 from ..errors import NotNative
 from ..kernel.cells import Cell, add, both, choose, compare, load
 from ..kernel.context import Context

@@ -7,7 +7,8 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 
-from ...layout.reps import CELL_BITS, Array, BitSet, Maybe, Product, Rep, Scalar, Table, bit_cells, with_ones
+from ...layout.bitsets import BitSet, bit_cells, with_ones
+from ...layout.reps import CELL_BITS, Array, Maybe, Product, Rep, Scalar, Table
 from ..kernel.cells import Cell, add, both_bits, either_bits, left, load, part, right, times
 from ..kernel.writer import Writer
 from .turn import Index, Summand, Turn

@@ -1,0 +1,82 @@
+"""How a set is kept: a bit for each value that may be in it, in as many cells as that takes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from typing import Any
+
+from .reps import CELL_BITS, MOST_BITS, Range, Rep, size_of
+
+
+def bit_cells(bits: int) -> int:
+    """How many cells a set of so many bits has."""
+    return -(-bits // CELL_BITS)
+
+
+def bit_ranges(bits: int) -> list[Range]:
+    """What the cells of a set of so many bits can be."""
+    return [(0, (1 << min(CELL_BITS, bits - at)) - 1) for at in range(0, bits, CELL_BITS)]
+
+
+def ones(cells: Sequence[int]) -> Iterator[int]:
+    """The bits of a set that are set, in order."""
+    for number, cell in enumerate(cells):
+        while cell:
+            low = cell & -cell
+            yield number * CELL_BITS + low.bit_length() - 1
+            cell ^= low
+
+
+def with_ones(bits: Sequence[int], cells: int) -> list[int]:
+    """So many cells in which these bits are set."""
+    found = [0] * cells
+    for bit in bits:
+        found[bit // CELL_BITS] |= 1 << bit % CELL_BITS
+    return found
+
+
+@dataclass(frozen=True)
+class BitSet(Rep):
+    """A set: bit `i % 63` of cell `i // 63` says whether the value with index `i` is in it."""
+
+    item: Rep
+
+    @cached_property
+    def cells(self) -> int:
+        return bit_cells(size_of(self.item))
+
+    @cached_property
+    def size(self) -> int | None:
+        return None if self.item.size is None or self.item.size > MOST_BITS else 1 << self.item.size
+
+    @property
+    def parts(self) -> tuple[Rep, ...]:
+        return (self.item,)
+
+    @cached_property
+    def _widths(self) -> list[int]:
+        return [hi.bit_length() for _, hi in self.cell_ranges()]
+
+    def index(self, cells: Sequence[int]) -> int:
+        index = 0
+        for cell, width in zip(cells, self._widths, strict=True):
+            index = index << width | cell
+        return index
+
+    def from_index(self, index: int) -> list[int]:
+        cells: list[int] = []
+        for width in reversed(self._widths):
+            cells.insert(0, index & (1 << width) - 1)
+            index >>= width
+        return cells
+
+    def flatten(self, value: Any) -> list[int]:
+        return with_ones([self.item.index(self.item.flatten(member)) for member in value], self.cells)
+
+    def unflatten(self, cells: Sequence[int]) -> Any:
+        return frozenset([self.item.unflatten(self.item.from_index(bit)) for bit in ones(cells)])
+
+    def cell_ranges(self) -> list[Range]:
+        return bit_ranges(size_of(self.item))
