@@ -42,7 +42,7 @@ def taking_part(heed: Callable[[], None] = lambda: None) -> list[Node]:
 
 def _listed() -> list[Node]:
     """Those that are alive and offer a processor; a head often offers none."""
-    alive = (each for each in ray.nodes() if each["Alive"])  # type: ignore[no-untyped-call, unused-ignore]
+    alive = (each for each in ray.nodes() if each["Alive"])  # type: ignore[no-untyped-call]  # Ray gives it no types
     found = (Node(each["NodeID"], each["NodeManagerHostname"], int(each["Resources"].get("CPU", 0))) for each in alive)
     return sorted(node for node in found if node.cores)
 

@@ -4,11 +4,13 @@
 call them. For a search without a bound on messages there are also `spare`, `still`, `observed`, `ready`, `receive` and
 `move_mail`.
 Those that stand here only say what each is given and gives: `s` is a packed state, `m` memory to scribble on.
+Kernels import them for their names and types, and are linked with the generated ones: a call of one here is a bug.
 """
 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, fields
 from typing import Protocol
 
 from ...models.semantics import State
@@ -153,6 +155,30 @@ class CodeText(Protocol):
     def constants(self) -> Mapping[str, int]: ...
     @property
     def tables(self) -> Mapping[str, tuple[int, ...]]: ...
+
+
+@dataclass(frozen=True)
+class BareCode:
+    """A `CodeText` and no more, so that it can be sent."""
+
+    words: int
+    mail: int
+    observes: bool
+    out: int
+    scratch: int
+    titles: tuple[str, ...]
+    bounds: tuple[str, ...]
+    properties: tuple[str, ...]
+    step_properties: tuple[str, ...]
+    witnesses: tuple[str, ...]
+    text: str
+    constants: Mapping[str, int]
+    tables: Mapping[str, tuple[int, ...]]
+
+    @classmethod
+    def of(cls, code: CodeText) -> BareCode:
+        """What can be sent of some code."""
+        return cls(*(getattr(code, each.name) for each in fields(cls)))
 
 
 class ModelCode(CodeText, Protocol):

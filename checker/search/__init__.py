@@ -14,7 +14,7 @@ from .reduction import NotReducible, Reduction, WronglyReduced, is_free, require
 from .report import FinishedRun, Runner
 from .result import Result, Usage, Verdict, Violation
 from .scale import Scale
-from .sending import all_sent
+from .sending import saturated
 from .statistics import Level, Progress, ShardUsage, Statistics
 from .symmetry import Symmetry, symmetry_of
 from .unbounded import unbounded_network

@@ -27,6 +27,11 @@ def all_sent(system: System, state: State) -> list[Moment]:
     return moments
 
 
+def saturated(system: System, state: State) -> State:
+    """The state after `all_sent`."""
+    return next((moment.state for moment in reversed(all_sent(system, state)) if moment.state), state)
+
+
 def sends_only(trace: Trace) -> list[int]:
     """The numbers of the steps of a trace that do no more than send something."""
     states = [moment.state for moment in trace.moments]

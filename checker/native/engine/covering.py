@@ -11,10 +11,10 @@ from ...search import (
     Options,
     Reached,
     Statistics,
-    all_sent,
     failed_step,
     no_initial_state,
     require_stuttering,
+    saturated,
 )
 from ..contract import STATES_AT, STEPS_AT
 from .control import (
@@ -181,7 +181,7 @@ class CoveringSearch(LevelSearch):
 
     def _on_steps(self, before: State) -> Iterator[Finding]:
         """What is wrong with the steps from a state, or from where it comes by only sending something."""
-        state = next((m.state for m in reversed(all_sent(self._model.system, before)) if m.state), before)
+        state = saturated(self._model.system, before)
         for step, tried in self._model.system.attempts(state):
             if isinstance(tried, StepFailed):
                 yield failed_step(tried, before)

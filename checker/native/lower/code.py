@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import dataclass
 
 from ....models.semantics import Judge, State, System
 from ... import ir
 from ...search import Reduction, Symmetry
+from ..contract import BareCode
 from ..layout.pack import Packing
 from ..layout.state import StateLayout
 from .kernel.context import Context
@@ -19,29 +19,10 @@ from .unbounded import unbounded_kernels
 
 
 @dataclass(frozen=True)
-class Code:
-    """The kernels `step`, `judge` and `witness` of a model.
-
-    A state has `words` words; if a search goes without a bound on messages, those from `mail` on hold nothing else, and
-    `observes` says whether properties look at them. `step` writes at most `out` entries and uses `scratch` cells of
-    memory. `titles` and `bounds` are what the numbers of entries stand for, the properties what the bits of `judge` and
-    of tags do.
-    """
+class Code(BareCode):
+    """The kernels of a model, and the `packing` of its states: a `ModelCode`."""
 
     packing: Packing
-    words: int
-    mail: int
-    observes: bool
-    out: int
-    scratch: int
-    titles: tuple[str, ...]
-    bounds: tuple[str, ...]
-    properties: tuple[str, ...]
-    step_properties: tuple[str, ...]
-    witnesses: tuple[str, ...]
-    text: str
-    constants: Mapping[str, int]
-    tables: Mapping[str, tuple[int, ...]]
 
     def encode(self, state: State) -> list[int]:
         """A state as words. Errors: `Overflow` if more messages are under way than there are slots."""
@@ -75,7 +56,6 @@ def code_of(
     lines += unbounded_kernels(context, packing, reduction, steps.history, bool(asked.on_steps)) if reduction else ()
     lines += symmetry_kernels(context, symmetry) if symmetry is not None and symmetry.names else ()
     return Code(
-        packing,
         packing.words,
         packing.mail,
         reduction is not None and reduction.observed != 0,
@@ -89,4 +69,5 @@ def code_of(
         "\n".join(lines) + "\n",
         {},
         context.tables,
+        packing,
     )

@@ -11,6 +11,7 @@ from pathlib import Path
 
 from ....models.language import ModelError
 from ...search import Done, Finding, Findings, NotReducible, Options, Reached, Statistics, Usage, until_ended
+from ..contract import BareCode
 from ..engine import NativeModel, source
 from ..engine.memory import Memory
 from ..engine.selfcheck import SelfCheck
@@ -19,7 +20,7 @@ from .checkpoints import Checkpoints
 from .crew import Crew, Hire, Lost
 from .ledger import Ledger
 from .manifest import digest
-from .orders import Assignment, BareCode, Exhausted
+from .orders import Assignment, Exhausted
 from .referee import Referee
 from .search import ShardedSearch
 

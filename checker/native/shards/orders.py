@@ -4,40 +4,16 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Mapping
-from dataclasses import dataclass, field, fields
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import NamedTuple
 
 from ...search import ShardUsage
-from ..contract import CodeText
+from ..contract import BareCode
 
 
 class Exhausted(Exception):
     """A shard has no memory or no disk left; the message says which."""
-
-
-@dataclass(frozen=True)
-class BareCode:
-    """A `CodeText` and no more, so that it can be sent."""
-
-    words: int
-    mail: int
-    observes: bool
-    out: int
-    scratch: int
-    titles: tuple[str, ...]
-    bounds: tuple[str, ...]
-    properties: tuple[str, ...]
-    step_properties: tuple[str, ...]
-    witnesses: tuple[str, ...]
-    text: str
-    constants: Mapping[str, int]
-    tables: Mapping[str, tuple[int, ...]]
-
-    @classmethod
-    def of(cls, code: CodeText) -> BareCode:
-        """What can be sent of some code."""
-        return cls(*(getattr(code, each.name) for each in fields(cls)))
 
 
 @dataclass(frozen=True)

@@ -11,7 +11,7 @@ from typing import NamedTuple
 import numpy as np
 
 from ....models.semantics import Cut, Outcome, PropertyFailed, State, Step, StepFailed
-from ...search import Finding, Findings, Options, all_sent, failed_step, is_free, require_stuttering
+from ...search import Finding, Findings, Options, failed_step, is_free, require_stuttering, saturated
 from ..engine.memory import Memory, signed
 from ..engine.model import NativeModel, mask_of
 from ..engine.program import is_unbounded
@@ -78,8 +78,7 @@ class Referee:
         """A state, after all steps that only send something if these are taken at once."""
         state = None if words is None else self.model.code.decode(words)
         if state and self._is_reduced and self.model.reduction:
-            sent = next((m.state for m in reversed(all_sent(self.model.system, state)) if m.state), state)
-            return self.model.reduction.spared(sent)
+            return self.model.reduction.spared(saturated(self.model.system, state))
         return state
 
     # -- violations ----------------------------------------------------------------------------------------------------
