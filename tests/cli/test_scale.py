@@ -30,8 +30,9 @@ GRID = ("check", "grid.py", "--exactly", "--format", "json")
 def figures(text: str) -> list[Any]:
     found = json.loads(text)
     levels = [(level["frontier"], level["found"]) for level in found["levels"]]
-    steps = [each["trace"] | {"model": None} for each in found["violations"]]  # a module is named as it is loaded
-    return [levels, steps, *(found[key] for key in ("verdict", "distinct_states", "generated_states", "cut"))]
+    for each in found["violations"]:
+        del each["trace"]["model"]["module"]  # a file that this process loads again gets another name
+    return [levels, *(found[key] for key in ("verdict", "distinct_states", "generated_states", "cut", "violations"))]
 
 
 def halted(process: subprocess.Popen[str], checkpoint: Path) -> None:

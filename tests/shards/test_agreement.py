@@ -149,11 +149,11 @@ def test_nothing_depends_on_shards_threads_or_memory(
     monkeypatch.setattr(search, "MANY_STATES", 100)
     protocol, wishes = LARGER[name]
     expected = said(protocol, scale=Scale(), threads=1, **wishes)
-    cramp(monkeypatch, 2**14 if wishes else 2**13)
     for shards, threads in ((1, 3), (2, 2), (5, 1)):
+        cramp(monkeypatch, threads * 2**12)
         result = check(protocol, scale=Scale(disk=tmp_path, shards=shards), threads=threads, **wishes)
         assert told(result) == expected
-        assert spilled(result) or shards == 5
+        assert spilled(result)
     assert not list(tmp_path.iterdir())
 
 
