@@ -10,7 +10,7 @@ from enum import Enum
 from types import FunctionType, MethodType
 from typing import cast
 
-from ...models.language import Process, Protocol, Sent, Symbol, require
+from ...models.language import Fifo, Process, Protocol, Sent, Symbol, require
 from ...models.language.aliases import resolve_keywords
 from ...models.language.records import is_named_tuple, is_record_like
 from .. import ir
@@ -285,14 +285,31 @@ def _lower_process_builtin(scope: LocalScope, node: ast.Call, owner: ir.Expr, na
 def _lower_protocol_builtin(scope: LocalScope, node: ast.Call, owner: ir.Expr, name: str) -> ir.Expr:
     if name == "domain":
         return _lower_domain(scope, node)
+    skip = _skipped_messages(scope, node) if name == "under_way" else None
+    if skip is not None:
+        node = ast.copy_location(ast.Call(node.func, node.args, []), node)
     cls = class_argument(scope, node, object)
     type_ = scope.compiler.annotations.find(cls)
     query = _NETWORK_QUERIES.get(name)
     if query is not None and isinstance(type_, ir.RecordT) and type_.is_message:
-        return query(scope.place(node), ir.SetT(ir.SentT(_include_subclasses(scope, cls))), owner)
+        parts = scope.place(node), ir.SetT(ir.SentT(_include_subclasses(scope, cls))), owner
+        return ir.UnderWayAfter(*parts, skip) if skip else query(*parts)
     raise scope.error(
         "wrong-arguments", node, function=name, wanted="a message class", actual=ast.unparse(node.args[0])
     )
+
+
+def _skipped_messages(scope: LocalScope, node: ast.Call) -> int | None:
+    """Return the `skip` of a call of `under_way`, or None unless that is its only keyword."""
+    if [keyword.arg for keyword in node.keywords] != ["skip"]:
+        return None
+    given, protocol = node.keywords[0].value, scope.compiler.symbols.protocol
+    if not isinstance(given, ast.Constant) or type(given.value) is not int:
+        details = {"wanted": "a literal, non-negative int for skip", "actual": ast.unparse(given)}
+        raise scope.error("wrong-arguments", given, function="under_way", **details)
+    if given.value and not isinstance(protocol.network, Fifo):
+        raise scope.error("no-queues", node, protocol=protocol.__name__, network=type(protocol.network).__name__)
+    return given.value
 
 
 def _lower_domain(scope: LocalScope, node: ast.Call) -> ir.Expr:

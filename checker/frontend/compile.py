@@ -10,6 +10,7 @@ from typing import Any
 from ...models.language import Has, ModelError, Protocol
 from ...models.language.decorators import MethodRole, is_also_lemma, keeps_message
 from ...models.language.hints import type_hints
+from ...models.language.proofs import premises_of
 from ...models.language.temporal import temporal_predicates
 from ...models.semantics.properties import interface
 from ...models.semantics.shape import methods_with_role
@@ -38,6 +39,7 @@ from .guards import check_guards
 from .nesting import too_deep
 from .objects import declared as declared_value
 from .order import check_order_free
+from .proofs import check_premises, check_proof_histories
 from .scope import CompilationAborted
 from .source import SourceIndex, is_bundled_file, name_place
 from .symbols import SymbolTable, defining_class, find_method
@@ -86,6 +88,7 @@ CHECKS = (
         check_parameter_constraints,
     ),
     *(check_members, check_ghosts, check_guards, check_identities, check_order_free),
+    *(check_proof_histories, check_premises),
 )
 """Whole-program checks, which run on the functions that have been type-checked."""
 
@@ -330,9 +333,16 @@ class ProgramBuilder:
                 make_error("property-signature", compiled.place, signature=signature, **details)
             )
             return None
-        return ir.Property(
-            compiled.place, function.__name__, compiled.name, self._witness(function), between, is_also_lemma(function)
-        )
+        witness, helps, premises = self._witness(function), is_also_lemma(function), self._premises(function)
+        return ir.Property(compiled.place, function.__name__, compiled.name, witness, between, helps, premises)
+
+    def _premises(self, function: FunctionType) -> tuple[str, ...]:
+        """Return the premises of a property, except those that a subclass removed from the inherited lists."""
+        cls = self.symbols.protocol
+        lists = (vars(base).get(kind) for base in cls.__mro__ for kind in ("invariants", "lemmas"))
+        inherited = {getattr(each, "__name__", "") for listed in lists if isinstance(listed, tuple) for each in listed}
+        removed = inherited - {each.__name__ for each in (*cls.invariants, *cls.lemmas)}
+        return tuple(name for name in premises_of(function) if name not in removed)
 
     def _witness(self, function: FunctionType) -> str | None:
         witness = vars(function).get("__quorate_witness__")

@@ -207,6 +207,21 @@ ERROR_TEMPLATES: Mapping[str, ErrorTemplate] = MappingProxyType(
             "recording history must not change the protocol's behaviour",
             "write only ghost fields of the protocol",
         ),
+        "proof-effect": ErrorTemplate(
+            "the @history method {function} of a proof assigns the model's field {name}",
+            "a proof must not change what the model's properties and assumptions read",
+            "write only ghost fields that a proof class declares",
+        ),
+        "bad-premise": ErrorTemplate(
+            "{property} follows from {name}, which is not a lemma declared before it",
+            "a lemma or invariant may rely only on earlier lemmas, so that no reasoning is circular",
+            "{advice}",
+        ),
+        "no-queues": ErrorTemplate(
+            "under_way(..., skip=...) needs a Fifo network, but {protocol} has a {network}",
+            "only a Fifo keeps its messages in order",
+            "remove skip, or declare network: Network = Fifo()",
+        ),
         "foreign-effect": ErrorTemplate(
             "{function} calls the process method {helper}, which {does}",
             "a protocol step may change only the protocol's fields; a process changes only in its own steps",

@@ -13,8 +13,8 @@ from types import CodeType, FunctionType
 
 from ...models.language import ModelError, Place
 from ...models.language.aliases import rewritten_definition
-from ...models.language.never import synthetic_tree
-from ...models.language.parsing import nested_too_deeply, parse_python
+from ...models.language.parsing import nested_too_deeply, parse_python, synthetic_tree
+from ...models.language.proofs import source_of_members
 from .errors import make_error
 
 MAX_CACHED_FILES = 100
@@ -86,6 +86,7 @@ class SourceIndex:
 
     def attribute(self, cls: type, name: str) -> Place:
         """Return the location of a class attribute, or of the class if its body does not define it."""
+        cls = source_of_members(cls)
         file = self.file(cls)
         for node in self.cls(cls).body:
             targets = node.targets if isinstance(node, ast.Assign) else [getattr(node, "target", None)]

@@ -100,6 +100,12 @@ class UnderWay(Expr):
     owner: Expr
 
 
+class UnderWayAfter(UnderWay):
+    """`self.under_way(M, skip=n)` with n > 0: those behind the first `skip` messages of their FIFO queue."""
+
+    skip: int
+
+
 class IsDown(Expr):
     """`is_down(process)`: whether a process has crashed and stays down."""
 

@@ -201,6 +201,7 @@ EXPRESSIONS: MappingProxyType[type[ir.Expr], Callable[[Any], str]] = MappingProx
         ir.Domain: lambda e: f"domain({e.type.item})",
         ir.Sent: lambda e: _attribute(e.owner, f"sent({e.type.item.message})"),
         ir.UnderWay: lambda e: _attribute(e.owner, f"under_way({e.type.item.message})"),
+        ir.UnderWayAfter: lambda e: _attribute(e.owner, f"under_way({e.type.item.message}, skip={e.skip})"),
         ir.Not: lambda e: f"(not {show_expr(e.value)})",
         ir.Logic: lambda e: "(" + f" {e.op.value} ".join(map(show_expr, e.items)) + ")",
         ir.Arithmetic: lambda e: _infix(e.left, e.op.value, e.right),

@@ -101,6 +101,8 @@ class Property(Node):
     witness: str | None
     between_crashes: bool
     helps: bool = False
+    premises: tuple[str, ...] = ()
+    """The lemmas named by `@follows_from`. They never form a cycle."""
 
 
 class Asymmetry(Node):

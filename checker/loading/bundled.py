@@ -13,6 +13,8 @@ from typing import TypeVar
 from ... import models
 from ...models import classic
 from ...models.language import Protocol
+from ...models.language.inheritance import most_derived
+from ...models.language.proofs import is_proof_class
 
 T = TypeVar("T")
 
@@ -67,13 +69,18 @@ def with_processes(name: str) -> str:
 
 
 def defined_subclasses(module: ModuleType, kind: type[T]) -> dict[str, type[T]]:
-    """Return the public subclasses of `kind` that a module defines, by name and in definition order."""
+    """Return the public subclasses of `kind` that a module defines, by name and in definition order.
+
+    Proof classes count only in a module without a model, and then only the most derived ones.
+    """
     classes = ((name, value) for name, value in vars(module).items() if isinstance(value, type))
-    return {
+    found = {
         name: cls
         for name, cls in classes
         if issubclass(cls, kind) and cls.__module__ == module.__name__ and not name.startswith("_")
     }
+    shown = [cls for cls in found.values() if not is_proof_class(cls)] or most_derived(list(found.values()))
+    return {name: cls for name, cls in found.items() if cls in shown}
 
 
 def default_protocol(module: ModuleType) -> type[Protocol] | None:

@@ -35,6 +35,7 @@ from .networks import Bag, Fifo, MessageSet, Network
 from .parameters import derived
 from .phases import in_phase
 from .process import Process, is_down
+from .proofs import default_proof, follows_from, proof_ghosts, proof_of, with_lemmas
 from .protocol import Cluster, Faults, Has, Invariants, Member, Protocol, Sent, StepInvariants, cluster
 from .records import message, record
 from .recovery import operator_action, recovery_goal, retransmission, timer
@@ -78,6 +79,7 @@ __all__ = [
     "between_crashes",
     "cluster",
     "constraint",
+    "default_proof",
     "derived",
     "design_rule",
     "durable",
@@ -86,6 +88,7 @@ __all__ = [
     "every",
     "failure",
     "fits",
+    "follows_from",
     "from_client",
     "ghost",
     "has_answer",
@@ -102,6 +105,8 @@ __all__ = [
     "operator_action",
     "parameter",
     "present",
+    "proof_ghosts",
+    "proof_of",
     "quorum",
     "rank",
     "receive",
@@ -115,4 +120,5 @@ __all__ = [
     "timer",
     "vacuous_unless",
     "volatile",
+    "with_lemmas",
 ]

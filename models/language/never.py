@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import ast
-import linecache
 from collections.abc import Mapping
 from dataclasses import dataclass
 from types import FunctionType
@@ -11,21 +10,13 @@ from typing import Any
 
 from .decorators import invariant
 from .errors import ModelError, Place
-from .parsing import MAX_NESTING, nested_too_deeply, parse_python
+from .parsing import MAX_NESTING, nested_too_deeply, parse_python, register_source
 
 NEVER_PREFIX = "never "
 """The name prefix of these invariants. The space prevents a clash with a method name."""
 
 _FILES: dict[str, str] = {}
 """The synthetic file name of each expression."""
-
-_TREES: dict[str, ast.Module] = {}
-"""The generated syntax trees, by synthetic file name."""
-
-
-def synthetic_tree(file: str) -> ast.Module | None:
-    """Return the syntax tree for a synthetic file name, or None for a real file."""
-    return _TREES.get(file)
 
 
 @dataclass(frozen=True)
@@ -47,8 +38,9 @@ class NeverInvariant:
         """Compile the invariant method with `names` as its globals. Raise `ModelError` on a syntax error."""
         # Each expression in a process needs its own file name.
         file = _FILES.setdefault(self.expression, f"--never-{len(_FILES) + 1}" if _FILES else "--never")
-        linecache.cache[file] = len(self.expression), None, [self.expression], file
-        tree = _TREES[file] = _method(parse_user_expression(self.expression, file))
+        register_source(file, self.expression)  # a syntax error quotes it
+        tree = _method(parse_user_expression(self.expression, file))
+        register_source(file, self.expression, tree)
         made: dict[str, Any] = {}
         exec(compile(tree, file, "exec", dont_inherit=True), {**names}, made)
         function: FunctionType = made["never"]

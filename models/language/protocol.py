@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import sys
 import typing
+from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from types import GenericAlias
@@ -16,7 +17,7 @@ from .faults import Fault
 from .fields import FieldDeclaration, ParameterDescriptor, reject_reserved_names
 from .hints import annotated_names, type_hints
 from .inheritance import merge_property_lists
-from .networks import Bag, Network
+from .networks import Bag, Fifo, Network
 from .never import NeverInvariant
 from .parameter_constraints import validate_parameters
 from .parameters import without_derived
@@ -135,7 +136,7 @@ class Protocol:
     _source_verified: ClassVar[bool] = False
     _explicit: frozenset[str] = frozenset()
     _sent: frozenset[tuple[Ref[Any], Ref[Any], object]]
-    _held: Callable[[], frozenset[tuple[Ref[Any], Ref[Any], object]]]
+    _held: Callable[[int], frozenset[tuple[Ref[Any], Ref[Any], object]]]
     _domain: Callable[[type], tuple[Any, ...]]
 
     parameters: Mapping[str, Any]
@@ -225,13 +226,16 @@ class Protocol:
         """Return all messages of this class sent so far. Use it in properties and history methods, not in guards."""
         return frozenset(Sent(s, to, m) for s, to, m in self._sent if isinstance(m, kind))
 
-    def under_way(self, kind: type[M]) -> frozenset[Sent[M]]:
+    def under_way(self, kind: type[M], *, skip: int = 0) -> frozenset[Sent[M]]:
         """Return the distinct in-flight messages of this class, for use in properties and history methods.
 
         Unlike `sent`, this adds nothing to the state. On a `Fifo` it covers all queues, and on a `MessageSet` it equals
-        `sent`.
+        `sent`. `skip`, a literal, leaves out the first messages of each `Fifo` queue, whatever their class: with
+        `skip=1`, the result has the messages that wait behind another.
         """
-        return frozenset(Sent(s, to, m) for s, to, m in self._held() if isinstance(m, kind))
+        if skip and not isinstance(self.network, Fifo):
+            raise ModelError("no-queues", "under_way(..., skip=...) needs a Fifo network", instead="remove skip")
+        return frozenset(Sent(s, to, m) for s, to, m in self._held(skip) if isinstance(m, kind))
 
 
 def explicit_parameters(protocol: Protocol) -> frozenset[str]:
@@ -242,6 +246,26 @@ def explicit_parameters(protocol: Protocol) -> frozenset[str]:
 def with_never(cls: type[Protocol], never: NeverInvariant) -> type[Protocol]:
     """Return a subclass with an extra invariant named `str(never)`. Raise `ModelError` on a syntax error."""
     return _cached_subclass(cls, never)
+
+
+class Extension(ABC):
+    """A hashable and picklable source of new members for a protocol."""
+
+    @abstractmethod
+    def members(self, cls: type[Protocol]) -> dict[str, object]:
+        """Return the body of a subclass of `cls`."""
+
+
+def with_extension(cls: type[Protocol], extension: Extension) -> type[Protocol]:
+    """Return a subclass of the same name with the members of an extension."""
+    return _cached_subclass(cls, extension)
+
+
+def as_instance_of(cls: type[Protocol], protocol: Protocol) -> Protocol:
+    """Return an instance of a generated subclass with the same parameters, of which the same ones are explicit."""
+    other = cls.__new__(cls)
+    vars(other).update(vars(protocol))
+    return other
 
 
 def cluster_classes(cls: type[Protocol]) -> dict[str, type[Process]]:
@@ -268,8 +292,8 @@ def cluster_classes(cls: type[Protocol]) -> dict[str, type[Process]]:
     return found
 
 
-_Change = type[Process] | Network | NeverInvariant
-"""A modification of a protocol: a replacement process, a replacement network or an ad hoc invariant."""
+_Change = type[Process] | Network | NeverInvariant | Extension
+"""A modification of a protocol: a replacement process or network, an ad hoc invariant, or members for a proof."""
 
 _SUBCLASSES: dict[tuple[type[Protocol], _Change], type[Protocol]] = {}
 """The generated subclasses, cached so that the same change always gives the same class."""
@@ -286,6 +310,8 @@ def _create_subclass(cls: type[Protocol], change: _Change) -> type[Protocol]:
     match change:
         case type():
             return _with_process(cls, change)
+        case Extension():
+            return type(cls.__name__, (cls,), {**change.members(cls), **_source_of(cls), "_change": change})
         case NeverInvariant():
             asked = change.invariant(model_globals(cls))
             return type(cls.__name__, (cls,), {**_source_of(cls), str(change): asked, "_change": change})

@@ -163,6 +163,11 @@ class FifoSemantics(NetworkSemantics):
         # An envelope's key starts with its sender and receiver, so sorting by head sorts by channel.
         return tuple(sorted(filter(None, queues.values()), key=lambda queue: self._key(queue[0])))
 
+    @staticmethod
+    def behind(held: Any, skip: int) -> Any:
+        """Return the state without the first `skip` messages of each queue."""
+        return tuple(queue[skip:] for queue in held if len(queue) > skip)
+
     def _queues(self, held: Any) -> dict[Any, tuple[Envelope, ...]]:
         return {(queue[0].source, queue[0].target): queue for queue in held}
 

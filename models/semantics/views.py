@@ -11,6 +11,7 @@ from ..language.hints import expand_aliases
 from ..language.process import ProcessContext
 from .cardinality import require_enumerable
 from .domains import IdentityDomain
+from .network import FifoSemantics
 from .shape import Shape
 from .state import Envelope, Locals, State
 
@@ -69,9 +70,13 @@ class View:
         protocol._held = self._held
         return protocol
 
-    def _held(self) -> frozenset[Envelope]:
+    def _held(self, skip: int) -> frozenset[Envelope]:
         """Compute the messages in flight on demand, since few properties read them."""
-        return frozenset() if self._shown is None else self._under_way(self._shown)
+        if self._shown is None:
+            return frozenset()
+        return self._under_way(
+            self._shown._replace(network=FifoSemantics.behind(self._shown.network, skip)) if skip else self._shown
+        )
 
     def _domain(self, of: Any) -> tuple[Any, ...]:
         known = self._domains.get(of)

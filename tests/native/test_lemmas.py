@@ -168,3 +168,42 @@ def test_reading_messages_in_flight_needs_no_history(model: type[Protocol]) -> N
     states = [o.state for _, o in system.successors(first.state) if isinstance(o, Outcome)]
     assert [state.sent for state in states] == [frozenset()] * len(states)
     assert all(system.filled_view(state).protocol.under_way(Count) for state in states)
+
+
+class Queued(Protocol):
+    """Each lemma fails once some number of distinct messages waits at some depth of the queues."""
+
+    nodes: Cluster[Node] = cluster(2)
+    network: Network = Fifo(loses=True, capacity=3)
+
+    @lemma
+    def nothing_waits(self) -> bool:
+        return len(self.under_way(Count, skip=1)) == 0
+
+    @lemma
+    def no_one_waits(self) -> bool:
+        return all(m.message.number != 1 for m in self.under_way(Count, skip=1))
+
+    @lemma
+    def few_wait(self) -> bool:
+        return len(self.under_way(Count, skip=1)) < 4
+
+    @lemma
+    def none_is_third(self) -> bool:
+        return len(self.under_way(Count, skip=2)) == 0
+
+    @lemma
+    def none_is_fourth(self) -> bool:
+        return len(self.under_way(Count, skip=3) | self.under_way(Count, skip=9)) == 0
+
+    @lemma
+    def skipping_none_changes_nothing(self) -> bool:
+        return self.under_way(Count, skip=0) == self.under_way(Count)
+
+
+@pytest.mark.exhaustive
+def test_skip_leaves_out_the_front_of_each_queue() -> None:
+    names = [name for name in vars(Queued) if callable(vars(Queued)[name])]
+    result = check(Queued(), properties=names, go_on=True)
+    lengths = {violation.name: violation.trace.length for violation in result.violations}
+    assert lengths == {"nothing_waits": 1, "no_one_waits": 1, "none_is_third": 1, "few_wait": 6}

@@ -11,8 +11,7 @@ from functools import lru_cache
 from types import CodeType, FunctionType, GeneratorType
 from typing import Any
 
-from ...models.language.never import synthetic_tree
-from ...models.language.parsing import parse_python
+from ...models.language.parsing import parse_python, synthetic_tree
 from ..show import format_source_path, order_values
 
 Function = ast.FunctionDef | ast.Lambda

@@ -229,7 +229,7 @@ def _under_way(f: InlineFrame, e: ir.UnderWay) -> Value:
     assert isinstance(item, ir.SentT)
     owner = materialise(f, f.value(e.owner))
     f.kernel.read.add(NETWORK)
-    return in_flight_messages(f, owner.cell, item)
+    return in_flight_messages(f, owner.cell, item, e.skip if isinstance(e, ir.UnderWayAfter) else 0)
 
 
 EXPRESSIONS: MappingProxyType[type[ir.Expr], LoweringRule] = MappingProxyType(
@@ -246,5 +246,6 @@ EXPRESSIONS: MappingProxyType[type[ir.Expr], LoweringRule] = MappingProxyType(
         ir.Domain: _domain,
         ir.Sent: _sent,
         ir.UnderWay: _under_way,
+        ir.UnderWayAfter: _under_way,
     }
 )

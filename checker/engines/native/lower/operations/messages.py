@@ -42,13 +42,13 @@ def sent_messages(f: InlineFrame, state: Cell, sent: ir.SentT) -> Value:
     return _messages(f, state, store, sent)
 
 
-def in_flight_messages(f: InlineFrame, state: Cell, sent: ir.SentT) -> Value:
-    """Lower `under_way(M)`: all in-flight envelopes of a class."""
+def in_flight_messages(f: InlineFrame, state: Cell, sent: ir.SentT, skip: int) -> Value:
+    """Lower `under_way(M, skip)`: the in-flight envelopes of a class, behind the first `skip` of each FIFO queue."""
     network = f.context.layout.network
-    return _messages(f, state, getattr(network, "posted", network), sent)
+    return _messages(f, state, getattr(network, "posted", network), sent, skip)
 
 
-def _messages(f: InlineFrame, state: Cell, store: object, sent: ir.SentT) -> Value:
+def _messages(f: InlineFrame, state: Cell, store: object, sent: ir.SentT, skip: int = 0) -> Value:
     kinds = {payload.cls: kind for kind, payload in enumerate(f.context.layout.envelopes.messages)}
     rep = zero_value(f, sent).rep
     if not isinstance(store, Store):
@@ -58,7 +58,7 @@ def _messages(f: InlineFrame, state: Cell, store: object, sent: ir.SentT) -> Val
         for number, record in enumerate(each for each in ir.variants(sent.message) if each.cls in kinds):
             own = body if record == sent.message else partial(_visit_as_union, f, record, sent, body)
             with f.writer.nest(f"if not {stop}:") if stop and number else nullcontext():
-                _visit(f, state, store, kinds[record.cls], own, stop)
+                _visit(f, state, store, kinds[record.cls], own, stop, skip)
 
     return LazySet(rep, visit)
 
@@ -70,14 +70,14 @@ def _visit_as_union(f: InlineFrame, record: ir.RecordT, sent: ir.SentT, body: Bo
     body(Aggregate((*ends, recast(f, message, record, sent.message)), envelope.names))
 
 
-def _visit(f: InlineFrame, state: Cell, store: Store, kind: int, body: Callable[[Value], None], stop: str) -> None:
+def _visit(f: InlineFrame, state: Cell, store: Store, kind: int, body: Body, stop: str, skip: int) -> None:
     match store:
         case SlotStore():
             _visit_slots(f, state, store, kind, body, stop)
         case BitStore():
             _visit_bits(f, state, store, kind, body, stop)
         case FifoLayout():
-            _visit_queues(f, state, store, kind, body, stop)
+            _visit_queues(f, state, store, kind, body, stop, skip)
 
 
 def _visit_slots(
@@ -93,26 +93,24 @@ def _visit_slots(
         emit_break_if(f, stop)
 
 
-def _visit_queues(
-    f: InlineFrame, state: Cell, store: FifoLayout, kind: int, body: Callable[[Value], None], stop: str
-) -> None:
+def _visit_queues(f: InlineFrame, state: Cell, store: FifoLayout, kind: int, body: Body, stop: str, skip: int) -> None:
     number, position = f.writer.fresh("q"), f.writer.fresh("i")
     with f.writer.nest(f"for {number} in range({len(store.channels)}):"):
         queue = f.writer.variable(add(multiply(number, 1 + store.slots), add(state, store.base)))
-        with f.writer.nest(f"for {position} in range(m[{queue}]):"):
+        with f.writer.nest(f"for {position} in range({min(skip, store.slots)}, m[{queue}]):"):
             code = f.writer.let(load("m", add(add(queue, 1), position)))
-            known = _occurs_earlier(f, queue, position, code)
+            known = _occurs_earlier(f, queue, min(skip, store.slots), position, code)
             with f.writer.nest(f"if {known} == 0 and {eq(decode_kind(f.context, code), kind)}:"):
                 body(_decode_envelope(f, code, kind))
             emit_break_if(f, stop)
         emit_break_if(f, stop)
 
 
-def _occurs_earlier(f: InlineFrame, queue: str, position: str, code: Cell) -> str:
-    """Emit a test that the same message occurs earlier in the queue."""
+def _occurs_earlier(f: InlineFrame, queue: str, first: int, position: str, code: Cell) -> str:
+    """Emit a test that the same message occurs earlier in the queue, from index `first`."""
     known, earlier = f.writer.variable(0), f.writer.fresh("j")
     with (
-        f.writer.nest(f"for {earlier} in range({position}):"),
+        f.writer.nest(f"for {earlier} in range({first}, {position}):"),
         f.writer.nest(f"if m[{queue} + 1 + {earlier}] == {code}:"),
     ):
         f.writer.set(known, 1)
