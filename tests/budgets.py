@@ -5,7 +5,7 @@ import time
 import pytest
 
 from quorate.checker.cli import watchdog
-from quorate.checker.pipeline import execute, explosion, plan, recovery
+from quorate.checker.pipeline import budget, execute, explosion, recovery
 from quorate.checker.pipeline.recovery import is_checked_by_default
 from quorate.checker.strategies import shrinking
 from quorate.checker.strategies.auto_bounds import driver, minimum
@@ -21,8 +21,8 @@ def ample_time():
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(driver, "OVERTIME_SECONDS", AMPLE)
         patch.setattr(shrinking, "SHRINK_SECONDS", AMPLE)
-        patch.setattr(recovery, "RECOVERY_SECONDS", AMPLE)
-        patch.setattr(plan, "REPORT_SECONDS", AMPLE)
+        patch.setattr(budget, "RECOVERY_SECONDS", AMPLE)
+        patch.setattr(budget, "REPORT_SECONDS", AMPLE)
         patch.setattr(explosion, "MAX_SECONDS", AMPLE)
         # It would use the rest of a budget that tests make ample; tests/pipeline/test_rules.py restores it.
         patch.setattr(execute, "request_guarantees", lambda request, result: None)

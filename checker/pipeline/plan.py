@@ -10,18 +10,12 @@ from ...models.language.never import NEVER_PREFIX
 from ..core import Limits, Result, Scale
 from ..frontend import compile_model
 from ..ir.roles import network_bound_names
-from ..strategies.auto_bounds.driver import DEFAULT_BUDGET_SECONDS, OVERTIME_SECONDS
 from ..strategies.exhaustive import Engine
 from ..strategies.problem import add_never_property, has_safety_properties
 from ..strategies.unbounded_network import has_messages
+from .budget import fits_default, safety_seconds, watchdog_seconds
 from .request import BoundsMode, CheckRequest, NetworkMode
 from .rules import select_unwaived
-
-REPORT_SECONDS = 20.0
-"""Time after its budget in which an automatic search must shrink and report its counterexample."""
-
-RECOVERY_SECONDS = 60.0
-"""Time in which the recovery check must finish its fixed amount of work."""
 
 OPTIONAL_SECONDS = 60.0
 """Time limit of the unbounded search that `NetworkMode.BOTH` adds to a check with fixed bounds."""
@@ -69,7 +63,7 @@ def plan(protocol: Protocol, request: CheckRequest) -> Plan:
         deadlock=request.deadlock,
         engine=request.engine,
         limits=_limits(request),
-        seconds=_budget(request),
+        seconds=safety_seconds(request),
         scale=_scale(request) if bounds is BoundsMode.FIXED else None,
         shrink=request.bounds is None,
     )
@@ -124,7 +118,7 @@ def with_budget(request: CheckRequest, seconds: float | None) -> CheckRequest:
 
 def with_deadline(request: CheckRequest, seconds: float | None) -> CheckRequest:
     """Return the request limited to `seconds`. Automatic bounds keep their default budget if it fits easily."""
-    if seconds is None or (seconds >= 3 * DEFAULT_BUDGET_SECONDS and choose_bounds(request) is BoundsMode.AUTOMATIC):
+    if seconds is None or (fits_default(seconds) and choose_bounds(request) is BoundsMode.AUTOMATIC):
         return request
     return replace(request, time_limit=seconds)
 
@@ -190,18 +184,11 @@ def hard_limits(request: CheckRequest) -> Limits:
     """Return the limits at which a watchdog should abort the whole check, model loading included."""
     if request.walks or choose_bounds(request) is BoundsMode.FIXED:
         return _limits(request)
-    searches = 2 if request.deadlock and not request.time_limit else 1
-    budget = _budget(request) or DEFAULT_BUDGET_SECONDS + OVERTIME_SECONDS + RECOVERY_SECONDS
-    return replace(_limits(request), seconds=searches * budget + REPORT_SECONDS)
+    return replace(_limits(request), seconds=watchdog_seconds(request))
 
 
 def _limits(request: CheckRequest) -> Limits:
     return Limits(request.max_depth, request.max_states, request.time_limit, request.memory_limit, request.since)
-
-
-def _budget(request: CheckRequest) -> float | None:
-    seconds = request.time_limit if request.seconds is None else request.seconds
-    return seconds and seconds * (1 - request.reserved)
 
 
 def _scale(request: CheckRequest) -> Scale | None:

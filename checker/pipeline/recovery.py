@@ -12,11 +12,9 @@ from ..ir import Program
 from ..ir.roles import ParameterRole
 from ..strategies.bounds import Bounds
 from ..strategies.recovery.search import RecoveryBudget
-from .plan import RECOVERY_SECONDS, Plan, choose_bounds, plan
+from .budget import RECOVERY_SHARE, enumeration_seconds, goal_seconds
+from .plan import Plan, choose_bounds, plan
 from .request import BoundsMode, CheckRequest
-
-TIME_SHARE = 0.25
-"""The part of an explicit time budget that is reserved for recovery."""
 
 
 @dataclass(frozen=True)
@@ -44,11 +42,11 @@ def plan_recovery(protocol: Protocol, request: CheckRequest) -> RecoveryPlan:
     names = [goal.name for goal in declared]
     others = request.properties and tuple(name for name in request.properties if name not in names)
     is_alone = others == () and not (request.never or request.deadlock)
-    share = 1.0 if is_alone else TIME_SHARE
-    budget = (request.time_limit if request.seconds is None else request.seconds) if is_automatic else None
+    share = 1.0 if is_alone else RECOVERY_SHARE
+    seconds = goal_seconds(request, share, len(goals)) if is_automatic else None
     expected = "" if request.expected in names else request.expected
     safety = replace(request, properties=others, expected=expected, reserved=share)
-    return RecoveryPlan(goals, None if is_alone else safety, None if budget is None else share * budget / len(goals))
+    return RecoveryPlan(goals, None if is_alone else safety, seconds)
 
 
 def is_checked_by_default(request: CheckRequest) -> bool:
@@ -75,7 +73,7 @@ def plan_enumeration(protocol: Protocol, request: CheckRequest, goal: RecoveryGo
     main = replace(planned.main, scale=None, unbounded_network=planned.main.unbounded_network and not goal.reliable)
     is_automatic = main.bounds is BoundsMode.AUTOMATIC
     if is_automatic:  # the budget of the safety search is over, and this one ends by itself
-        limits = replace(main.limits, seconds=RECOVERY_SECONDS + (seconds or 0), since=None)
+        limits = replace(main.limits, seconds=enumeration_seconds(seconds), since=None)
         main = replace(main, bounds=BoundsMode.FIXED, limits=limits)
     request = replace(planned.request, symmetry=request.symmetry or is_automatic)
     return replace(planned, properties=(), request=request, main=main, safety=None)

@@ -10,11 +10,8 @@ from ...models.language.errors import suggest_names
 from ...models.semantics import System
 from ...models.semantics.properties import properties
 from ..core import Result
-from ..strategies.auto_bounds import driver
+from .budget import guarantee_seconds
 from .request import CheckRequest
-
-MIN_SECONDS = 5.0
-"""Time to look for a broken guarantee in a default check, however long the broken rule took."""
 
 
 def select_unwaived(protocol: Protocol, request: CheckRequest) -> tuple[str, ...] | None:
@@ -45,9 +42,8 @@ def request_guarantees(request: CheckRequest, result: Result) -> CheckRequest | 
     is_only_rules = broken and broken <= set(result.design_rules) and broken != {request.expected}
     if not (is_only_rules and guarantees and result.coverage) or result.interrupted or request.walks or request.never:
         return None
-    budget, now = request.seconds or request.time_limit, time.monotonic()
-    left = (request.since or now) + (budget or driver.DEFAULT_BUDGET_SECONDS) - now
-    seconds = left if budget else max(left, MIN_SECONDS)
+    now = time.monotonic()
+    seconds = guarantee_seconds(request, now)
     rest = replace(request, properties=guarantees, waive=(), expected="", deadlock=False, reserved=0.0)
     return replace(rest, seconds=round(seconds, 1), time_limit=None, since=now) if seconds >= 1 else None
 

@@ -13,16 +13,13 @@ from ...models.semantics.temporal import TemporalSpecification, mentions_tempora
 from .. import ir
 from ..core import Limits, Options, Parameters, Progress, Result, TracePrefix, Verdict
 from ..frontend import compile_model
-from ..strategies.auto_bounds import driver
 from ..strategies.bounds import Bounds
 from ..strategies.problem import build_problem
+from .budget import TEMPORAL_SHARE, temporal_budget, without_temporal_share
 from .caveats import list_caveats
 from .commands import follow_up_arguments
 from .plan import Plan, choose_bounds, plan
 from .request import BoundsMode, CheckRequest
-
-TIME_SHARE = 1 / 3
-"""The part of the time budget for automatic bounds that temporal properties get, if there are other properties."""
 
 
 def check_with_temporal_properties(
@@ -50,7 +47,7 @@ def check_with_temporal_properties(
         return replace(others, warnings=(*others.warnings, obstacle.what))
     if others.interrupted or (_has_unexpected_violation(others, request) and not request.keep_going):
         return replace(others, properties={**others.properties, **dict.fromkeys(names, Verdict.INCONCLUSIVE)})
-    return _combine(others, _check(plan(protocol, request), program, names, TIME_SHARE, progress), request)
+    return _combine(others, _check(plan(protocol, request), program, names, TEMPORAL_SHARE, progress), request)
 
 
 def _select(
@@ -75,10 +72,7 @@ def _without_temporal(request: CheckRequest, names: Sequence[str]) -> CheckReque
     """Return the request for the other properties, with their share of the time."""
     others = request.properties and tuple(name for name in request.properties if name not in names)
     request = replace(request, properties=others, expected="" if request.expected in names else request.expected)
-    if choose_bounds(request) is BoundsMode.FIXED:
-        return request
-    seconds, limit = (each and each * (1 - TIME_SHARE) for each in (request.seconds, request.time_limit))
-    return replace(request, seconds=seconds, time_limit=limit)
+    return request if choose_bounds(request) is BoundsMode.FIXED else without_temporal_share(request)
 
 
 def _check(planned: Plan, program: ir.Program, names: Sequence[str], share: float, progress: Progress) -> Result:
@@ -100,13 +94,10 @@ def _check(planned: Plan, program: ir.Program, names: Sequence[str], share: floa
     if planned.main.bounds is BoundsMode.FIXED:
         result = check(planned.protocol.parameters, names, limits)
     else:
-        budget, elapsed = request.seconds or request.time_limit, time.monotonic() - (request.since or 0)
-        # The other checks may have overrun, so the deadline leaves at least this check's share.
-        seconds = share * (budget or driver.DEFAULT_BUDGET_SECONDS)
-        deadline = max(budget or driver.DEFAULT_BUDGET_SECONDS + driver.OVERTIME_SECONDS, round(elapsed + seconds, 1))
+        seconds, deadline = temporal_budget(request, share, time.monotonic())
         bounds = Bounds.of(program, planned.protocol, grows=begin is None)
         limits = replace(limits, seconds=deadline)
-        result = check_with_increasing_bounds(check, bounds, names, limits, budget or seconds, keep_going)
+        result = check_with_increasing_bounds(check, bounds, names, limits, seconds, keep_going)
     return replace(result, follow_up=follow_up_arguments(planned, result))
 
 

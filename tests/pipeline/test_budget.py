@@ -1,0 +1,50 @@
+"""The division of a time budget between the searches of a check."""
+
+from dataclasses import replace
+
+import pytest
+
+from quorate.checker.pipeline import budget
+from quorate.checker.pipeline.plan import hard_limits, plan
+from quorate.checker.pipeline.recovery import plan_recovery
+from quorate.checker.pipeline.request import CheckRequest
+from quorate.checker.strategies.auto_bounds import driver
+from quorate.models.zab import Zab
+
+
+@pytest.mark.parametrize("option", ["seconds", "time_limit"])
+def test_shares_add_up_to_the_budget(option):
+    request = CheckRequest(**{option: 60.0}, since=100.0)
+    recovery = plan_recovery(Zab(), budget.without_temporal_share(request))
+    safety = plan(Zab(), recovery.safety).main.seconds
+    assert (safety, recovery.seconds) == pytest.approx((30.0, 10.0))
+    assert budget.temporal_budget(request, budget.TEMPORAL_SHARE, now=140.0).deadline == 60.0
+
+
+def test_default_budget_is_not_divided():
+    recovery = plan_recovery(Zab(), budget.without_temporal_share(CheckRequest()))
+    assert (plan(Zab(), recovery.safety).main.seconds, recovery.seconds) == (None, None)
+
+
+def test_temporal_properties_keep_their_share_after_an_overrun():
+    request = CheckRequest(seconds=60.0, since=100.0)
+    assert budget.temporal_budget(request, budget.TEMPORAL_SHARE, now=170.0).deadline == 90.0
+
+
+def test_only_a_default_check_is_extended_for_guarantees():
+    request = CheckRequest(since=100.0)
+    assert budget.guarantee_seconds(request, now=101.0) == driver.DEFAULT_BUDGET_SECONDS - 1
+    assert budget.guarantee_seconds(request, now=159.0) == budget.MIN_GUARANTEE_SECONDS
+    assert budget.guarantee_seconds(replace(request, seconds=60.0), now=159.0) == 1.0
+
+
+@pytest.mark.parametrize(
+    ("options", "searching"),
+    [
+        ({"seconds": 60.0}, 60.0),
+        ({"seconds": 60.0, "deadlock": True}, 120.0),
+        ({"time_limit": 60.0, "deadlock": True}, 60.0),
+    ],
+)
+def test_watchdog_waits_for_every_search_and_the_report(options, searching):
+    assert hard_limits(CheckRequest(**options)).seconds == searching + budget.REPORT_SECONDS
