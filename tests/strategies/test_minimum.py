@@ -156,6 +156,21 @@ def test_unfinished_minimum_is_inconclusive(monkeypatch):
     assert set(result.properties.values()) == {"inconclusive"}
 
 
+def test_interrupt_before_the_minimum_is_inconclusive(monkeypatch):
+    def interrupt(statistics):
+        if "=" in statistics.within:  # the initial bounds are explored
+            raise KeyboardInterrupt
+
+    monkeypatch.setattr(driver, "DEFAULT_BUDGET_SECONDS", 600.0)
+    monkeypatch.setattr(
+        search, "run_job", lambda query, job, end: JobResult(job) if job.walks else run_job(query, job, end)
+    )
+    result = check_for(Endless(), progress=interrupt)
+    assert result.coverage.seen
+    assert (result.verdict, result.stop_reason, result.interrupted) == ("inconclusive", "interrupted", True)
+    assert set(result.properties.values()) == {"inconclusive"}
+
+
 def test_unfinished_minimum_is_a_warning_with_an_explicit_budget(monkeypatch):
     monkeypatch.setattr(
         search, "run_job", lambda query, job, end: JobResult(job) if job.walks else run_job(query, job, end)

@@ -53,7 +53,7 @@ def search_with_automatic_bounds(
     interrupted = stop.reason is StopReason.INTERRUPTED
     if result.verdict is Verdict.HOLDS and not coverage.minimum_met:
         reason = f"{stop} before the minimum for a pass finished"
-        if seconds is None and not interrupted:
+        if seconds is None:
             undecided = dict.fromkeys(result.properties, Verdict.INCONCLUSIVE)
             result = replace(
                 result, verdict=Verdict.INCONCLUSIVE, reason=reason, properties=undecided, exhaustive=False
