@@ -1,0 +1,138 @@
+"""Candidate lemmas: the clauses of the grammar and the model's invariants that hold in all sampled states."""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Iterable, Iterator
+from functools import cached_property
+from random import Random
+
+from .....models.language import Protocol
+from .....models.semantics import State, System
+from .....models.semantics.properties import properties
+from .....models.semantics.views import View
+from .... import ir
+from ..context import EncodingContext
+from .grammar import MAX_LITERALS, Grammar
+from .samples import Sampler, enlarged
+from .seeds import Compiler, split_seed
+from .tables import Table, attempt
+from .templates import Row, Template
+from .terms import Clause, Namespace
+
+SAMPLE_STEPS = 1500
+"""Random steps in each of two enlarged instances."""
+
+EXTRA_CAPACITY = 3
+"""Added to an unbounded network capacity for sampling, because a full network ends most walks early."""
+
+RESAMPLE_STEPS = 100
+"""Random steps from the CTI of a dropped lemma."""
+
+RIVALS = 30
+"""The simplest of up to this many clauses of one cost is chosen."""
+
+DECLARED_COST = 3
+"""The model's invariants are tried before clauses of this cost."""
+
+
+class Candidates:
+    """The candidates for one protocol. A declared property is known by its name, and a clause by its text."""
+
+    def __init__(
+        self, protocol: Protocol, context: EncodingContext, names: Namespace, compile_: Compiler, seed: int
+    ) -> None:
+        self.clauses: dict[str, Clause] = {}
+        self.compiled = {each.name: each for each in context.program.properties}
+        self.dropped: set[str] = set()
+        self._protocol = protocol
+        self._context = context
+        self._names = names
+        self._compile = compile_
+        self._random = Random(seed)
+        self._sampler = Sampler(protocol, self._random)
+        self._declared = {each.name: each for each in properties(self._sampler.system.shape)}
+        self._grammar = Grammar(context, names)
+        self._templates = self._grammar.templates()
+        self._added: list[View] = []
+        self._verdicts: dict[str, tuple[int, bool]] = {}
+
+    @cached_property
+    def _reachable(self) -> list[View]:
+        larger = (enlarged(self._protocol, self._context, more, EXTRA_CAPACITY) for more in (2, 1))
+        return [view for each in larger for view in Sampler(each, self._random).sample(SAMPLE_STEPS)]
+
+    @cached_property
+    def _tables(self) -> list[Table]:
+        return [Table.of(self._names, [view.protocol for view in self._reachable])]
+
+    def use(self, protocol: Protocol) -> System:
+        """Take further states from this instance, and return its transition system."""
+        self._sampler = Sampler(protocol, self._random)
+        return self._sampler.system
+
+    def compile(self, name: str) -> ir.Property:
+        """Return a candidate as a property. Raises: `ModelError`."""
+        if name not in self.compiled:
+            self.compiled[name] = self._compile(name)
+        return self.compiled[name]
+
+    def is_on_steps(self, name: str) -> bool:
+        """Return whether a declared property is a step invariant."""
+        return self._declared[name].on_step
+
+    def size(self, name: str) -> int:
+        """Return the complexity of a clause, or 0 for a declared property."""
+        return self.clauses[name].size if name in self.clauses else 0
+
+    def salvage(self, name: str) -> None:
+        """Make the conjuncts of a declared lemma candidates, also with guards."""
+        self._templates[:0] = split_seed(self._declared[name].function, self._grammar, self._compile)
+
+    def add_samples(self, state: State, watched: Iterable[str]) -> list[str]:
+        """Treat a state and some of its successors as reachable. Return the watched clauses that they refute."""
+        self._added += self._sampler.sample(RESAMPLE_STEPS, [state])
+        self._tables[1:] = [Table.of(self._names, [view.protocol for view in self._added])]
+        return [name for name in watched if name in self.clauses and not self.holds_in_samples(name)]
+
+    def holds_initially(self, name: str) -> bool:
+        """Return whether a candidate holds in all initial states of the current instance."""
+        if name in self.clauses:
+            table = Table.of(self._names, [view.protocol for view in self._sampler.initial_views])
+            return not table.counterexample(self.clauses[name])
+        return all(self._is_true(name, view) for view in self._sampler.initial_views)
+
+    def holds_in_samples(self, name: str) -> bool:
+        """Return whether a candidate holds in all samples."""
+        if name in self.clauses:
+            return not any(table.counterexample(self.clauses[name]) for table in self._tables)
+        checked, holds = self._verdicts.get(name, (0, True))
+        views = [*self._reachable, *self._added]
+        holds = holds and all(self._is_true(name, view) for view in views[checked:])
+        self._verdicts[name] = len(views), holds
+        return holds
+
+    def _is_true(self, name: str, view: View) -> bool:
+        declared = self._declared[name]
+        return bool(attempt(declared.function, [declared.argument(view)]))
+
+    def excluding(self, state: State) -> Iterator[str]:
+        """Yield the candidates that are false in a state, the cheapest first."""
+        view, rows = self._sampler.view(state), dict[Template, list[Row]]()
+        for cost in range(MAX_LITERALS + 2):
+            if cost == DECLARED_COST:
+                others = (each.name for each in self._context.program.invariants if each.name not in self.dropped)
+                yield from (name for name in others if not self._is_true(name, view) and self.holds_in_samples(name))
+            found = (each for each in self._clauses(view, cost, rows) if each.text not in self.dropped)
+            while rivals := list(itertools.islice(found, RIVALS)):
+                for clause in sorted(rivals, key=lambda each: each.size):
+                    self.clauses[clause.text] = clause
+                    yield clause.text
+
+    def _clauses(self, view: View, cost: int, rows: dict[Template, list[Row]]) -> Iterator[Clause]:
+        for template in self._templates:
+            if 0 <= (length := cost - template.cost) <= template.longest:
+                if template not in rows:
+                    rows[template] = template.rows(view.protocol)
+                for row in rows[template]:
+                    yield from template.separate(row, length, self._tables)

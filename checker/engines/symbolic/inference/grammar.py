@@ -1,0 +1,358 @@
+"""The space of clauses: quantifiers, terms and atoms, derived from the declared types of a program."""
+
+from __future__ import annotations
+
+import itertools
+import math
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
+from functools import cached_property, partial
+
+from .....models.language import MessageSet, Process
+from .....models.language.arithmetic import names_in
+from .... import ir
+from ....ir.callgraph import reachable_functions, walk_reachable
+from ..context import EncodingContext
+from .templates import Template
+from .terms import SELF, Loop, Namespace, Term, atom, term
+
+MAX_LITERALS = 4
+
+MAX_COMBINATIONS = 100
+"""The most ways to fill one tuple, record or argument list with terms."""
+
+MAX_CONSTANTS = 8
+"""Integers of a constant range up to this size are compared with each of its values."""
+
+_SCALARS = (ir.Bool, ir.Int, ir.EnumT, ir.RefT, ir.SymbolT)
+_EFFECTS = (ir.ToField, ir.Send, ir.Broadcast, ir.Disconnect, ir.Require)
+_PARTIAL = (ir.Assert, ir.SeqItem, ir.OnlyOf)
+_COMPUTED = (ir.Arithmetic, ir.Rank, ir.Generator, ir.For, ir.Conditional, ir.If, ir.SetOperation)
+
+
+class Grammar:
+    """The templates of a program."""
+
+    def __init__(self, context: EncodingContext, names: Namespace) -> None:
+        self.context = context
+        self.program = context.program
+        self.names = names
+
+    def templates(self) -> list[Template]:
+        """Return the templates without a variable, with one, and with each pair."""
+        ones = list(self._ranges(""))
+        pairs = [(*one, *two) for i, two in enumerate(self._ranges("2")) for one in ones[: i + 1]]
+        sized = [(0, ()), *((0, one) for one in ones), *((1, pair) for pair in pairs)]
+        return [
+            Template(self.names, loops, partial(self.atoms, loops, not cost), cost, MAX_LITERALS)
+            for cost, loops in sized
+        ]
+
+    # Quantifiers
+
+    def _ranges(self, suffix: str) -> Iterator[tuple[Loop, ...]]:
+        """Yield the things to quantify over. A member of a process's set takes two loops."""
+        for cluster in self.program.clusters:
+            loop = self._loop(self._own(cluster.name, ir.SeqT(cluster.process)), suffix)
+            yield from self._nested(loop, suffix)
+        types = (each for field in self.program.shared for each in _types_in(field.type))
+        for symbol in dict.fromkeys(each for each in types if isinstance(each, ir.SymbolT)):
+            yield from self._nested(self._loop(self._domain(symbol), suffix), suffix)
+        for message in dict.fromkeys(route.message for route in self.context.routes):
+            sent = ir.SetT(ir.SentT(message))
+            yield (self._loop(self._own(f"under_way({self.names.name(message.cls)})", sent), suffix),)
+        for each in self._global_terms:
+            if isinstance(each.type, ir.SetT) and not isinstance(each.type.item, ir.EnumT | ir.SymbolT | ir.SetT):
+                yield (self._loop(each, suffix),)
+
+    def _nested(self, loop: Loop, suffix: str) -> Iterator[tuple[Loop, ...]]:
+        yield (loop,)
+        for each in self._terms((loop,), follow=False):
+            if isinstance(each.type, ir.SetT) and loop.variable.text in each.variables and not each.guards:
+                yield loop, self._loop(each, f"{suffix}", taken=loop.variable.text)
+
+    def _loop(self, source: Term, suffix: str, taken: str = "") -> Loop:
+        item = ir.parts(source.type)[0]
+        used = {taken}
+
+        def fresh(type_: ir.Type) -> str:
+            name = _noun(type_) + suffix
+            while name in used:
+                name = f"other_{name}"
+            used.add(name)
+            return name
+
+        if not isinstance(item, ir.TupleT) or len(item.items) < 2:
+            variable = Term(fresh(item), item)
+            return Loop(f"for {variable.text} in {source.text}", source, variable, (variable,))
+        names = [fresh(each) for each in item.items]
+        variable = Term(", ".join(names), item)
+        items = (Term(name, item.items[i], f"{{0}}[{i}]", (variable,)) for i, name in enumerate(names))
+        return Loop(f"for {variable.text} in {source.text}", source, variable, tuple(items))
+
+    def _own(self, member: str, type_: ir.Type) -> Term:
+        return term(f"{{0}}.{member}", type_, SELF)
+
+    def _domain(self, of: ir.SymbolT | ir.RefT) -> Term:
+        return self._own(f"domain({self.names.name(of.cls)})", ir.SeqT(of))
+
+    # Terms
+
+    @cached_property
+    def _global_terms(self) -> list[Term]:
+        fields = [self._own(field.name, field.type) for field in self.program.shared]
+        helpers = [f for f in self._helpers(ir.ProtocolT(self.program.cls)) if not f.parameters]
+        sets = [self._own(f"{_method(f)}()", f.returns) for f in helpers if isinstance(f.returns, ir.SetT)]
+        return [part for each in (*fields, *sets) for part in self._components(each)]
+
+    def _helpers(self, owner: ir.Type) -> list[ir.Function]:
+        return [function for function in self._useful_functions if function.owner == owner]
+
+    @cached_property
+    def _useful_functions(self) -> list[ir.Function]:
+        """The pure methods that compute something that no atom over fields says."""
+        program, found = self.program, []
+        entries = {*program.steps, *(each.function for each in program.properties)}
+        for function in reachable_functions(program, *program.steps, *(p.function for p in program.invariants)):
+            nodes = list(walk_reachable(program, *function.body))
+            # Membership in a set of messages says little if they can disappear.
+            banned = (*_EFFECTS, *_PARTIAL, *(() if isinstance(program.network, MessageSet) else (ir.UnderWay,)))
+            is_method = function.owner is not None and all(
+                hasattr(c, _method(function)) for c in ir.owner_classes(function.owner)
+            )
+            if (
+                is_method
+                and function.name not in entries
+                and any(isinstance(node, _COMPUTED) for node in nodes)
+                and any(isinstance(node, ir.ReadField | ir.Identity) for node in nodes)
+                and not any(isinstance(node, banned) for node in nodes)
+            ):
+                found.append(function)
+        return found
+
+    def _terms(self, loops: Sequence[Loop], follow: bool) -> list[Term]:
+        """Return the terms under some quantifiers. With `follow`, include the processes that a variable refers to."""
+        found = [part for loop in loops for each in loop.terms for part in self._components(each)]
+        owned = {each.text for each in found if isinstance(each.type, ir.ProcessT)}
+        keys = [each for each in found if not (each.parts and each.parts[0].text in owned and each.form != "{0}.id")]
+        for key in keys if follow else ():
+            if isinstance(key.type, ir.RefT) and key.form != "{0}.id" and (cluster := self._cluster(key.type)):
+                found += self._components(term("{0}[{1}]", cluster.process, self._own(cluster.name, ir.Never()), key))
+        found += self._global_terms
+        for each in list(found):
+            if isinstance(each.type, ir.MapT):
+                form = "{0}.get({1})" if isinstance(each.type, ir.DictT) else "{0}[{1}]"
+                for key in _matching(keys, each.type.key) if not getattr(each.type, "boxed", False) else ():
+                    found += self._components(term(form, each.type.value, each, key))
+        return found
+
+    def _cluster(self, ref: ir.RefT) -> ir.ClusterOf | None:
+        found = [each for each in self.program.clusters if issubclass(each.process.classes[0], ref.cls)]
+        return found[0] if len(found) == 1 else None
+
+    def _components(self, whole: Term) -> Iterator[Term]:
+        """Yield a term and the terms that select its parts."""
+        match whole.type:
+            case ir.Int(lo=int(lo), hi=str(hi)) if lo > 0 and hi.endswith(f"+ {lo}"):
+                yield term(f"{{0}} - {lo}", ir.Int(0, hi), whole)  # a position after an item, compared as an index
+                return
+            case ir.SentT(message=ir.RecordT() as message):
+                routes = [route for route in self.context.routes if route.message == message]
+                for i, end in enumerate(("sender", "to")):
+                    classes = {self.context.class_of(route.ends[i]).type.classes[0] for route in routes}
+                    yield term(f"{{0}}.{end}", ir.RefT(classes.pop() if len(classes) == 1 else Process), whole)
+                yield from self._components(term("{0}.message", message, whole))
+                return
+        yield whole
+        for part in self._selections(whole):
+            yield from self._components(part)
+
+    def _selections(self, whole: Term) -> Iterator[Term]:
+        match whole.type:
+            case ir.OptionalT():
+                yield whole.unwrapped()
+            case ir.SeqT(most=most):
+                yield term("len({0})", ir.Int(0, most), whole)
+            case ir.TupleT(items=items):
+                yield from (term(f"{{0}}[{i}]", item, whole) for i, item in enumerate(items))
+            case ir.RecordT(names=names, items=items):
+                fields = [term(f"{{0}}.{name}", item, whole) for name, item in zip(names, items, strict=True)]
+                yield from fields
+                for start, run in itertools.product(fields, repeat=2):
+                    if isinstance(run.type, ir.SeqT) and _family(start.type) in self._lengths:
+                        yield term("{0} + len({1})", start.type, start, run)  # the end of a segment
+            case ir.ProcessT(classes=(cls,)):
+                if not whole.form:
+                    yield term("{0}.id", ir.RefT(cls), whole)
+                fields_ = next(each.fields for each in self.program.processes if each.type == whole.type)
+                yield from (term(f"{{0}}.{field.name}", field.type, whole) for field in fields_)
+                for function in self._helpers(whole.type):
+                    if not function.parameters and isinstance(function.returns, _SCALARS):
+                        yield term(f"{{0}}.{_method(function)}()", function.returns, whole)
+
+    @cached_property
+    def _lengths(self) -> set[object]:
+        """The families of integers that count the items of a stored sequence."""
+        return {_family(ir.Int(0, field.type.most)) for field in self._fields if isinstance(field.type, ir.SeqT)}
+
+    @cached_property
+    def _blanks(self) -> set[tuple[object, object]]:
+        """The integers that mean "none yet", with their families. Other constants would fit a clause to the bounds."""
+        starts = ((field.type, node) for field in self._fields for node in ir.walk(field.default))
+        found = {
+            (_family(type_), node.value)
+            for type_, node in starts
+            if isinstance(node, ir.Literal) and isinstance(type_, ir.Int)
+        }
+        return found | {(family, 0) for family in self._lengths}
+
+    @property
+    def _fields(self) -> tuple[ir.Field, ...]:
+        return (*self.program.shared, *(field for each in self.program.processes for field in each.fields))
+
+    # Atoms
+
+    def atoms(self, loops: Sequence[Loop], follow: bool) -> list[Term]:
+        """Return the atoms under some quantifiers."""
+        terms = self._terms(loops, follow)
+        tests = (each for one in terms for each in self._tests(one))
+        pairs = (each for pair in itertools.combinations(terms, 2) for each in _comparisons(*pair))
+        found = [*self._quorums(terms), *self._memberships(terms), *tests, *pairs, *self._calls(terms)]
+        return list(dict.fromkeys(found))
+
+    def _tests(self, one: Term) -> Iterator[Term]:
+        match one.type:
+            case ir.Bool():
+                yield replace(one, denial=f"not {one.text}")
+            case ir.OptionalT():
+                yield atom("{0} is None", "{0} is not None", one)
+            case ir.Int(lo=int(lo), hi=hi):
+                # The values of a small constant range are usually states, like those of an enum.
+                is_small = isinstance(hi, int) and hi - lo <= MAX_CONSTANTS
+                for value in range(lo, int(hi or 0)) if is_small else [lo] * ((_family(one.type), lo) in self._blanks):
+                    yield atom(f"{{0}} > {value}", f"{{0}} {'==' if value == lo else '<='} {value}", one)
+            case ir.EnumT(cls=cls):
+                for member in (f"{self.names.name(cls)}.{each.name}" for each in cls):
+                    yield atom(f"{{0}} is {member}", f"{{0}} is not {member}", one)
+            case ir.SetT(item=ir.EnumT(cls=cls)):
+                for member in (f"{self.names.name(cls)}.{each.name}" for each in cls):
+                    yield atom(f"{member} in {{0}}", f"{member} not in {{0}}", one)
+            case ir.SetT(item=item) if not self.context.is_unbounded(item):
+                yield atom("len({0}) > 0", "len({0}) == 0", one)
+
+    def _memberships(self, terms: list[Term]) -> Iterator[Term]:
+        for each in terms:
+            if isinstance(each.type, ir.SetT):
+                for member in (*_matching(terms, each.type.item), *self._constructions(terms, each.type.item)):
+                    yield atom("{0} in {1}", "{0} not in {1}", member, each)
+
+    def _constructions(self, terms: list[Term], type_: ir.Type) -> Iterator[Term]:
+        if isinstance(type_, ir.TupleT | ir.RecordT) and type_.items:
+            form = self._constructor(type_, [f"{{{i}}}" for i in range(len(type_.items))])
+            for items in _combinations(terms, type_.items):
+                copied = {item.parts[0] if item.parts else None for item in items}
+                if len(copied) > 1 or not any(each and each.type == type_ for each in copied):
+                    yield term(form, type_, *items)
+
+    def _constructor(self, type_: ir.TupleT | ir.RecordT, items: Sequence[str]) -> str:
+        if isinstance(type_, ir.RecordT):
+            return f"{self.names.name(type_.cls)}({', '.join(items)})"
+        return f"({', '.join(items)}{',' * (len(items) == 1)})"
+
+    def _quorums(self, terms: list[Term]) -> Iterator[Term]:
+        """Yield quorum tests of stored sets, and of the processes that a global set relates to other terms."""
+        judges = [each for each in terms if isinstance(each.type, ir.ProcessT) and each.type in self._counting]
+        sets = [each for each in terms if isinstance(each.type, ir.SetT)]
+        voters = [each for each in sets if isinstance(ir.parts(each.type)[0], ir.RefT)]
+        for relation in (each for each in sets if each.variables == {SELF.text}):
+            item = ir.parts(relation.type)[0]
+            if isinstance(item, ir.TupleT | ir.RecordT) and item.items[1:] and isinstance(item.items[0], ir.RefT):
+                member = self._constructor(item, ["voter", *(f"{{{i + 1}}}" for i in range(1, len(item.items)))])
+                form, domain = f"frozenset(voter for voter in {{0}} if {member} in {{1}})", self._domain(item.items[0])
+                voters += [
+                    term(form, ir.SetT(item.items[0]), domain, relation, *rest)
+                    for rest in _combinations(terms, item.items[1:])
+                ]
+        for each in voters:
+            # Quorum rules rarely differ within a class, so one process of each judges.
+            for judge in {judge.type: judge for judge in reversed(judges)}.values():
+                yield atom("{0}.is_quorum({1})", "", judge, each)
+
+    @cached_property
+    def _counting(self) -> set[ir.Type | None]:
+        """The process types that test quorums."""
+        functions = list(reachable_functions(self.program, *self.program.steps))
+        built_in = {node.owner.type for node in ir.walk(*functions) if isinstance(node, ir.Majority)}
+        return {*built_in, *(each.owner for each in functions if _method(each) == "is_quorum")}
+
+    def _calls(self, terms: list[Term]) -> Iterator[Term]:
+        for owner in terms:
+            for function in self._helpers(owner.type):
+                types = [parameter.type for parameter in function.parameters]
+                if types and isinstance(function.returns, ir.Bool) and all(isinstance(t, _SCALARS) for t in types):
+                    form = f"{{0}}.{_method(function)}({', '.join(f'{{{i + 1}}}' for i in range(len(types)))})"
+                    yield from (atom(form, "", owner, *arguments) for arguments in _combinations(terms, types))
+
+
+def _comparisons(one: Term, other: Term) -> Iterator[Term]:
+    if _is_comparable(one.type, other.type) and not isinstance(one.type, ir.Bool | ir.EnumT):
+        if isinstance(one.type, ir.Int):
+            yield atom("{0} < {1}", "{0} >= {1}", one, other)
+            yield atom("{0} > {1}", "{0} <= {1}", one, other)
+        if isinstance(one.type, (*_SCALARS, ir.RecordT, ir.TupleT)):
+            yield atom("{0} == {1}", "{0} != {1}", one, other)
+
+
+def _is_comparable(one: ir.Type, other: ir.Type) -> bool:
+    if isinstance(one, ir.Int) and isinstance(other, ir.Int):
+        return _family(one) == _family(other)
+    if isinstance(one, ir.RefT) and isinstance(other, ir.RefT):
+        return issubclass(one.cls, other.cls) or issubclass(other.cls, one.cls)
+    return one == other
+
+
+def _family(type_: ir.Type) -> object:
+    """Return what an integer counts, judged by its upper bound: terms are compared with terms, not with indices."""
+    if not isinstance(type_, ir.Int):
+        return type_
+    return frozenset(names_in(type_.hi)) if isinstance(type_.hi, str) else type_.hi
+
+
+def _matching(terms: Iterable[Term], type_: ir.Type) -> list[Term]:
+    return [each for each in terms if _is_comparable(each.type, type_)]
+
+
+def _combinations(terms: list[Term], types: Sequence[ir.Type]) -> Iterator[tuple[Term, ...]]:
+    """Yield the ways to choose a term of each type. If there are too many, drop the later, more indirect terms."""
+    choices = [_matching(terms, each) for each in types]
+    while math.prod(map(len, choices)) > MAX_COMBINATIONS:
+        max(choices, key=len).pop()
+    return itertools.product(*choices)
+
+
+def _types_in(type_: ir.Type) -> Iterator[ir.Type]:
+    yield type_
+    for part in ir.parts(type_):
+        yield from _types_in(part)
+
+
+def _method(function: ir.Function) -> str:
+    return function.name.rpartition(".")[2]
+
+
+def _noun(type_: ir.Type) -> str:
+    """Return a name for a variable of a type."""
+    match type_:
+        case ir.SentT():
+            return "m"
+        case ir.ProcessT(classes=(cls, *_)):
+            return cls.__name__[0].lower()
+        case ir.RefT(cls=cls):
+            return f"{cls.__name__[0].lower()}_id"
+        case ir.Int():
+            return "n"
+        case ir.OptionalT(item=item):
+            return _noun(item)
+        case ir.RecordT(cls=cls) | ir.SymbolT(cls=cls) | ir.EnumT(cls=cls):
+            return cls.__name__[0].lower()
+    return "x"

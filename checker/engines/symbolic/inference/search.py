@@ -1,0 +1,208 @@
+"""A lazy, goal-directed Houdini over all candidate lemmas (Flanagan and Leino, FME 2001).
+
+A goal with a counterexample to induction (CTI) gets a new lemma: the cheapest candidate that holds in all samples and
+excludes the CTI. If there is none, the goal is not in the largest inductive set of candidates, and is dropped. Only the
+lemmas in the unsat core of a goal become goals themselves.
+"""
+
+from __future__ import annotations
+
+import itertools
+import logging
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
+
+from .....models.language import ModelError, Protocol
+from .... import ir
+from ..context import EncodingContext
+from ..induction import Induction
+from ..instances import SmallInstance, instances
+from .candidates import Candidates
+from .samples import enlarged
+from .solver import StepSolver
+
+INSTANCE_COUNT = 3
+"""The most instances to work in. Each is larger than the one before."""
+
+NO_FAILURE = ""
+"""The name of the goal that no step fails."""
+
+Needs = dict[str, list[str]]
+"""For each goal, the lemmas under which every step preserves it."""
+
+_LOG = logging.getLogger(__name__)
+
+
+def search_lemmas(
+    protocol: Protocol,
+    context: EncodingContext,
+    candidates: Candidates,
+    invariants: Sequence[str],
+    seeds: Sequence[str],
+    seed: int,
+) -> Iterator[Needs | None]:
+    """Yield better and better inductive sets. None withdraws the earlier ones.
+
+    Lemmas found in one instance may rely on its bounds, so the search ends when a larger instance needs no others.
+    """
+    seeds = [name for name in seeds if name not in invariants]
+    pool = _Pool(candidates, [name for name in (*invariants, *seeds) if not candidates.is_on_steps(name)], seeds)
+    known: Needs = {}
+    goals = [*invariants, NO_FAILURE]
+    for instance in _instances(protocol, context):
+        _LOG.debug("instance %s", dict(instance.protocol.parameters))
+        search = _Search(pool, StepSolver(instance, candidates.use(instance.protocol), seed), known)
+        if not search.establish(invariants):
+            yield None
+            return
+        if not known:
+            yield search.result(invariants)
+        if not search.establish(goals):
+            goals = list(invariants)
+        kept = [*goals, *search.inductive_seeds()]
+        yield (found := search.result(kept))
+        if found.keys() <= known.keys():
+            return
+        search.minimize(kept)
+        yield (known := search.result(kept))
+
+
+def _instances(protocol: Protocol, context: EncodingContext) -> Iterator[SmallInstance]:
+    seen = []
+    for more in range(INSTANCE_COUNT):
+        larger = enlarged(protocol, context, more)
+        if larger.parameters not in seen:
+            seen.append(larger.parameters)
+            induction = Induction(replace(context, parameters=dict(larger.parameters)), ())
+            yield from itertools.islice(instances(larger, induction), 1)
+
+
+class _Pool:
+    """The lemmas that may be assumed, in the order of their discovery."""
+
+    def __init__(self, candidates: Candidates, active: list[str], seeds: Sequence[str]) -> None:
+        self.candidates = candidates
+        self.active = active
+        self.seeds = seeds
+
+
+class _Search:
+    """The search in one instance. `earlier` is the result for the previous instance."""
+
+    def __init__(self, pool: _Pool, solver: StepSolver, earlier: Needs) -> None:
+        self._pool = pool
+        self._candidates = pool.candidates
+        self._solver = solver
+        self._earlier = earlier
+        self._needs: Needs = {}
+
+    def establish(self, goals: Sequence[str]) -> bool:
+        """Add lemmas until the goals and the lemmas that they need are inductive. Return whether that succeeded."""
+        while self._candidates.dropped.isdisjoint(goals):
+            name = next((each for each in self._closure(goals) if each not in self._needs), None)
+            if name is None:
+                return True
+            if not self._justify(name):
+                self._drop(name)
+        return False
+
+    def result(self, goals: Iterable[str]) -> Needs:
+        """Return the established goals with the lemmas that they need."""
+        return {name: self._needs[name] for name in self._closure(goals)}
+
+    def inductive_seeds(self) -> list[str]:
+        """Return the seeds that need no further lemmas. A bounded core may omit some that the unbounded proof needs."""
+        open_ = [name for name in self._pool.seeds if name in self._pool.active and name not in self._needs]
+        open_ = [name for name in open_ if self._candidates.holds_initially(name)]
+        while True:
+            assumed = [name for name in self._pool.active if name in self._needs or name in open_]
+            settled = [name for name in assumed if name in open_ or self._is_settled(name)]
+            cores = {name: core for name in open_ if (core := self._support(name, settled)) is not None}
+            if len(cores) == len(open_):
+                self._needs |= cores
+                return [name for name in self._pool.seeds if name in settled]
+            open_ = list(cores)
+
+    def minimize(self, goals: Sequence[str]) -> None:
+        """Remove each lemma that the others do not need, the most complex first."""
+        members = self._closure(goals)
+        for name in sorted(members, key=self._candidates.size, reverse=True):
+            if name in members and name not in goals:
+                others = [each for each in self._pool.active if each in members and each != name]
+                users = [each for each in members if each != name and name in self._needs[each]]
+                cores = list(itertools.takewhile(_is_found, (self._support(user, others) for user in users)))
+                if len(cores) == len(users):
+                    self._needs |= {user: core or [] for user, core in zip(users, cores, strict=True)}
+                    members = self._closure(goals)
+        _LOG.debug("minimised to %d goals", len(members))
+
+    def _is_settled(self, name: str) -> bool:
+        return all(each in self._needs for each in self._closure([name]))
+
+    def _closure(self, goals: Iterable[str]) -> list[str]:
+        """Return the goals and the lemmas that they need, as far as known, in breadth-first order."""
+        found = list(goals)
+        for name in found:
+            found += [each for each in self._needs.get(name, ()) if each not in found]
+        return found
+
+    def _justify(self, name: str) -> bool:
+        """Find lemmas under which every step preserves a goal. Return False if there are none."""
+        candidates, active = self._candidates, self._pool.active
+        is_lemma = name in active
+        if is_lemma and not candidates.holds_initially(name):
+            return False
+        # Each lemma in the core becomes a goal, so prefer those that are goals already.
+        spare = [each for each in active if each in self._needs or each in self._earlier or each in self._pool.seeds]
+        spare = list(dict.fromkeys([*spare, *[name] * is_lemma]))
+        core = self._support(name, spare)
+        while core is None and (core := self._support(name, active)) is None:
+            if is_lemma and not candidates.holds_in_samples(name):
+                return False
+            state, model = self._solver.counterexample(candidates.compiled.get(name), self._compiled(active))
+            if not any(map(self._assume, candidates.excluding(state))):
+                _LOG.debug("no candidate excludes %s", state)
+                if is_lemma:
+                    for refuted in candidates.add_samples(self._solver.successor(model), active):
+                        self._drop(refuted)
+                return False
+        for unwanted in sorted(core, key=candidates.size, reverse=True):
+            if unwanted in core and unwanted not in spare:
+                fewer = self._support(name, [each for each in dict.fromkeys((*spare, *core)) if each != unwanted])
+                core = core if fewer is None else fewer
+        self._needs[name] = core
+        _LOG.debug("preserved with %d lemmas: %s", len(core), name)
+        return True
+
+    def _assume(self, name: str) -> bool:
+        """Add a candidate to the assumed lemmas. Return False if it is among them or cannot be encoded."""
+        if name in self._pool.active:
+            return False
+        try:
+            self._solver.assume(self._candidates.compile(name))
+        except ModelError as error:
+            _LOG.debug("cannot encode %s: %s", name, error.what)
+            self._candidates.dropped.add(name)
+            return False
+        _LOG.debug("  assume %s", name)
+        self._pool.active.append(name)
+        return True
+
+    def _drop(self, name: str) -> None:
+        _LOG.debug("drop %s", name)
+        if name in self._pool.seeds and name in self._pool.active:
+            self._candidates.salvage(name)
+        self._candidates.dropped.add(name)
+        self._pool.active = [each for each in self._pool.active if each != name]
+        self._needs = {goal: core for goal, core in self._needs.items() if name not in (goal, *core)}
+
+    def _compiled(self, names: Iterable[str]) -> list[ir.Property]:
+        return [self._candidates.compiled[name] for name in names]
+
+    def _support(self, name: str, assumed: Sequence[str]) -> list[str] | None:
+        core = self._solver.support(self._candidates.compiled.get(name), self._compiled(assumed))
+        return None if core is None else [each.name for each in core]
+
+
+def _is_found(core: list[str] | None) -> bool:
+    return core is not None

@@ -1,0 +1,146 @@
+"""Write ghost fields and lemmas as the body of a protocol class."""
+
+from __future__ import annotations
+
+import ast
+import re
+import sys
+import textwrap
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Annotated, Any
+
+from .....models import language
+from .....models.language.fields import StorageClass
+from .... import ir
+from .terms import Clause, Namespace
+
+WIDTH = 116
+"""The line length, leaving room for the indentation of a class body."""
+
+MAX_USERS = 2
+"""The most goals that the docstring of a lemma names."""
+
+
+@dataclass(frozen=True)
+class Ghost:
+    """A ghost field, and the source that declares and updates it."""
+
+    name: str
+    source: str
+
+
+def ghosts(program: ir.Program, names: Namespace) -> Iterator[Ghost]:
+    """Yield a ghost set for each choice that a process may make once per round, such as its vote in a term.
+
+    A choice is a stored identity or symbol, and a round is a stored integer that a parameter bounds.
+    """
+    for cluster in program.clusters:
+        process = next(each for each in program.processes if each.type == cluster.process)
+        kept = (StorageClass.DURABLE,) if program.faults else (StorageClass.DURABLE, StorageClass.VOLATILE)
+        fields = [field for field in process.fields if field.keeping in kept]
+        for choice in fields:
+            chosen = choice.type.item if isinstance(choice.type, ir.OptionalT) else choice.type
+            for counter in fields if isinstance(chosen, ir.RefT | ir.SymbolT) else ():
+                if isinstance(counter.type, ir.Int) and isinstance(counter.type.hi, str):
+                    name = unused_name(f"{choice.name}_by_{counter.name}", program.cls, ())
+                    types = (ir.RefT(cluster.process.classes[0]), counter.type, chosen)
+                    test = f" if p.{choice.name} is not None" * (chosen is not choice.type)
+                    lines = (
+                        f"{name}: frozenset[tuple[{', '.join(_annotation(each, names) for each in types)}]]"
+                        f" = {names.name(language.ghost)}(frozenset())\n",
+                        f"@{names.name(language.history)}",
+                        f"def record_{name}(self, before: {names.name(language.Protocol)}) -> None:",
+                        f'    """Record every (id, {counter.name}, {choice.name}) so far."""',
+                        f"    self.{name} |= frozenset(",
+                        f"        (p.id, p.{counter.name}, p.{choice.name}) for p in self.{cluster.name}{test}",
+                        "    )",
+                    )
+                    yield Ghost(name, "\n".join(lines))
+
+
+def _annotation(type_: ir.Type, names: Namespace) -> str:
+    if isinstance(type_, ir.Int):
+        hint = Annotated[int, language.Range(type_.lo or 0, type_.hi or 0)]
+        alias = next((name for name, value in names.values.items() if type(value) is type(hint) and value == hint), "")
+        return (
+            alias
+            or f"{names.name(Annotated, 'Annotated')}[int, {names.name(language.Range)}({type_.lo!r}, {type_.hi!r})]"
+        )
+    assert isinstance(type_, ir.RefT | ir.SymbolT)
+    name = names.name(type_.cls)
+    return f"{names.name(language.Ref)}[{name}]" if isinstance(type_, ir.RefT) else name
+
+
+def unused_name(wanted: str, cls: type, taken: Sequence[str]) -> str:
+    """Return a name that neither the class nor `taken` has, numbering it if necessary."""
+    name, number = wanted, 1
+    while hasattr(cls, name) or name in taken:
+        name = f"{wanted}_{(number := number + 1)}"
+    return name
+
+
+def write(
+    needs: Mapping[str, Sequence[str]],
+    clauses: Mapping[str, Clause],
+    known: Sequence[Ghost],
+    names: Namespace,
+    cls: type,
+) -> tuple[str, list[str]]:
+    """Return the source of the clauses among some goals, with the ghosts that they read, and the names of all goals."""
+    titles: dict[str, str] = {}
+    for goal in filter(None, needs):
+        titles[goal] = unused_name(_lemma_name(clauses[goal]), cls, list(titles.values())) if goal in clauses else goal
+    members = []
+    for goal in (each for each in needs if each in clauses):
+        users = [titles.get(user, "excluding failed steps") for user in needs if user != goal and goal in needs[user]]
+        members.append(_lemma_source(titles[goal], clauses[goal], users[:MAX_USERS], names))
+    text = "\n\n".join(members)
+    text = "\n\n".join([*(ghost.source for ghost in known if f"self.{ghost.name}" in text), *members])
+    return f"{_import_comments(globals_used(text, names), cls)}\n\n{text}\n" if text else "", list(titles.values())
+
+
+def _lemma_name(clause: Clause) -> str:
+    """Return a name made of what a clause ranges over and the first attributes that it reads."""
+    text = " ".join([*(loop.text.partition(" in ")[2] for loop in clause.loops), *clause.disjuncts])
+    words = (a or b for a, b in re.findall(r"under_way\((\w+)|\.(?!under_way|message\b|id\b|domain\b)([a-z]\w*)", text))
+    snake = [re.sub(r"(?<=[a-z])(?=[A-Z])", "_", word).lower() for word in dict.fromkeys(words)]
+    return "_".join(["about", *snake[:3]])
+
+
+def _lemma_source(name: str, clause: Clause, users: Sequence[str], names: Namespace) -> str:
+    """Return a lemma method. `users` are the goals that need it."""
+    summary = textwrap.fill(
+        f'"""Needed for {", ".join(users)}."""', WIDTH, initial_indent="    ", subsequent_indent="    "
+    )
+    body = f"    return {clause.text}"
+    if len(body) > WIDTH:
+        first, *rest = clause.disjuncts
+        joined = [" or ".join(clause.disjuncts)]
+        lines = joined if len(joined[0]) + 8 <= WIDTH else [first, *(f"or {each}" for each in rest)]
+        inside = "".join(f"        {line}\n" for line in (*lines, *(loop.text for loop in clause.loops)))
+        body = f"    return {'all' * bool(clause.loops)}(\n{inside}    )"
+    return f"@{names.name(language.lemma)}\ndef {name}(self) -> bool:\n{summary}\n{body}"
+
+
+def globals_used(source: str, names: Namespace) -> dict[str, Any]:
+    """Return the global names that some source reads."""
+    found = [node for node in ast.walk(ast.parse(source)) if isinstance(node, ast.Name)]
+    local = {node.id for node in found if isinstance(node.ctx, ast.Store)} | {"self", "__builtins__"}
+    return {name: names.values[name] for name in sorted({node.id for node in found} - local) if name in names.values}
+
+
+def _import_comments(used: Mapping[str, Any], cls: type) -> str:
+    """Return comment lines with the imports that provide these names. Each comes from its most public module."""
+    modules: dict[str, list[str]] = {}
+    near = [language.__name__, *(base.__module__ for base in cls.__mro__)]
+    for name, value in used.items():
+        own = name.rstrip("_")
+        homes = [*near, getattr(value, "__module__", "")]
+        homes = [package for home in homes for package in (home.rpartition(".")[0], home)]
+        homes.sort(key=lambda home: (home != "typing" or value is not Annotated, "._" in home))
+        home = next((each for each in homes if getattr(sys.modules.get(each), own, None) is value), None)
+        if home is not None:
+            modules.setdefault(home, []).append(name if own == name else f"{own} as {name}")
+    lines = [f"#   from {module} import {', '.join(found)}" for module, found in sorted(modules.items())]
+    return "\n".join(["# These members need:", *lines]) if lines else ""

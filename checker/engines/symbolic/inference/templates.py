@@ -1,0 +1,159 @@
+"""Find the shortest clause that is false in one state and true in all samples.
+
+A *row* is the truth value of every atom of a template under one binding, as bit masks. A clause that is false on one
+row is true on another if it has an atom on which they differ, so the clause is a hitting set of the differences.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from functools import cached_property
+from operator import itemgetter
+from typing import Any, NamedTuple
+
+from .....models.language import Protocol
+from .tables import Table, attempt, ordered
+from .terms import SELF, Clause, Loop, Namespace, Term, subterms
+
+_DIGITS = {True: "t", False: "f"}
+_TRUE, _FALSE = str.maketrans("tf?", "100"), str.maketrans("tf?", "010")
+
+
+class Row(NamedTuple):
+    """The atoms that are true and those that are false. The others are undefined."""
+
+    true: int
+    false: int
+
+
+class Template:
+    """Quantifiers, and the atoms from which clauses under them are built. Earlier atoms are preferred.
+
+    `cost` is added to the length of a clause when templates compete. The first `fixed` atoms are in every clause,
+    beside up to `longest` others.
+    """
+
+    def __init__(
+        self,
+        names: Namespace,
+        loops: tuple[Loop, ...],
+        atoms: Callable[[], list[Term]],
+        cost: int,
+        longest: int,
+        fixed: int = 0,
+    ) -> None:
+        self.names = names
+        self.loops = loops
+        self.cost = cost
+        self.longest = longest
+        self.fixed = fixed
+        self._build_atoms = atoms
+        self._rows: list[Row] = []
+        """Rows of samples, kept only if they refuted a clause."""
+
+    @cached_property
+    def atoms(self) -> list[Term]:
+        """The atoms, built on first use."""
+        return self._build_atoms()
+
+    def rows(self, state: Protocol) -> list[Row]:
+        """Return the distinct rows of a state."""
+        bindings = [{SELF: state}]
+        for loop in self.loops:
+            bindings = [
+                {**outer, loop.variable: member}
+                for outer in bindings
+                for member in ordered(self._value(loop.source, outer))
+            ]
+        return list(dict.fromkeys(map(self._row, bindings)))
+
+    def _value(self, term: Term, binding: dict[Term, Any]) -> Any:
+        if not term.form:
+            return binding[term]
+        return attempt(self.names.function(term), [self._value(part, binding) for part in term.parts])
+
+    @cached_property
+    def _program(self) -> tuple[list[Term], list[tuple[Callable[..., Any], Any]], list[int]]:
+        """The variables, a step for each distinct subterm, and the positions of the atoms among all their values."""
+        variables = [SELF, *(loop.variable for loop in self.loops)]
+        terms = list(subterms(self.atoms, set(variables)))
+        place = {term: number for number, term in enumerate((*variables, *terms))}
+        steps = []
+        for term in terms:
+            first, *rest = (place[part] for part in term.parts)
+            steps.append((self.names.function(term), itemgetter(first, *rest) if rest else _single(first)))
+        return variables, steps, [place[atom] for atom in reversed(self.atoms)]
+
+    def _row(self, binding: dict[Term, Any]) -> Row:
+        variables, steps, atoms = self._program
+        values = [binding[variable] for variable in variables]
+        for function, arguments in steps:
+            try:
+                values.append(function(*arguments(values)))
+            except Exception:  # see `attempt`
+                values.append(None)
+        digits = "0" + "".join([_DIGITS.get(values[number], "?") for number in atoms])
+        return Row(int(digits.translate(_TRUE), 2), int(digits.translate(_FALSE), 2))
+
+    def separate(self, row: Row, length: int, samples: Sequence[Table]) -> Iterator[Clause]:
+        """Yield clauses of up to `length` further literals that are false on a row and true in all samples."""
+        fixed = (1 << self.fixed) - 1
+        if row.true & fixed:
+            return
+        defined = row.true | row.false
+
+        def difference(other: Row) -> int:
+            return defined & ~(row.true & other.true | row.false & other.false)
+
+        differences = sorted((each for each in map(difference, self._rows) if not each & fixed), key=int.bit_count)
+        late: list[int] = []
+        for chosen in _hitting_sets(differences, length, defined & ~fixed, fixed, late):
+            literals = tuple((self.atoms[bit.bit_length() - 1], not row.true & bit) for bit in _bits(chosen))
+            clause = Clause(self.loops, literals)
+            binding = next(filter(None, (table.counterexample(clause) for table in samples)), None)
+            if binding is None:
+                yield clause
+            else:
+                self._rows.append(self._row(binding))
+                late.append(difference(self._rows[-1]))
+
+
+def _single(index: int) -> Any:
+    return itemgetter(slice(index, index + 1))
+
+
+def _hitting_sets(sets: list[int], size: int, allowed: int, chosen: int, late: list[int]) -> Iterator[int]:
+    """Yield `chosen` with up to `size` more allowed bits, so that it meets all of `sets` and of `late`.
+
+    The caller appends to `late` to reject a result. Branching on the smallest set keeps the search narrow.
+    """
+    known = len(late)
+    sets = sets + [each for each in late if not each & chosen]
+    if not sets:
+        yield chosen
+        if not (sets := late[known:]):
+            return
+        known = len(late)
+    for bit in _bits(min(sets, key=int.bit_count) & allowed if size else 0):
+        allowed &= ~bit
+        if size > 2:
+            yield from _hitting_sets([s for s in sets if not s & bit], size - 1, allowed, chosen | bit, late)
+            continue
+        # Two bits or fewer are left: intersect the remaining sets instead of branching.
+        sets += [each for each in late[known:] if not each & chosen]
+        known = len(late)
+        last, is_met = allowed * (size - 1), True
+        for each in sets:
+            if not each & bit:
+                last, is_met = last & each, False
+                if not last:
+                    break
+        for other in (0,) * is_met + tuple(_bits(last)):
+            if all(each & (chosen | bit | other) for each in late[known:]):
+                yield chosen | bit | other
+
+
+def _bits(mask: int) -> Iterator[int]:
+    while mask:
+        yield (lowest := mask & -mask)
+        mask ^= lowest

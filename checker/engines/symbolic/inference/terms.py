@@ -1,0 +1,128 @@
+"""Terms, atoms and clauses. Each is Python source over `self`, which the front end compiles like any lemma."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+from typing import Any
+
+from .... import ir
+
+
+@dataclass(frozen=True)
+class Term:
+    """An expression. `form` computes it from the values of `parts`, which it calls `{0}`, `{1}` and so on.
+
+    A variable has no form. The term is defined if none of the optionals in `guards` is None. An atom is a Boolean term,
+    and `denial` is the text of its negation. A clause holds wherever one of its atoms is undefined.
+    """
+
+    text: str
+    type: ir.Type = field(compare=False)
+    form: str = field(default="", compare=False)
+    parts: tuple[Term, ...] = field(default=(), compare=False)
+    guards: tuple[str, ...] = field(default=(), compare=False)
+    denial: str = field(default="", compare=False)
+
+    @cached_property
+    def variables(self) -> frozenset[str]:
+        """The texts of the variables in the term, including `self`."""
+        return frozenset().union(*(part.variables for part in self.parts)) if self.form else frozenset({self.text})
+
+    @cached_property
+    def size(self) -> int:
+        """The number of operations in the term."""
+        return bool(self.form) + sum(part.size for part in self.parts)
+
+    def unwrapped(self) -> Term:
+        """Return the payload of an optional, or any other term unchanged."""
+        if isinstance(self.type, ir.OptionalT):
+            return replace(self, type=self.type.item, guards=(*self.guards, self.text))
+        return self
+
+
+SELF = Term("self", ir.Never())
+
+
+def term(form: str, type_: ir.Type, *parts: Term) -> Term:
+    """Apply a form to terms."""
+    guards = tuple(dict.fromkeys(guard for part in parts for guard in part.guards))
+    return Term(form.format(*(part.text for part in parts)), type_, form, parts, guards)
+
+
+def atom(form: str, denial: str, *parts: Term) -> Term:
+    """Apply a Boolean form to terms. `denial` is the form of its negation; if empty, that is `not form`."""
+    return replace(term(form, ir.Bool(), *parts), denial=(denial or f"not {form}").format(*(p.text for p in parts)))
+
+
+@dataclass(frozen=True)
+class Loop:
+    """The quantifier `text`, which binds `variable` to each member of `source`. `terms` are what it names."""
+
+    text: str
+    source: Term = field(compare=False)
+    variable: Term = field(compare=False)
+    terms: tuple[Term, ...] = field(compare=False)
+
+
+@dataclass(frozen=True)
+class Clause:
+    """A universally quantified disjunction. Each literal is an atom with the truth value that satisfies it."""
+
+    loops: tuple[Loop, ...]
+    literals: tuple[tuple[Term, bool], ...]
+
+    @property
+    def disjuncts(self) -> list[str]:
+        """The source of the disjuncts, without repeated guards."""
+        ordered = sorted(self.literals, key=lambda literal: literal[1])
+        guards = [f"{guard} is None" for each, _ in ordered for guard in each.guards]
+        return list(dict.fromkeys([*guards, *(each.text if truth else each.denial for each, truth in ordered)])) or [
+            "False"
+        ]
+
+    @property
+    def size(self) -> int:
+        """A measure of complexity. Of two clauses of one length, the simpler is usually the more general."""
+        return sum(each.size for each, _ in self.literals) + len(self.loops) + len(self.disjuncts)
+
+    @property
+    def text(self) -> str:
+        """The source of the clause, on one line."""
+        body = " or ".join(self.disjuncts)
+        return f"all({body} {' '.join(loop.text for loop in self.loops)})" if self.loops else body
+
+
+class Namespace:
+    """The global names that generated source uses, and an evaluator for terms."""
+
+    def __init__(self, known: dict[str, Any]) -> None:
+        self.values = dict(known)
+        self._functions: dict[str, Callable[..., Any]] = {}
+
+    def name(self, value: Any, wanted: str = "") -> str:
+        """Return a name for a value, by default its own. A name that means something else gets a suffix."""
+        name = wanted or value.__name__
+        while self.values.setdefault(name, value) is not value:
+            name += "_"
+        return name
+
+    def function(self, of: Term) -> Callable[..., Any]:
+        """Return the function from the values of a term's parts to its value, which is None if it is undefined."""
+        names = [f"_{i}" for i in range(len(of.parts))]
+        checks = " or ".join(f"{name} is None" for name, part in zip(names, of.parts, strict=True) if part.guards)
+        undefined = f"None if {checks} else " if checks else ""
+        source = f"lambda {', '.join(names)}: {undefined}({of.form.format(*names)})"
+        if source not in self._functions:
+            self._functions[source] = eval(source, self.values)
+        return self._functions[source]
+
+
+def subterms(terms: Iterable[Term], seen: set[Term]) -> Iterator[Term]:
+    """Yield the terms and their parts that are not in `seen`, parts first, and add them to it."""
+    for each in terms:
+        if each not in seen:
+            yield from subterms(each.parts, seen)
+            seen.add(each)
+            yield each

@@ -1,0 +1,138 @@
+"""Lemma inference: find lemmas that make invariants inductive. The result is a suggestion for `prove` to check."""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import Any, NamedTuple
+
+from ...models.language import Protocol
+from ...models.language.parameters import dependent_parameters, without_derived
+from ...models.language.parsing import parse_python, register_source
+from ...models.language.proofs import with_lemmas
+from ...models.language.protocol import explicit_parameters, model_globals
+from .. import ir
+from ..frontend.collect import DeclarationCollector
+from ..frontend.compile import ProgramBuilder
+from ..frontend.functions import FunctionCompiler
+from ..frontend.scope import CompilationAborted
+from ..frontend.source import SourceIndex
+from ..frontend.types import Annotations
+from ..runtime.pool import run_forked
+
+
+@dataclass(frozen=True)
+class Inferred:
+    """The result of lemma inference.
+
+    `protocol` has the new members, and `source` is their text. `lemmas` names all the lemmas to use: kept seeds, other
+    invariants of the model, and new lemmas. `dropped` names the seeds that are not among them.
+    """
+
+    protocol: Protocol
+    lemmas: tuple[str, ...]
+    source: str
+    dropped: tuple[str, ...]
+
+
+class _Draft(NamedTuple):
+    """A result on its way from the worker. `names` are the globals of `source`."""
+
+    source: str
+    names: Mapping[str, Any]
+    lemmas: tuple[str, ...]
+
+
+def infer_lemmas(
+    protocol: Protocol,
+    invariants: Sequence[str],
+    seeds: Sequence[str],
+    *,
+    unbounded: Sequence[str],
+    seconds: float | None,
+    seed: int,
+) -> Inferred | None:
+    """Search for lemmas that make the invariants inductive and, if possible, show that no step fails.
+
+    `seeds` are declared lemmas to start from. `unbounded` names the parameters whose bounds the proof will lift. Return
+    None if no lemmas are found within `seconds`. The model must compile, and the names must exist.
+
+    Raises: `ModelError` if the model cannot be encoded.
+    """
+    drafts: list[_Draft | None] = [None]
+    with suppress(TimeoutError):  # the last draft stands
+        for each in run_forked(lambda: _drafts(protocol, invariants, seeds, unbounded, seed), seconds=seconds):
+            drafts.append(each)
+    if (draft := drafts[-1]) is None:
+        return None
+    dropped = tuple(name for name in seeds if name not in (*draft.lemmas, *invariants))
+    return Inferred(_extended(protocol, draft.source, draft.names), draft.lemmas, draft.source, dropped)
+
+
+def _extended(protocol: Protocol, source: str, names: Mapping[str, Any]) -> Protocol:
+    if not source:
+        return protocol
+    cls = with_lemmas(type(protocol), source, names)
+    extended = cls(**without_derived(type(protocol), protocol.parameters))
+    extended._explicit = explicit_parameters(protocol)
+    return extended
+
+
+def _drafts(
+    protocol: Protocol, invariants: Sequence[str], seeds: Sequence[str], unbounded: Sequence[str], seed: int
+) -> Iterator[_Draft | None]:
+    """Yield better and better results. None withdraws the earlier ones."""
+    # z3 takes a third of a second to load, which no other command should pay
+    from ..engines.symbolic.context import EncodingContext
+    from ..engines.symbolic.inference import source
+    from ..engines.symbolic.inference.candidates import Candidates
+    from ..engines.symbolic.inference.search import search_lemmas
+    from ..engines.symbolic.inference.terms import Namespace
+
+    cls = type(protocol)
+    names = Namespace(model_globals(cls))
+    compiler = _IncrementalCompiler(cls, names.values)
+    ghosts = list(source.ghosts(compiler.program, names))
+    if ghosts:
+        text = "\n\n".join(ghost.source for ghost in ghosts)
+        protocol = _extended(protocol, text, source.globals_used(text, names))
+        compiler = _IncrementalCompiler(type(protocol), names.values)
+    free = dependent_parameters(cls, tuple(unbounded))
+    context = EncodingContext(compiler.program, dict(protocol.parameters), free, failures=True)
+    candidates = Candidates(protocol, context, names, compiler.compile, seed)
+    for needs in search_lemmas(protocol, context, candidates, invariants, seeds, seed):
+        if needs is None:
+            yield None
+            continue
+        text, lemmas = source.write(needs, candidates.clauses, ghosts, names, type(protocol))
+        yield _Draft(text, source.globals_used(text, names), tuple(n for n in lemmas if n not in invariants))
+
+
+class _IncrementalCompiler:
+    """A program to which expressions are added one at a time, without compiling the model again."""
+
+    def __init__(self, cls: type[Protocol], names: dict[str, Any]) -> None:
+        annotations, sources = Annotations(), SourceIndex()
+        self._functions = FunctionCompiler(
+            DeclarationCollector(cls, annotations, sources).symbols(), annotations, sources
+        )
+        self._names = names
+        self._numbers = itertools.count()
+        self.program = ProgramBuilder(self._functions).program()
+
+    def compile(self, expression: str) -> ir.Property:
+        """Compile a Boolean expression over `self`. Raises: `ModelError`."""
+        name = f"candidate_{next(self._numbers)}"
+        file, text = f"<{name}>", f"def {name}(self) -> bool:\n    return {expression}\n"
+        tree, made = parse_python(text, file), dict[str, Any]()
+        register_source(file, text, tree)
+        exec(compile(tree, file, "exec", dont_inherit=True), self._names, made)
+        place, errors = ir.Place(file, 1), self._functions.errors
+        errors.clear()
+        with suppress(CompilationAborted):  # it has recorded an error
+            function = self._functions.entry_point(made[name], ir.ProtocolT(self.program.cls), (), place)
+        if errors:
+            raise errors[0]
+        return ir.Property(place, expression, function.name, None, False)
