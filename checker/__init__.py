@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from .core import Limits, ModelFailed, Result, Scale, SelfCheckFailed, Verdict, Violation
-    from .core.proof import Answer, Proof
+    from .core.proof import Answer, Proof, ProofOutcome
     from .pipeline.api import check, check_for, simulate
     from .pipeline.proofs import bmc, prove
     from .runtime.stop import StopReason
@@ -28,7 +28,7 @@ else:
         "runtime.stop": ("StopReason",),
         "pipeline.proofs": ("bmc", "prove"),
         "core": ("Limits", "ModelFailed", "Result", "Scale", "SelfCheckFailed", "Verdict", "Violation"),
-        "core.proof": ("Answer", "Proof"),
+        "core.proof": ("Answer", "Proof", "ProofOutcome"),
     }
 
     def __getattr__(name):
@@ -44,6 +44,7 @@ __all__ = [
     "Limits",
     "ModelFailed",
     "Proof",
+    "ProofOutcome",
     "Refound",
     "Result",
     "Scale",

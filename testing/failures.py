@@ -13,13 +13,13 @@ from ..checker.loading.model_errors import relativize_error
 from ..checker.reporting.cases import format_counterexamples, summarise_case
 from ..checker.reporting.console import escape_commands
 from ..checker.reporting.formats import CaseOutcome, ReportCase
-from ..checker.reporting.trace_files import save_counterexamples, traces
+from ..checker.reporting.trace_files import save_counterexamples
 from ..models.language import ModelError
 
 
 def report_warnings(case: ReportCase, file: str, line: int) -> None:
     """Issue a check's warnings at the given source location, so that pytest lists them in its summary."""
-    for text in case.found.warnings if isinstance(case.found, Result) else ():
+    for text in case.warnings:
         try:
             warnings.warn_explicit(escape_commands(f"quorate: {case.name}: {text}"), UserWarning, file, line)
         except UserWarning as warning:  # `-W error` must not change the verdict
@@ -38,12 +38,12 @@ def _blocks(case: ReportCase, folder: Path | None) -> Iterator[str]:
     if isinstance(case.found, Result) and case.found.diagnosis:
         yield str(case.found.diagnosis)
     yield from format_counterexamples(case)
-    if isinstance(case.found, Result) and folder:
-        yield from _save_traces(case.found, folder)
+    if folder:
+        yield from _save_traces(case, folder)
 
 
-def _save_traces(result: Result, folder: Path) -> Iterator[str]:
+def _save_traces(case: ReportCase, folder: Path) -> Iterator[str]:
     try:
-        yield from save_counterexamples(traces(result), None, folder)
+        yield from save_counterexamples(case.new_traces, None, folder)
     except ModelError as error:  # a failure to save must not hide the violation
         yield f"could not save the counterexample: {error}"

@@ -21,7 +21,7 @@ from ..workflows.ci.regression_traces import orphan_traces
 from ..workflows.ci.scheduler import run_configured_checks
 from . import options
 from .command import Subcommand
-from .driver import relativise_paths, traces
+from .driver import relativise_paths
 from .failures import ExitStatus, report_failure
 from .progress import show_progress
 from .reporting import ReportTarget, write_reports
@@ -99,18 +99,17 @@ def _print_details(cases: Sequence[ReportCase], entries: Sequence[ConfiguredChec
         _print_diagnostics(case)
         for steps in format_counterexamples(case):
             print_stdout(f"{steps}\n")
-        if isinstance(case.found, Result) and case.outcome is not CaseOutcome.PASSED:
-            _save_traces(case.found, folders[case.name])
+        if case.new_traces and case.outcome is not CaseOutcome.PASSED:
+            _save_traces(case, folders[case.name])
 
 
 def _print_diagnostics(case: ReportCase) -> None:
     if isinstance(case.found, ModelError):
         report_failure(case.found, show_traceback=False)
-    elif isinstance(case.found, Result):
-        for warning in case.found.warnings:
-            print_stderr(f"warning: {case.name}: {relativise_paths(warning)}")
-        if case.found.diagnosis:
-            print_stdout(f"{case.name}: {case.found.diagnosis}\n")
+    for warning in case.warnings:
+        print_stderr(f"warning: {case.name}: {relativise_paths(warning)}")
+    if isinstance(case.found, Result) and case.found.diagnosis:
+        print_stdout(f"{case.name}: {case.found.diagnosis}\n")
 
 
 def _status(cases: Sequence[ReportCase]) -> ExitStatus:
@@ -118,10 +117,10 @@ def _status(cases: Sequence[ReportCase]) -> ExitStatus:
     return next((status for outcome, status in _STATUSES.items() if outcome in outcomes), ExitStatus.HOLDS)
 
 
-def _save_traces(result: Result, folder: Path) -> None:
+def _save_traces(case: ReportCase, folder: Path) -> None:
     """Save counterexamples for the next run to replay. A write failure is reported but is not fatal."""
     try:
-        for line in save_counterexamples(traces(result), None, folder):
+        for line in save_counterexamples(case.new_traces, None, folder):
             print_stdout(f"{line}\n")
     except ModelError as error:
         print_stderr(f"could not save the counterexample: {error}")

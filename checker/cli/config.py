@@ -45,11 +45,13 @@ def _values(entry: ConfiguredCheck) -> dict[str, str]:
     spec = entry.asked
     parameters = " ".join(f"{name}={value}" for name, value in spec.parameters.items())
     options = {key: " ".join(option_values(entry.request, field)) for key, field in FIELDS.items()}
+    model = {"model": spec.model, "with": " ".join(spec.candidates), "size": spec.size or "", "parameters": parameters}
+    if proof := entry.proof:
+        proved = " ".join(proof.invariants or ["the default proof"])
+        scope = {"prove": proved, "unbounded": " ".join(proof.unbounded), "any": " ".join(proof.any)}
+        return {**model, **scope, **options, "traces": str(entry.traces)}
     return {
-        "model": spec.model,
-        "with": " ".join(spec.candidates),
-        "size": spec.size or "",
-        "parameters": parameters,
+        **model,
         "from": entry.start,
         **options,
         "time": "" if entry.is_exact else _time(entry.request.seconds or entry.request.time_limit),

@@ -26,8 +26,7 @@ from .prove_output import PROOF_RENDERER, make_proof_report
     "invariants",
     metavar="NAME",
     multiple=True,
-    required=True,
-    help="Invariant to prove; may be repeated.",
+    help="Invariant to prove; may be repeated. Default: the model's default proof, or else all.",
 )
 @click.option(
     "--lemma",
@@ -38,6 +37,9 @@ from .prove_output import PROOF_RENDERER, make_proof_report
 )
 @click.option("--no-lemmas", is_flag=True, help="Use no lemmas.")
 @options.names("--houdini", "Conjectured lemmas; only their largest inductive subset is used.")
+@click.option(
+    "--infer/--no-infer", default=None, help="Force or disable the inference of lemmas after a failed induction."
+)
 @options.names("--unbounded", "Prove for all values of these bound parameters.")
 @options.names("--any", "Prove for any size of these clusters or symbol classes.", "any_number")
 @click.option("--k", type=click.IntRange(min=1), default=1, show_default=True, help="Depth of k-induction.")
@@ -50,6 +52,7 @@ def command(
     lemmas: tuple[str, ...],
     no_lemmas: bool,
     houdini: tuple[str, ...],
+    infer: bool | None,
     unbounded: tuple[str, ...],
     any_number: tuple[str, ...],
     k: int,
@@ -60,9 +63,10 @@ def command(
 ) -> None:
     """Prove invariants of MODEL by induction.
 
-    Proved (exit status 0): the invariants and lemmas hold initially, every step preserves them, and no step fails, so
-    they hold in every reachable state. Not inductive (1): shows a counterexample to induction, whose first state may be
-    unreachable. Unknown (3): the solver gave up.
+    Bounds that you set stay in force; the proof lifts others and lists those that remain. Proved (exit status 0): the
+    invariants hold at any depth, and no step fails. Violated (1): shows a trace from an initial state. Not proved (3,
+    or 1 with --invariant): shows a counterexample to induction, whose first state may be unreachable. Unknown (3): the
+    solver gave up.
     """
     if no_lemmas and lemmas:
         raise click.UsageError("--no-lemmas cannot be combined with --lemma")
@@ -70,10 +74,16 @@ def command(
 
     def search(protocol: Protocol, progress: ProgressMeter) -> ProofReport:
         from .. import prove
+        from ..pipeline.proof_scope import without_presets
+
+        started = time.monotonic()
+
+        def show_stage(description: str) -> None:
+            progress.show_line(lambda: f"{spec}  {description}  {format_clock(time.monotonic() - started)}")
 
         proof = prove(
-            protocol,
-            invariants,
+            without_presets(protocol, spec),
+            invariants or None,
             chosen,
             unbounded=unbounded,
             any=any_number,
@@ -82,9 +92,11 @@ def command(
             seed=seed,
             jobs=jobs,
             houdini=houdini,
+            infer=infer,
             progress=make_proof_progress(spec, progress),
+            stage=show_stage,
         )
-        return make_proof_report(proof, protocol)
+        return make_proof_report(proof, protocol, is_default=not invariants)
 
     run_and_report(spec, search, OutputOptions(**report), PROOF_RENDERER)
 

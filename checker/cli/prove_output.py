@@ -2,38 +2,41 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import replace
 
-from ...models.language import Protocol
+from ...models.language import ModelError, Protocol
+from ...models.language.proofs import with_proofs_defining
+from ...models.language.protocol import as_instance_of
 from ...models.semantics import System
-from ...traces import Trace
-from ..core.proof import Answer, ObligationResult, Proof
+from ..core.proof import Proof
 from ..reporting.proof_json import as_json
 from ..reporting.proof_text import ProofReport, counterexamples, report, summary
 from ..reporting.text import property_summaries
 from ..runtime.exit_status import ExitStatus
 from .driver import ResultRenderer, relativise_paths
 
-_STATUSES = {
-    Answer.PROVED: ExitStatus.HOLDS,
-    Answer.NOT_INDUCTIVE: ExitStatus.VIOLATED,
-    Answer.UNKNOWN: ExitStatus.INCONCLUSIVE,
-}
 
-
-def make_proof_report(proof: Proof, protocol: Protocol) -> ProofReport:
+def make_proof_report(proof: Proof, protocol: Protocol, is_default: bool) -> ProofReport:
     """Attach the summary of each property to a proof."""
+    names = (*proof.invariants, *proof.lemmas)
     named = property_summaries(System(protocol))
-    return ProofReport(proof, {name: named.get(name, "") for name in (*proof.invariants, *proof.lemmas)})
+    with suppress(ModelError):  # an inferred lemma may have the name of one in a proof class that does not fit
+        named = property_summaries(System(as_instance_of(with_proofs_defining(type(protocol), names), protocol)))
+    return ProofReport(proof, {name: named.get(name, "") for name in names}, is_default)
 
 
 def status(account: ProofReport) -> ExitStatus:
-    """Return the exit status. A failed obligation takes precedence over a later interrupt."""
+    """Return the exit status. A failure takes precedence over a later interrupt.
+
+    A counterexample to induction is a failure if the user named the invariants, and inconclusive otherwise.
+    """
     proof = account.proof
-    if proof.interrupted and proof.answer is not Answer.NOT_INDUCTIVE:
+    if proof.violation or (proof.failures and not account.is_default):
+        return ExitStatus.VIOLATED
+    if proof.interrupted:
         return ExitStatus.INTERRUPTED
-    return _STATUSES[proof.answer]
+    return ExitStatus.HOLDS if proof else ExitStatus.INCONCLUSIVE
 
 
 def _with_model_name(account: ProofReport, model: str) -> ProofReport:
@@ -42,22 +45,22 @@ def _with_model_name(account: ProofReport, model: str) -> ProofReport:
     return replace(
         account,
         proof=replace(
-            proof,
-            model=model,
-            outcomes=tuple(_renamed(outcome, model) for outcome in proof.outcomes),
+            proof.named(model),
             weakened=tuple(map(relativise_paths, proof.weakened)),
             assumes=tuple(map(relativise_paths, proof.assumes)),
+            warnings=tuple(map(relativise_paths, proof.warnings)),
         ),
     )
 
 
-def _renamed(outcome: ObligationResult, model: str) -> ObligationResult:
-    trace = None if outcome.trace is None else replace(outcome.trace, model=model)
-    return replace(outcome, trace=trace)
-
-
-def _traces(account: ProofReport) -> Sequence[tuple[str, Trace]]:
-    return counterexamples(account.proof)
-
-
-PROOF_RENDERER = ResultRenderer(_with_model_name, report, summary, as_json, _traces, status, "unknown")
+PROOF_RENDERER = ResultRenderer[ProofReport](
+    _with_model_name,
+    report,
+    summary,
+    as_json,
+    lambda account: counterexamples(account.proof),
+    status,
+    "unknown",
+    warnings=lambda account: account.proof.warnings,
+    unfinished=lambda account: not account.proof.failures,
+)

@@ -11,6 +11,7 @@ from ...models.language import ModelError
 from ...traces import Recording, Replay, name_of, open_recording, write
 from .. import Refound, refind
 from ..loading.model_errors import relativize_error
+from ..loading.trace_matching import with_recorded_proofs
 from ..reporting.console import print_stderr, print_stdout
 from ..reporting.output import write_into
 from ..reporting.text import pluralise
@@ -62,7 +63,7 @@ def _migrate(file: TracePath, models: ModelResolver) -> tuple[ExitStatus, str]:
     """Migrate a trace if it is stale. Raises: `ModelError`, `UnrelatedTrace`."""
     recording = read_saved_trace(file.path)
     loaded = models.model_among(recording)[0] if file.among else models.model(recording)
-    migration = refind(recording, loaded.model, models.given(recording, loaded))
+    migration = refind(recording, with_recorded_proofs(loaded.model, recording), models.given(recording, loaded))
     if migration.replayed.outcome is not Replay.STALE:
         return ExitStatus.HOLDS, f"unchanged: {migration.replayed}"
     if migration.found is None:

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
-from enum import Enum
+from dataclasses import dataclass, field, replace
+from enum import Enum, StrEnum
 from typing import Any, Literal
 
 from ...traces import Trace
+from .result import Violation
 
 ObligationKind = Literal["initiation", "consecution", "implication", "execution"]
 """The kind of an obligation.
@@ -23,6 +24,14 @@ class Answer(str, Enum):  # noqa: UP042  # StrEnum would change str()
     PROVED = "proved"
     UNKNOWN = "unknown"
     NOT_INDUCTIVE = "not inductive"
+
+
+class ProofOutcome(StrEnum):
+    """The conclusion about the invariants. If they are *not proved*, they may be true or false."""
+
+    PROVED = "proved"
+    VIOLATED = "violated"
+    NOT_PROVED = "not proved"
 
 
 @dataclass(frozen=True)
@@ -97,6 +106,16 @@ class Proof:
     """States cross-checked on the reference engine."""
     checked_transitions: int = 0
     """Transitions cross-checked on the reference engine."""
+    violation: Violation | None = None
+    """A violation that the explicit engine reached from an initial state."""
+    limits: tuple[str, ...] = ()
+    """The bounds that are not parameters, such as `Crash(times=1)` and state constraints."""
+    disabled: tuple[str, ...] = ()
+    """The declared faults that the bounds exclude, such as `no crash (crashes=0)`."""
+    warnings: tuple[str, ...] = ()
+    """The ways in which the proof covers less than requested, each with its reason."""
+    inferred: str = ""
+    """The source of the inferred lemmas and their ghost fields, as the body of a proof class."""
 
     def __bool__(self) -> bool:
         return self.answer is Answer.PROVED
@@ -104,13 +123,34 @@ class Proof:
     def __repr__(self) -> str:
         return f"<{', '.join(self.invariants)} of {self.model}: {self.answer.value}>"
 
+    def named(self, model: str) -> Proof:
+        """Return the proof and its traces under the model's command-line name."""
+        outcomes = (replace(each, trace=each.trace and replace(each.trace, model=model)) for each in self.outcomes)
+        violation = self.violation
+        if violation and violation.found:
+            violation = replace(violation, found=replace(violation.found, model=model))
+        return replace(self, model=model, outcomes=tuple(outcomes), violation=violation)
+
     @property
     def answer(self) -> Answer:
         """The overall status. An interrupted proof, or one without obligations, is never proved."""
         answers = {outcome.answer for outcome in self.outcomes}
-        if Answer.NOT_INDUCTIVE in answers:
+        if Answer.NOT_INDUCTIVE in answers or self.violation:
             return Answer.NOT_INDUCTIVE
         return Answer.PROVED if answers == {Answer.PROVED} and not self.interrupted else Answer.UNKNOWN
+
+    @property
+    def outcome(self) -> ProofOutcome:
+        """The conclusion. Unlike `answer`, it tells a false invariant from lemmas that are too weak."""
+        if self.violation:
+            return ProofOutcome.VIOLATED
+        return ProofOutcome.PROVED if self else ProofOutcome.NOT_PROVED
+
+    @property
+    def bounds(self) -> tuple[str, ...]:
+        """The integer parameters that keep their value, such as `servers=3`, followed by `limits`."""
+        kept = ((name, value) for name, value in self.parameters.items() if name not in (*self.unbounded, *self.any))
+        return (*(f"{name}={value}" for name, value in kept if type(value) is int), *self.limits)
 
     @property
     def failure(self) -> ObligationResult | None:

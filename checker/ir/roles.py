@@ -45,7 +45,7 @@ def classify_parameters(program: Program) -> dict[str, ParameterRole]:
     relates it to the other parameters. A cluster that a preset size resizes without changing any constant is exempt.
     """
     found = _roles(program)
-    if not {name for name, role in found.items() if role is ParameterRole.RULE} <= _constrained_parameters(program):
+    if not {name for name, role in found.items() if role is ParameterRole.RULE} <= constrained_parameters(program):
         fixed = {cluster.name for cluster in program.clusters} - _resized_by_presets(program, found)
         found |= dict.fromkeys(fixed, ParameterRole.RULE)
     bounds = {
@@ -190,7 +190,7 @@ def history_only_bounds(program: Program) -> set[str]:
     )
 
 
-def _constrained_parameters(program: Program) -> set[str]:
+def constrained_parameters(program: Program) -> set[str]:
     """Return the parameters that are derived or appear in a `@fits` constraint."""
     derived = {parameter.name for parameter in program.parameters if isinstance(parameter.default, Derived)}
     return derived | _reads(program.functions[name] for name in program.rules)

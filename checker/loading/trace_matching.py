@@ -7,7 +7,8 @@ import sys
 from contextlib import suppress
 
 from ...models.language import ModelError, Protocol
-from ...traces import Header
+from ...models.language.proofs import with_proofs_defining
+from ...traces import Header, Recording
 from .importing import can_import
 from .model import WITH, LoadedModel, is_bundled, load
 from .parameters import defaults
@@ -26,6 +27,15 @@ def trace_matches_model(header: Header, loaded: LoadedModel) -> bool:
             # An extension that adds parameters counts as a different protocol.
             return bool(_lineage(load(name).model) & lineage) and header.parameters.keys() <= {*defaults(loaded.model)}
     return not _model_exists(name, loaded)
+
+
+def with_recorded_proofs(model: type[Protocol], recording: Recording) -> type[Protocol]:
+    """Add the proof classes whose lemmas or ghost fields a counterexample to induction mentions."""
+    header, state = recording.header, recording.steps[0].get("state") or {}
+    fields = state.get("shared", ()) if header.assumes is not None else ()
+    with suppress(ModelError):  # replay then reports what the model lacks
+        return with_proofs_defining(model, [header.violated, *(header.assumes or ()), *fields])
+    return model
 
 
 def _lineage(model: type[Protocol]) -> set[type[Protocol]]:

@@ -10,9 +10,12 @@ import click
 from ...models.language import ModelError
 from ...traces import Replayed
 from ..core import Result, Verdict
+from ..core.proof import Proof
+from ..core.result import describe_assumptions
 from ..loading.parameters import format_parameter_value
 from . import coverage_text
 from .formats import CaseOutcome, ReportCase
+from .proof_text import describe_scope, format_proof_counterexample, reason
 from .text import format_counterexample, format_titled_trace, pluralise
 
 _COLOURS = {
@@ -52,6 +55,8 @@ def summarise_case(case: ReportCase) -> str:
             return case.found.what
         case Replayed():
             return str(case.found)
+        case Proof():
+            return _summarise_proof(case.found)
     found = _summarise_result(case.found)
     if not case.known or case.outcome is CaseOutcome.INCONCLUSIVE:
         return found
@@ -61,6 +66,14 @@ def summarise_case(case: ReportCase) -> str:
     return (
         f"{found}, as expected" if case.outcome is CaseOutcome.PASSED else f"{case.known} should be violated: {found}"
     )
+
+
+def _summarise_proof(proof: Proof) -> str:
+    if proof:
+        return (
+            f"proved {', '.join(proof.invariants)}{describe_assumptions(proof.assumptions)} ({describe_scope(proof)})"
+        )
+    return reason(proof) if proof.violation else f"not proved: {reason(proof)}"
 
 
 def _summarise_result(result: Result) -> str:
@@ -84,5 +97,7 @@ def format_counterexamples(case: ReportCase) -> Iterator[str]:
         for violation in case.found.violations:
             own = violation.follow_up and coverage_text.command(replace(case.found, follow_up=violation.follow_up))
             yield f"{format_counterexample(violation)}\n\nrerun     {own or case.command}"
+    elif isinstance(case.found, Proof) and (steps := format_proof_counterexample(case.found)):
+        yield f"{steps}\n\nrerun     {case.command}"
     elif isinstance(case.found, Replayed) and case.outcome is CaseOutcome.VIOLATED and case.found.trace:
         yield f"{format_titled_trace(f'counterexample of {case.name}', case.found.trace)}\n\nrerun     {case.command}"

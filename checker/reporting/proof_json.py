@@ -6,6 +6,7 @@ import json
 from typing import Any
 
 from ...traces import write
+from ..core import Violation
 from ..core.proof import ObligationResult, Proof
 from ..loading.parameters import parameter_to_json
 from .proof_text import ProofReport, reason
@@ -32,9 +33,12 @@ def _header(proof_report: ProofReport) -> dict[str, Any]:
         "parameters": {name: parameter_to_json(value) for name, value in proof.parameters.items()},
         "unbounded": list(proof.unbounded),
         "any": list(proof.any),
+        "bounds": list(proof.bounds),
+        "disabled": list(proof.disabled),
         "invariants": list(proof.invariants),
         "lemmas": list(proof.lemmas),
         "dropped": list(proof.dropped),
+        "inferred": proof.inferred or None,
         "meanings": dict(proof_report.meanings),
     }
 
@@ -42,11 +46,24 @@ def _header(proof_report: ProofReport) -> dict[str, Any]:
 def _outcomes(proof: Proof) -> dict[str, Any]:
     failure = proof.failure
     return {
+        "outcome": proof.outcome.value,
         "verdict": proof.answer.value,
         "reason": reason(proof),
+        "warnings": list(proof.warnings),
+        "violation": None if proof.violation is None else _violation(proof.violation),
         "interrupted": proof.interrupted,
         "failure": None if failure is None else _outcome(failure),
         "obligations": [_outcome(outcome) for outcome in proof.outcomes],
+    }
+
+
+def _violation(violation: Violation) -> dict[str, Any]:
+    trace = violation.found
+    return {
+        "property": violation.name,
+        "kind": violation.kind,
+        "length": None if trace is None else trace.length,
+        "trace": None if trace is None else json.loads(write(trace)),
     }
 
 

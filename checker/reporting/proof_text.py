@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import json
 import re
+import textwrap
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
@@ -11,12 +13,13 @@ from itertools import groupby
 import click
 
 from ...traces import Trace
-from ..core.proof import Answer, Obligation, ObligationResult, Proof
-from ..core.result import describe_assumptions
+from ..core.proof import Answer, Obligation, ObligationResult, Proof, ProofOutcome
+from ..core.result import Violation, describe_assumptions
 from ..loading.parameters import format_parameter_value
-from .text import assumption_rows, format_labelled_rows, format_titled_trace, pluralise
+from .text import assumption_rows, format_counterexample, format_labelled_rows, format_titled_trace, pluralise
 
 _COLOURS = {Answer.PROVED: "green", Answer.UNKNOWN: "yellow", Answer.NOT_INDUCTIVE: "red"}
+_OUTCOME_COLOURS = {ProofOutcome.PROVED: "green", ProofOutcome.VIOLATED: "red", ProofOutcome.NOT_PROVED: "yellow"}
 _LABEL_WIDTH = max(len(answer.value) for answer in Answer)
 
 
@@ -26,6 +29,8 @@ class ProofReport:
 
     proof: Proof
     meanings: Mapping[str, str] = field(default_factory=dict)
+    is_default: bool = False
+    """Whether the user left the choice of invariants to the model."""
 
 
 def report(proof_report: ProofReport) -> str:
@@ -37,7 +42,9 @@ def report(proof_report: ProofReport) -> str:
         _steps(proof),
         _properties("invariants", proof.invariants, proof_report),
         _properties("lemmas", proof.lemmas, proof_report),
-        _counterexample(proof.failures),
+        _inferred(proof),
+        "\n".join(f"{click.style('warning', fg='yellow')}: {warning}" for warning in proof.warnings),
+        format_proof_counterexample(proof),
     ]
     return "\n\n".join(block for block in blocks if block)
 
@@ -45,18 +52,26 @@ def report(proof_report: ProofReport) -> str:
 def summary(proof_report: ProofReport) -> str:
     """Return the status on one line."""
     proof = proof_report.proof
-    bounds = f" ({_bounds(proof)})" if proof.parameters else ""
-    return f"{_status_label(proof.answer)}  {proof.model}: {reason(proof)}{bounds}"
+    scope = "; ".join(filter(None, (_bounds(proof), ", ".join(proof.limits), ", ".join(proof.disabled))))
+    return f"{_status_label(proof)}  {proof.model}: {reason(proof)}{f' ({scope})' if scope else ''}"
 
 
-def _status_label(answer: Answer, width: int = 0) -> str:
-    """Return the coloured, upper-case status."""
-    return click.style(f"{answer.value.upper():{width}}", fg=_COLOURS[answer], bold=True)
+def _status_label(proof: Proof) -> str:
+    """Return the coloured, upper-case outcome. An attempt without any counterexample is *unknown*."""
+    label = proof.answer if proof.answer is Answer.UNKNOWN else proof.outcome
+    return click.style(label.value.upper(), fg=_OUTCOME_COLOURS[proof.outcome], bold=True)
+
+
+def describe_scope(proof: Proof) -> str:
+    """Describe the bounds that remain and the faults that they disable."""
+    return "; ".join(filter(None, (" ".join(proof.bounds) or "no bounds", ", ".join(proof.disabled))))
 
 
 def reason(proof: Proof) -> str:
     """Explain the status in one sentence."""
     undecided = [outcome for outcome in proof.outcomes if outcome.answer is Answer.UNKNOWN]
+    if proof.violation:
+        return _describe_violation(proof, proof.violation)
     if proof.failures:
         return _with_others(proof.failures[0].obligation.describe_failure(), proof.failures)
     if proof.interrupted:
@@ -65,6 +80,16 @@ def reason(proof: Proof) -> str:
         return _with_others(f"whether {_describe_outcome(undecided[0])}", undecided)
     proved = f"every obligation is proved{describe_assumptions(proof.assumptions)}"
     return proved if proof.outcomes else "there was nothing to prove"
+
+
+def _describe_violation(proof: Proof, violation: Violation) -> str:
+    what = "an assertion fails" if violation.kind == "assertion" else f"{violation.name} is violated"
+    if violation.found is None:
+        return what
+    used = violation.found.system.protocol.parameters
+    changed = (f"{name}={value}" for name, value in used.items() if value != proof.parameters[name])
+    raised = " ".join(changed)
+    return f"{what} after {pluralise(violation.length, 'step')}{f' with {raised}' if raised else ''}"
 
 
 def _with_others(first: str, outcomes: Iterable[ObligationResult]) -> str:
@@ -84,9 +109,9 @@ def _bounds(proof: Proof) -> str:
 
 
 def _headline(proof: Proof) -> str:
-    return (
-        f"{_status_label(proof.answer, _LABEL_WIDTH)}  {click.style(proof.model, bold=True)}  {_bounds(proof)}".rstrip()
-    )
+    label = _status_label(proof)
+    padding = " " * (_LABEL_WIDTH - len(click.unstyle(label)))
+    return f"{label}{padding}  {click.style(proof.model, bold=True)}  {_bounds(proof)}".rstrip()
 
 
 def _value(proof: Proof, name: str, value: object) -> str:
@@ -97,7 +122,11 @@ def _value(proof: Proof, name: str, value: object) -> str:
 
 
 def _summary_rows(proof: Proof) -> Iterator[tuple[str, str]]:
-    yield "covered", _covered(proof)
+    yield ("found", reason(proof)) if proof.violation else ("covered", _covered(proof))
+    if proof.bounds:
+        yield "bounds", ", ".join(proof.bounds)
+    if proof.disabled:
+        yield "faults", click.style(", ".join(proof.disabled), fg="yellow")
     yield from assumption_rows(proof.assumptions)
     if proof.unbounded:
         yield "no bound", ", ".join(proof.unbounded)
@@ -116,7 +145,7 @@ def _summary_rows(proof: Proof) -> Iterator[tuple[str, str]]:
 
 def _covered(proof: Proof) -> str:
     if proof.answer is Answer.PROVED:
-        return "every reachable state, at any depth"
+        return f"every reachable state{' within the bounds below' if proof.bounds else ''}, at any depth"
     return f"nothing is proved: {reason(proof)}"
 
 
@@ -197,9 +226,20 @@ def _describe_failure(obligation: Obligation) -> str:
     return "not implied"
 
 
-def _counterexample(failures: tuple[ObligationResult, ...]) -> str:
-    """Format the first failure that has a trace."""
-    if not failures:
+def _inferred(proof: Proof) -> str:
+    """Format the inferred lemmas as the body of a proof class."""
+    if not proof.inferred:
+        return ""
+    decorator = f"@proof_of({', '.join(map(json.dumps, proof.invariants))})"
+    body = textwrap.indent(textwrap.dedent(proof.inferred).strip("\n"), "    ")
+    return f"inferred lemmas; to keep them, paste them into a subclass marked {decorator}\n\n{body}"
+
+
+def format_proof_counterexample(proof: Proof) -> str:
+    """Format the violation, or else the first failure that has a trace. Return "" if there is neither."""
+    if proof.violation:
+        return format_counterexample(proof.violation)
+    if not (failures := proof.failures):
         return ""
     failure = next((failure for failure in failures if failure.trace is not None), failures[0])
     title = f"counterexample: {failure.obligation.describe_failure()}"
@@ -211,6 +251,7 @@ def _counterexample(failures: tuple[ObligationResult, ...]) -> str:
 
 
 def counterexamples(proof: Proof) -> list[tuple[str, Trace]]:
-    """Return the traces of failed obligations, each with a name for its file."""
+    """Return the trace of the violation, then those of failed obligations, each with a name for its file."""
+    real = [(proof.violation.name, proof.violation.found)] if proof.violation and proof.violation.found else []
     shown = [(failure.obligation, failure.trace) for failure in proof.failures if failure.trace is not None]
-    return [(re.sub(r"\W+", "-", f"{o.action or o.part} {o.property or 'fails'}"), trace) for o, trace in shown]
+    return real + [(re.sub(r"\W+", "-", f"{o.action or o.part} {o.property or 'fails'}"), trace) for o, trace in shown]

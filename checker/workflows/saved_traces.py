@@ -15,7 +15,7 @@ from ...traces import Recording, Replayed, open_recording, recorded_parameters
 from ..frontend import compile_model
 from ..loading.model import LoadedModel, load, load_recorded, options_for
 from ..loading.parameters import defaults, parse_parameter_values
-from ..loading.trace_matching import trace_matches_model
+from ..loading.trace_matching import trace_matches_model, with_recorded_proofs
 from ..strategies.replay import replay
 
 
@@ -70,7 +70,7 @@ class ModelResolver:
     def system(self, recording: Recording) -> System:
         """Return the trace's model at the recorded parameters. Raises: `ModelError` if unknown or incompatible."""
         loaded = self.model(recording)
-        protocol = loaded.model(**recorded_parameters(recording.header, loaded.model))
+        protocol = with_recorded_proofs(loaded.model, recording)(**recorded_parameters(recording.header, loaded.model))
         compile_model(protocol)
         return System(protocol)
 
@@ -103,7 +103,7 @@ class ModelResolver:
 
     def replay(self, recording: Recording, loaded: LoadedModel) -> Replayed:
         """Replay a trace on a loaded model. Raises: `ModelError`."""
-        return replay(recording, loaded.model, self.given(recording, loaded))
+        return replay(recording, with_recorded_proofs(loaded.model, recording), self.given(recording, loaded))
 
     def given(self, recording: Recording, loaded: LoadedModel) -> dict[str, object]:
         """Return the parameter overrides for a replay: the user's, and those of a mutant that the trace lacks.

@@ -7,13 +7,15 @@ import textwrap
 import typing
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass
+from functools import reduce
 from types import FunctionType
 from typing import Any, TypeVar
 
 from .decorators import MethodRole, history, lemma, method_role
-from .errors import ModelError, Place, place_of
+from .errors import ModelError, Place, place_of, suggest_names
 from .fields import FieldDeclaration, StorageClass, ghost
 from .hints import annotated_names, expand_aliases
+from .inheritance import PROPERTY_LISTS
 from .parsing import parse_python, register_source
 from .protocol import Extension, Protocol, model_globals, with_extension
 from .recovery import recovery_goals
@@ -50,6 +52,7 @@ def default_proof(*invariants: str, unbounded: Sequence[str] = ()) -> Callable[[
 
     def declare(cls: P) -> P:
         _require_protocol("default_proof", cls)
+        _require_properties("default_proof", cls, invariants)
         for name in names:
             if not isinstance(name, str) or name not in cls._defaults:
                 what = f"the default proof of {cls.__name__} lifts {name!r}, which is not one of its parameters"
@@ -77,6 +80,7 @@ def proof_of(*invariants: str) -> Callable[[P], P]:
 
     def declare(cls: P) -> P:
         _require_protocol("proof_of", cls)
+        _require_properties("proof_of", cls, invariants)
         model = _model_of(cls)
         for name, value in _own_members(cls).items():
             _require_proof_member(cls, name, value)
@@ -148,6 +152,26 @@ def with_proof(cls: type[Protocol], proof: type[Protocol]) -> type[Protocol]:
     Raises: `ModelError` (code `proof-name-clash`) if `cls` already uses one of their names.
     """
     return with_extension(cls, _ProofMembers(proof))
+
+
+def with_proofs_defining(cls: type[Protocol], names: Collection[str]) -> type[Protocol]:
+    """Add the proof classes that define those of the lemmas or ghost fields `names` which the model lacks."""
+    missing = {name for name in names if not hasattr(cls, name) and not has_property(cls, name)}
+    available = proof_classes(cls)
+    owners = [each for each in available if not missing.isdisjoint(_own_members(each))]
+    return reduce(with_proof, (each for each in available if any(issubclass(own, each) for own in owners)), cls)
+
+
+def has_property(cls: type[Protocol], name: str) -> bool:
+    """Return whether a model lists or declares an invariant, step invariant or lemma of this name."""
+    return name in _property_names(cls)
+
+
+def _property_names(cls: type[Protocol]) -> list[str]:
+    lists = (getattr(cls, kind) for kind in PROPERTY_LISTS)
+    listed = [getattr(each, "__name__", "") for items in lists if isinstance(items, tuple) for each in items]
+    roles = MethodRole.INVARIANT, MethodRole.STEP_INVARIANT, MethodRole.LEMMA
+    return listed + [name for base in cls.__mro__ for name, each in vars(base).items() if method_role(each) in roles]
 
 
 def with_lemmas(cls: type[Protocol], source: str, names: Mapping[str, Any]) -> type[Protocol]:
@@ -281,6 +305,14 @@ def _require_names(decorator: str, names: Sequence[object]) -> None:
         what = f"@{decorator} expects one or more names in quotes"
         place = next(filter(None, map(place_of, names)), None)
         raise ModelError("bad-proof", what, place=place, instead=f'write @{decorator}("name", ...)')
+
+
+def _require_properties(decorator: str, cls: type[Protocol], names: Sequence[str]) -> None:
+    known = _property_names(cls)
+    for name in names:
+        if name not in known:
+            what = f"@{decorator} names {name}, which is not a property of {cls.__name__}"
+            raise ModelError("unknown-property", what, place=place_of(cls), instead=suggest_names(name, known))
 
 
 def _require_protocol(decorator: str, cls: object) -> None:

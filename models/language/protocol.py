@@ -243,6 +243,13 @@ def explicit_parameters(protocol: Protocol) -> frozenset[str]:
     return protocol._explicit
 
 
+def with_explicit(protocol: Protocol, names: Iterable[str]) -> Protocol:
+    """Return a copy in which exactly these parameters count as set by the user."""
+    other = as_instance_of(type(protocol), protocol)
+    other._explicit = frozenset(names)
+    return other
+
+
 def with_never(cls: type[Protocol], never: NeverInvariant) -> type[Protocol]:
     """Return a subclass with an extra invariant named `str(never)`. Raise `ModelError` on a syntax error."""
     return _cached_subclass(cls, never)

@@ -100,7 +100,7 @@ def test_failed_obligation_shows_its_counterexample(quorate, engine, snapshot):
     result = quorate(*PROVE)
     assert (result.exit_code, result.stderr) == (1, "")
     assert result.stdout == snapshot
-    assert mentions(result.stdout, "NOT INDUCTIVE", "count  5 -> 6\n", "small")
+    assert mentions(result.stdout, "NOT PROVED", "count  5 -> 6\n", "small")
     assert result.stdout.endswith("quorate replay FILE.json --model counter.py\n")
 
 
@@ -182,6 +182,12 @@ FIELDS: dict[str, Any] = {
     "parameters": {"type": "object", "additionalProperties": {"type": ["integer", "boolean", "string"]}},
     "unbounded": NAMES,
     "any": NAMES,
+    "bounds": NAMES,
+    "disabled": NAMES,
+    "warnings": NAMES,
+    "inferred": {"type": ["string", "null"]},
+    "outcome": {"enum": ["proved", "violated", "not proved"]},
+    "violation": {"type": ["object", "null"], "required": ["property", "kind", "length", "trace"]},
     "invariants": NAMES,
     "lemmas": NAMES,
     "dropped": NAMES,
@@ -257,8 +263,8 @@ def test_saved_counterexample_replays(quorate: Quorate, folder: Path, engine: St
 def test_the_options_reach_the_engine(quorate: Quorate, engine: StubEngine) -> None:
     calls = engine("prove", lambda protocol: COMPLETE)
     options = ("--lemma", "small", "--houdini", "a,b", "--houdini", "c", "--unbounded", "limit", "--any", "servers")
-    quorate(*PROVE, *options, "--k", "2", "--time-limit", "1m", "--seed", "7", "--jobs", "3")
-    del calls[0]["progress"]
+    quorate(*PROVE, *options, "--k", "2", "--time-limit", "1m", "--seed", "7", "--jobs", "3", "--no-infer")
+    del calls[0]["progress"], calls[0]["stage"]
     assert calls[0] == {
         "arguments": (("not_seven",), ("small",)),
         "houdini": ("a", "b", "c"),
@@ -268,6 +274,7 @@ def test_the_options_reach_the_engine(quorate: Quorate, engine: StubEngine) -> N
         "time_limit": 60.0,
         "seed": 7,
         "jobs": 3,
+        "infer": False,
     }
 
 
@@ -283,7 +290,6 @@ def test_lemmas_default_to_all(
 @pytest.mark.parametrize(
     ("wrong", "expected"),
     [
-        (("prove", "counter.py"), "Missing option '--invariant'"),
         ((*PROVE, "--no-lemmas", "--lemma", "small"), "--no-lemmas"),
         ((*PROVE, "--unbounded", "a,,b"), "'--unbounded'"),
         ((*PROVE, "--houdini", "a,b", "--houdini", "a"), "'--houdini'"),

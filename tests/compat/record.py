@@ -25,7 +25,7 @@ DEPTH = 4
 
 TRACES = {
     "lock": "check lock.py -p crashes=1 --engine reference",
-    "induction": "prove lock.py --invariant exclusive --jobs 1",
+    "induction": "prove lock.py --invariant exclusive -p crashes=0 --jobs 1",
     "renamed-field": "check mutant:raft-steps-down-with-free-vote --engine reference",
 }
 OUTPUTS = {

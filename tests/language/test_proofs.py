@@ -69,6 +69,10 @@ class Counters(Protocol):
     def natural(self) -> bool:
         return all(n.count >= 0 for n in self.nodes)
 
+    @invariant
+    def other(self) -> bool:
+        return len(self.nodes) > 0
+
 
 @proof_of("natural")
 class Seen(Counters):
@@ -108,6 +112,9 @@ def test_a_default_proof_is_inherited_and_can_be_replaced() -> None:
         default_proof("natural", unbounded=["tops"])(Replaced)
     with raises_code("bad-proof"):
         default_proof(Replaced)
+    for decorator in (default_proof, proof_of):
+        with raises_code("unknown-property", "naturel"):
+            decorator("naturel")(Replaced)
 
 
 def test_only_the_requested_proof_classes_and_their_bases_apply() -> None:

@@ -6,11 +6,14 @@ from dataclasses import dataclass
 from enum import Enum
 
 from ....models.language import ModelError
-from ....traces import Replay, Replayed
+from ....traces import Replay, Replayed, Trace
+from ....traces.show import show
 from ...core import Result, Verdict
+from ...core.proof import Proof, ProofOutcome
+from ..proof_text import describe_scope
 
-CaseResult = Result | Replayed | ModelError
-"""The result of a check or replay, or the error that prevented it. A stale trace counts as an error."""
+CaseResult = Result | Proof | Replayed | ModelError
+"""The result of a check, proof or replay, or the error that prevented it. A stale trace counts as an error."""
 
 
 class CaseOutcome(Enum):
@@ -45,6 +48,27 @@ class ReportCase:
     """
 
     @property
+    def bounds(self) -> str:
+        """The parameters of a check, or the bounds that remain in a proof."""
+        if isinstance(self.found, Proof):
+            return describe_scope(self.found)
+        parameters = self.found.parameters if isinstance(self.found, Result) else {}
+        return " ".join(f"{name}={show(value)}" for name, value in parameters.items())
+
+    @property
+    def warnings(self) -> tuple[str, ...]:
+        """The warnings of a check or proof."""
+        return self.found.warnings if isinstance(self.found, Result | Proof) else ()
+
+    @property
+    def new_traces(self) -> list[tuple[str, Trace]]:
+        """The counterexamples to save for replay, by property. A counterexample to induction shows no bug."""
+        found = self.found.violations if isinstance(self.found, Result) else ()
+        if isinstance(self.found, Proof) and self.found.violation:
+            found = (self.found.violation,)
+        return [(each.name, each.found) for each in found if each.found]
+
+    @property
     def outcome(self) -> CaseOutcome:
         """The outcome, relative to the expected violation if there is one."""
         outcome = _outcome(self.found)
@@ -66,8 +90,16 @@ def _outcome(found: CaseResult) -> CaseOutcome:
             return CaseOutcome.ERROR
         case Replayed():
             return CaseOutcome.VIOLATED if found.shows_violation else CaseOutcome.PASSED
+        case Proof():
+            return _OF_PROOF[found.outcome]
     return _OF_VERDICT[found.verdict]
 
+
+_OF_PROOF = {
+    ProofOutcome.PROVED: CaseOutcome.PASSED,
+    ProofOutcome.VIOLATED: CaseOutcome.VIOLATED,
+    ProofOutcome.NOT_PROVED: CaseOutcome.INCONCLUSIVE,
+}
 
 _OF_VERDICT = {
     Verdict.HOLDS: CaseOutcome.PASSED,

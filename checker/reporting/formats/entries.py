@@ -14,6 +14,8 @@ from ....traces.formatting import format_encoded_step
 from ....traces.lasso import describe_loop
 from ....traces.show import printable
 from ...core import ModelFailed, Result, Verdict, Violation
+from ...core.proof import Proof
+from ..proof_text import describe_scope, reason
 from .attribution import locate_violation, repository_path
 from .case import CaseOutcome, ReportCase
 
@@ -58,6 +60,8 @@ def report_entries(case: ReportCase) -> tuple[ReportEntry, ...]:
         case Result() as result:
             entries = tuple(_result_entries(result))
             return _apply_expectation(case, entries) if case.known else entries
+        case Proof() as proof:
+            return tuple(_proof_entries(proof))
     replayed = case.found
     trace = replayed.trace if case.outcome is CaseOutcome.VIOLATED else None
     name, place = printable(replayed.violated) or replayed.kind, locate_violation(trace) if trace else None
@@ -98,6 +102,22 @@ def _result_entries(result: Result) -> Iterator[ReportEntry]:
             yield ReportEntry(printable(each.goal), CaseOutcome.PASSED, printable(str(each)))
     if not (result.properties or result.violations):  # it looked for deadlocks only
         yield ReportEntry("deadlock", _OUTCOMES[result.verdict], f"no deadlock was found: {printable(result.reason)}")
+
+
+def _proof_entries(proof: Proof) -> Iterator[ReportEntry]:
+    """Yield the violation, or an entry per invariant. The first has the counterexample to induction, if any."""
+    if proof.violation:
+        yield _violation_entry(proof.violation)
+        return
+    trace = next((each.trace for each in proof.failures if each.trace), None)
+    for name in map(printable, proof.invariants or ("proof",)):
+        if proof:
+            yield ReportEntry(name, CaseOutcome.PASSED, f"{name} is proved ({printable(describe_scope(proof))})")
+        else:
+            yield ReportEntry(
+                name, CaseOutcome.INCONCLUSIVE, f"{name} is not proved: {printable(reason(proof))}", trace
+            )
+            trace = None
 
 
 def _violation_entry(violation: Violation) -> ReportEntry:

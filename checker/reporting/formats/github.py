@@ -8,6 +8,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from ....models.language import ModelError, Place
 from ....traces.show import printable
 from ...core import Result
+from ...core.proof import Proof
+from ..proof_text import reason
 from .case import CaseOutcome, ReportCase
 from .entries import ReportEntry, report_entries
 from .markdown import render_markdown
@@ -50,11 +52,14 @@ def _failure(case: ReportCase, entry: ReportEntry) -> Iterator[str]:
         yield from (f"{word} {text}" for word, text in advice.items() if text)
     elif entry.trace:
         yield f"last step: {entry.describe_steps()[-1]}"
-        yield from (f"because {reason.summary}" for reason in entry.trace.why[:1])
+        yield from (f"because {cause.summary}" for cause in entry.trace.why[:1])
 
 
 def _inconclusive(case: ReportCase) -> Iterator[str]:
-    yield f"inconclusive: {case.found.reason if isinstance(case.found, Result) else case.found}"
+    if isinstance(case.found, Proof):
+        yield f"not proved: {reason(case.found)}"
+    else:
+        yield f"inconclusive: {case.found.reason if isinstance(case.found, Result) else case.found}"
 
 
 def _command(level: str, case: ReportCase, place: Place | None, lines: Iterable[str]) -> str:

@@ -7,8 +7,6 @@ from collections.abc import Sequence
 from ....traces import Trace
 from ....traces.canvas import Element, add
 from ....traces.export.page import render_trace_page
-from ....traces.show import show
-from ...core import Result
 from .case import CaseOutcome, ReportCase
 from .entries import ReportEntry, report_entries
 
@@ -46,18 +44,18 @@ def _row(table: Element, tag: str, cells: Sequence[str]) -> list[Element]:
 
 
 def _case(table: Element, case: ReportCase, entries: Sequence[ReportEntry], traces: Sequence[Trace]) -> None:
-    bounds = case.found.parameters if isinstance(case.found, Result) else {}
-    within = " ".join(f"{name}={show(value)}" for name, value in bounds.items())
-    verdict, _, cell, *_ = _row(table, "td", [_LABELS[case.outcome], case.name, "", within, f"{case.seconds:.1f} s"])
+    verdict, _, cell, *_ = _row(
+        table, "td", [_LABELS[case.outcome], case.name, "", case.bounds, f"{case.seconds:.1f} s"]
+    )
     verdict.set("class", case.outcome.value)
     for entry in entries:
-        if entry.failed or len(entries) == 1:
+        if entry.failed or len(entries) == 1 or (entry.trace and entry.outcome is CaseOutcome.INCONCLUSIVE):
             _failure(add(cell, "div"), entry, traces)
     for outcome, label in (CaseOutcome.INCONCLUSIVE, "inconclusive"), (CaseOutcome.PASSED, "passed"):
         names = [entry.name for entry in entries if entry.outcome is outcome and len(entries) > 1]
         if names:
             add(cell, "div", f"{label}: {', '.join(names)}")
-    for warning in case.found.warnings if isinstance(case.found, Result) else ():
+    for warning in case.warnings:
         add(cell, "div", f"warning: {warning}")
 
 

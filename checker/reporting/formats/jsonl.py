@@ -26,7 +26,7 @@ def _case(case: ReportCase) -> dict[str, Any]:
         "seconds": round(case.seconds, 3),
         "expected": case.known or None,
         "distinct_states": case.found.distinct_states if isinstance(case.found, Result) else None,
-        "warnings": list(case.found.warnings) if isinstance(case.found, Result) else [],
+        "warnings": list(case.warnings),
         "properties": [_property(entry) for entry in report_entries(case)],
     }
 

@@ -9,6 +9,7 @@ from ....models.language import ModelError
 from ....traces import EXPORTERS
 from ....traces.show import printable
 from ...core import Result
+from ...core.proof import Proof
 from .case import CaseOutcome, ReportCase
 from .entries import ReportEntry, decided_entries
 from .truncation import elide_middle, truncate
@@ -60,6 +61,8 @@ def _suite_properties(case: ReportCase) -> dict[str, object]:
     if isinstance(case.found, Result):
         entry |= {"covered": case.found.covered, "distinct states": case.found.distinct_states}
         entry |= {f"parameter {name}": value for name, value in case.found.parameters.items()}
+    if isinstance(case.found, Proof):
+        entry |= {"bounds": case.bounds, "unbounded": " ".join((*case.found.unbounded, *case.found.any))}
     return entry
 
 

@@ -9,8 +9,9 @@ from itertools import groupby
 from ....models.language import ModelError
 from ....traces import EXPORTERS
 from ....traces.export.text import format_reason_lines
-from ....traces.show import printable, show
+from ....traces.show import printable
 from ...core import Result
+from ...core.proof import Proof
 from .case import CaseOutcome, ReportCase
 from .entries import ReportEntry, report_entries
 from .truncation import MAX_LINE_LENGTH, elide_middle, truncate
@@ -66,13 +67,11 @@ def _table(results: Sequence[tuple[ReportCase, Sequence[ReportEntry]]], limit: i
 
 
 def _row(case: ReportCase, entries: Sequence[ReportEntry]) -> str:
-    bounds = case.found.parameters if isinstance(case.found, Result) else {}
-    within = " ".join(f"{name}={show(value)}" for name, value in bounds.items())
     cells = [
         _LABELS[case.outcome],
         inline_code(truncate(case.name, 60)),
         _summarise(case, entries),
-        inline_code(truncate(within, 80)),
+        inline_code(truncate(case.bounds, _MAX_LABEL_CHARS if isinstance(case.found, Proof) else 80)),
     ]
     return f"| {' | '.join([*cells, f'{case.seconds:.1f} s'])} |"
 
@@ -81,11 +80,11 @@ def _summarise(case: ReportCase, entries: Sequence[ReportEntry]) -> str:
     """Summarise a case in one sentence, or list its properties by outcome if it has several."""
     if isinstance(case.found, Result) and case.outcome is CaseOutcome.INCONCLUSIVE:
         return escape_markdown(truncate(case.found.reason, _MAX_LABEL_CHARS))
-    if len(entries) == 1:
+    if len(entries) == 1 or (isinstance(case.found, Proof) and not case.found):
         return escape_markdown(truncate(entries[0].message, _MAX_LABEL_CHARS))
     worst_first = sorted(entries, key=lambda entry: list(_LABELS).index(entry.outcome))
     groups = groupby(worst_first, key=lambda entry: entry.outcome)
-    assumptions = case.found.assumptions if isinstance(case.found, Result) else ()
+    assumptions = case.found.assumptions if isinstance(case.found, Result | Proof) else ()
     assumed = (f"assuming {inline_code(truncate(name, 40))}" for name in assumptions)
     return "<br>".join([*(f"{outcome.label}: {_names(list(group))}" for outcome, group in groups), *assumed])
 
@@ -96,7 +95,7 @@ def _names(entries: Sequence[ReportEntry]) -> str:
 
 
 def _warnings(cases: Sequence[ReportCase], limit: int) -> list[str]:
-    warnings = [warning for case in cases if isinstance(case.found, Result) for warning in case.found.warnings]
+    warnings = [warning for case in cases for warning in case.warnings]
     lines = elide_middle(
         [f"- warning: {escape_markdown(truncate(text, _MAX_LABEL_CHARS))}" for text in dict.fromkeys(warnings)], limit
     )

@@ -9,15 +9,16 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ....models.language import ModelError
+from ....models.language import ModelError, Place
 from ....models.language.errors import suggest_names
 from ...loading.model import ModelSpec
 from ...pipeline.plan import validate
+from ...pipeline.proof_request import ProofRequest
 from ...pipeline.request import CheckRequest
 from ..saved_traces import read_trace_prefix
 from .document import CHECKS_KEY, ROOT_TABLE, TomlDocument
 from .entry import ConfiguredCheck
-from .values import FIELDS, KEYS, InvalidConfigValue
+from .values import FIELDS, KEYS, PROOF_KEYS, SHARED_KEYS, InvalidConfigValue
 
 CONFIG_FILES: Mapping[str, tuple[str, ...]] = {"quorate.toml": (), "pyproject.toml": ("tool", "quorate")}
 """The configuration file names, each with the path of quorate's section."""
@@ -101,6 +102,7 @@ def _parse_entry(document: TomlDocument, number: int, table: Mapping[str, object
     for key in ("name", "model"):
         if key not in values:
             raise _error(document, number, "", f"a check needs a {key}")
+    proof = _parse_proof(values, places)
     folder = document.file.parent
     candidates = tuple(_rebase_path(folder, each) for each in values.get("with", ()))
     model = _rebase_path(folder, values["model"])
@@ -127,6 +129,29 @@ def _parse_entry(document: TomlDocument, number: int, table: Mapping[str, object
         traces=Path(os.path.relpath(folder / values.get("traces", f"traces/{values['name']}"))),
         folder=folder,
         places=places,
+        proof=proof,
+    )
+
+
+def _parse_proof(values: Mapping[str, Any], places: Mapping[str, Place]) -> ProofRequest | None:
+    """Return the requested proof, or None for a search. Raises: `ModelError` for a key of the other kind."""
+    proved = values.get("prove", False)
+    for key in values:
+        if not proved and key in PROOF_KEYS:
+            what = f"{key} applies only to a proof"
+            raise ModelError("bad-configuration", what, place=places[key], instead="add prove = true")
+        if proved and key not in (*SHARED_KEYS, *PROOF_KEYS) and (key, values[key]) != ("expect", ""):
+            advice = 'list the invariants as prove = ["NAME"]' if key == "properties" else "remove it"
+            raise ModelError("bad-configuration", f"{key} does not apply to a proof", place=places[key], instead=advice)
+    if not proved:
+        return None
+    return ProofRequest(
+        invariants=None if proved is True else proved,
+        unbounded=values.get("unbounded", ()),
+        any=values.get("any", ()),
+        time_limit=values.get("time-limit"),
+        seed=values.get("seed", 0),
+        jobs=values.get("threads"),
     )
 
 

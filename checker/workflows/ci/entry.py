@@ -15,7 +15,9 @@ from ...loading.model import ModelSpec
 from ...loading.model_errors import convert_model_errors
 from ...pipeline.commands import to_arguments
 from ...pipeline.plan import choose_bounds
+from ...pipeline.proof_request import ProofRequest
 from ...pipeline.request import BoundsMode, CheckRequest
+from .values import PROOF_KEYS
 
 _KEY_BY_ERROR_CODE = {
     "unknown-size": "size",
@@ -48,6 +50,8 @@ class ConfiguredCheck:
     folder: Path
     places: Mapping[str, Place]
     imported: ModuleScope = field(default_factory=ModuleScope, compare=False)
+    proof: ProofRequest | None = None
+    """The proof to attempt in place of the search that `request` describes."""
 
     @property
     def is_exact(self) -> bool:
@@ -60,12 +64,14 @@ class ConfiguredCheck:
         asked = self.asked
         arguments = [
             "quorate",
-            "check",
+            "prove" if self.proof else "check",
             asked.model,
             *(argument for each in asked.candidates for argument in ("--with", each)),
         ]
         arguments += ["--size", asked.size] if asked.size else []
         arguments += ["--from", self.start] if self.start else []
+        if self.proof:
+            return shlex.join([*arguments, *to_arguments(CheckRequest(), asked.parameters), *self.proof.arguments()])
         return shlex.join([*arguments, *to_arguments(self.request, asked.parameters)])
 
     def protocol(self) -> Protocol:
@@ -90,5 +96,8 @@ class ConfiguredCheck:
     def locate(self, error: ModelError) -> ModelError:
         """Point an error that has no location to the configuration key that caused it."""
         key = _KEY_BY_ERROR_CODE.get(error.code, "model")
+        if self.proof:
+            named = (key for key in PROOF_KEYS if error.code == "unknown-parameter" and "unbounded" in error.what)
+            key = "prove" if key == "properties" else next((each for each in named if each in self.places), key)
         error.place = error.place or self.places.get(key) or self.places["name"]
         return error

@@ -12,6 +12,7 @@ from ....models.language import ModelError
 from ....models.semantics import System
 from ....models.semantics.properties import properties
 from ...core import FinishedRun, Options, Result, Statistics, Stop, StopReason
+from ...core.proof import Proof
 from ...reporting.formats import CaseOutcome, ReportCase
 from ...runtime.pool import WorkerPool
 from ...runtime.resources import available_memory
@@ -127,6 +128,12 @@ def _run_task(number: int, task: CheckTask, share: ResourceShare) -> _TaskResult
 def _lost_case(task: CheckTask) -> ReportCase:
     """Return an inconclusive outcome for a check whose worker died."""
     entry = task.entry
+    if entry.proof:
+        warnings = ("the worker process died",)
+        lost = Proof(
+            str(entry.asked), dict(task.protocol.parameters), (), (), (), 0.0, interrupted=True, warnings=warnings
+        )
+        return ReportCase(entry.name, entry.command, lost, 0.0)
     safety, selected = [each.name for each in properties(System(task.protocol).shape)], entry.request.properties
     names = selected and [name for name in selected if name in safety]
     compiled = compile_problem(*add_never_property(task.protocol, names, entry.request.never), deadlock=True)

@@ -15,10 +15,12 @@ from ....models.language.temporal import temporal_declarations
 from ....models.semantics import System
 from ....models.semantics.properties import properties
 from ...core import Result
+from ...core.proof import Proof
 from ...loading.model_errors import convert_model_errors
 from ...pipeline.execute import run_check
+from ...pipeline.proof_request import ProofRequest
 from ...reporting import coverage_text
-from ...reporting.formats import ReportCase
+from ...reporting.formats import CaseResult, ReportCase
 from ...runtime.serialisation import serialise
 from ...strategies.auto_bounds.driver import DEFAULT_BUDGET_SECONDS
 from ...strategies.auto_bounds.schedule import STATES_PER_SECOND
@@ -26,6 +28,8 @@ from .entry import ConfiguredCheck
 
 DEFAULT_ESTIMATE_SECONDS = 5.0
 """Estimated duration of a check that has no recorded state count."""
+
+PROOF_ESTIMATE_SECONDS = 60.0
 
 BUILTIN_VIOLATIONS = ("assertion", "deadlock")
 
@@ -45,12 +49,14 @@ class CheckTask(NamedTuple):
 
     @property
     def min_threads(self) -> int:
-        """The minimum useful thread count. Automatic bounds need a second thread for simulation."""
-        return 1 if self.entry.is_exact else 2
+        """The minimum useful thread count. Automatic bounds need a second for simulation, and a proof for a solver."""
+        return 1 if self.entry.is_exact and not self.entry.proof else 2
 
     @property
     def seconds(self) -> float:
         """The estimated duration."""
+        if self.entry.proof:
+            return PROOF_ESTIMATE_SECONDS
         if not self.entry.is_exact:
             return self.entry.request.seconds or DEFAULT_BUDGET_SECONDS
         sizes = (size for size in type(self.protocol).sizes if size.name == self.entry.asked.size)
@@ -62,13 +68,23 @@ class CheckTask(NamedTuple):
         started = time.monotonic()
         try:
             with convert_model_errors():
-                found: Result | ModelError = self._result(share)
+                found: CaseResult = self._prove(self.entry.proof, share) if self.entry.proof else self._result(share)
         except ModelError as error:
             found = self.entry.locate(error)
         entry = self.entry
         is_violated = isinstance(found, Result) and found.violations and (found.coverage or entry.known)
         command = coverage_text.command(found) if isinstance(found, Result) and is_violated else entry.command
         return serialise(ReportCase(entry.name, command, found, time.monotonic() - started, entry.known))
+
+    def _prove(self, request: ProofRequest, share: ResourceShare) -> Proof:
+        from ...pipeline.proof_driver import ProofDriver  # loads z3
+        from ...pipeline.proof_scope import without_presets
+
+        protocol, request = (
+            without_presets(self.protocol, self.entry.asked),
+            replace(request, jobs=request.jobs or share.threads),
+        )
+        return ProofDriver(protocol, request).run().named(str(self.entry.asked))
 
     def _result(self, share: ResourceShare) -> Result:
         entry = self.entry

@@ -54,6 +54,13 @@ def _flag(value: object) -> bool:
     raise InvalidConfigValue("true or false")
 
 
+def _proved(value: object) -> bool | tuple[str, ...]:
+    try:
+        return value if isinstance(value, bool) else _strings(value)
+    except InvalidConfigValue:
+        raise InvalidConfigValue("true, false or a list of invariants") from None
+
+
 def _duration(value: object) -> float:
     found = None if isinstance(value, bool) else parse_seconds(str(value))
     if found is None:
@@ -134,6 +141,9 @@ KEYS: Mapping[str, Callable[[object], Any]] = {
     "disk": _path,
     "cluster": _string,
     "shards": _integer(1, 1024),
+    "prove": _proved,
+    "unbounded": _strings,
+    "any": _strings,
     "expect": _expected,
     "traces": _path,
 }
@@ -141,3 +151,9 @@ KEYS: Mapping[str, Callable[[object], Any]] = {
 
 FIELDS = {field if field == "properties" else option.removeprefix("--"): field for field, option in OPTIONS.items()}
 """The request field that each search key sets."""
+
+PROOF_KEYS = ("unbounded", "any")
+"""The keys that need `prove`."""
+
+SHARED_KEYS = ("name", "model", "with", "size", "parameters", "seed", "time-limit", "threads", "traces", "prove")
+"""The keys that apply to both searches and proofs."""

@@ -1,0 +1,179 @@
+"""Answer a proof request: attempt the widest scope, search for a violation, and repair the lemmas."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Sequence
+from dataclasses import replace
+from functools import partial
+from typing import NamedTuple
+
+from ...models.language import ModelError, Protocol
+from ...models.language.parameters import dependent_parameters
+from ...models.language.proofs import proof_ghosts
+from ..core import ModelFailed, SelfCheckFailed, Violation
+from ..core.proof import Answer, Proof
+from ..engines.symbolic.prove import Progress, ProofOptions
+from ..frontend.overrides import specification_warnings
+from ..runtime.resources import available_cpus
+from .proof_goal import ProofModel, choose_goal, describe_error, has_own_lemmas
+from .proof_induction import ProofAttempt
+from .proof_request import ProofRequest
+from .proof_scope import Scope, Scopes, disabled_faults, fixed_limits
+from .proof_search import ViolationSearch
+
+ENCODING_ERRORS = ("no-symbolic-meaning", "too-many-values", "no-quorum-system")
+"""The codes of errors that another scope may avoid."""
+
+
+class _Result(NamedTuple):
+    """A proof, the model and scope that it is about, and the reasons for not using wider scopes."""
+
+    proof: Proof
+    model: ProofModel
+    scope: Scope
+    notes: tuple[str, ...]
+
+
+class ProofDriver:
+    """The strategy for one request. `stage` receives a description of work other than solving obligations."""
+
+    def __init__(
+        self,
+        protocol: Protocol,
+        request: ProofRequest,
+        progress: Progress = lambda done, total, obligation: None,
+        stage: Callable[[str], None] = lambda description: None,
+    ) -> None:
+        self._started = time.monotonic()
+        self._request, self._stage = request, stage
+        self._goal = choose_goal(protocol, request)
+        self._scopes = Scopes(self._goal.plain, request)
+        jobs = request.jobs or available_cpus()
+        self._options = ProofOptions((), request.any, request.k, request.seconds, request.seed, jobs, progress)
+        searching = partial(stage, "searching for a violation")
+        free = (*self._scopes.widest, *request.any)
+        self._search = ViolationSearch(self._goal, free, request.seconds, request.seed, request.jobs, searching)
+
+    def run(self) -> Proof:
+        """Return the proof. Raises: as `quorate.checker.prove`."""
+        result = self._first_result()
+        try:
+            if not result.proof.interrupted:
+                result = self._with_violation(self._repair(result) or result)
+        except KeyboardInterrupt:
+            result = result._replace(proof=replace(result.proof, interrupted=True))
+        return self._describe(result)
+
+    def _first_result(self) -> _Result:
+        goal, request, scopes = self._goal, self._request, self._scopes.descending()
+        try:
+            return self._attempt(goal.extended, request.lemmas, request.houdini, scopes)
+        except ModelError as error:
+            if error.code not in ENCODING_ERRORS or goal.extended is goal.plain:
+                raise
+            note = f"the lemmas of the proof classes are not used: {describe_error(error)}"
+        result = self._attempt(goal.plain, request.lemmas, request.houdini, scopes)
+        return result._replace(notes=(note, *result.notes))
+
+    def _attempt(
+        self, model: ProofModel, lemmas: Sequence[str] | None, houdini: Sequence[str], scopes: Sequence[Scope]
+    ) -> _Result:
+        """Attempt the proof in the first scope that can be encoded and in which the solver sees no spurious failure.
+
+        A failed induction never narrows the scope, since the narrower one may merely hide a bug.
+        """
+        reasons: list[str] = []
+        while True:
+            scope, *scopes = scopes
+            try:
+                proof = ProofAttempt(self._goal, model, replace(self._options, unbounded=scope)).run(lemmas, houdini)
+            except ModelError as error:
+                if error.code not in ENCODING_ERRORS or not scopes:
+                    raise
+                reasons.append(describe_error(error))
+                continue
+            if proof or not scopes or not _is_inductive(proof):
+                break
+            try:
+                if self._search.thorough:
+                    break
+            except KeyboardInterrupt:
+                proof = replace(proof, interrupted=True)
+                break
+            first = next(each.obligation for each in proof.outcomes if each.answer is not Answer.PROVED)
+            reasons.append(f"the lemmas do not show that {first}")
+            scopes = [each for each in scopes if each in self._scopes.fallbacks]
+        kept = ", ".join(name for name in self._scopes.widest if name not in scope)
+        return _Result(proof, model, scope, tuple(f"bound kept on {kept}; without it, {why}" for why in reasons[:1]))
+
+    def _repair(self, failed: _Result) -> _Result | None:
+        """Look for other lemmas if the induction failed and the invariants seem true. Return only a full proof."""
+        request, goal = self._request, self._goal
+        if failed.proof or _is_inductive(failed.proof):
+            return None
+        scopes = self._scopes.descending()
+        scopes = scopes[scopes.index(failed.scope) :]
+        # Inherited proof classes must not break a proof for which a subclass has its own lemmas.
+        if failed.model is not goal.plain and has_own_lemmas(goal) and not self._search.quick:
+            alone = self._attempt(goal.plain, request.lemmas, request.houdini, scopes)
+            if alone.proof:
+                return alone._replace(
+                    notes=(*(alone.notes or failed.notes), "the inherited proof classes are not used")
+                )
+            if alone.proof.interrupted:
+                raise KeyboardInterrupt
+        return None
+
+    def _with_violation(self, result: _Result) -> _Result:
+        """Add a reachable violation, unless the proof succeeded for the unchanged model in the widest scope."""
+        proof, has_ghosts = result.proof, bool(proof_ghosts(type(result.model.protocol)))
+        is_complete = bool(proof) and result.scope == self._scopes.widest
+        if proof.violation or (is_complete and not has_ghosts):
+            return result
+        # The cross-check ran on the model with the proof's ghost fields, whose bounds may have pruned its steps.
+        found = self._search.quick if is_complete else self._search.thorough or _real_failure(proof)
+        if isinstance(found, ModelFailed):
+            # A command that names invariants has always reported its failed obligation in this case.
+            if proof or self._request.invariants is None:
+                raise found
+            return result._replace(notes=(*result.notes, f"a reachable step fails: {describe_error(found)}"))
+        if found and found.found and proof and not has_ghosts and _is_within(found, proof):
+            raise SelfCheckFailed(f"the solver proved {found.name}, but a run of {found.length} steps violates it")
+        return result._replace(proof=replace(proof, violation=found))
+
+    def _describe(self, result: _Result) -> Proof:
+        """Complete the proof's description of its scope."""
+        model, proof = self._goal.plain, result.proof
+        free = dependent_parameters(type(model.protocol), (*result.scope, *proof.any))
+        derived = [name for name in proof.parameters if name in free and name not in (*result.scope, *proof.any)]
+        return replace(
+            proof,
+            unbounded=(*result.scope, *derived),
+            limits=tuple(fixed_limits(model.program, free)),
+            disabled=tuple(dict.fromkeys(disabled_faults(model, free))),
+            warnings=(*self._goal.notes, *result.notes, *specification_warnings(model.program)),
+            elapsed_seconds=time.monotonic() - self._started,
+        )
+
+
+def _is_inductive(proof: Proof) -> bool:
+    """Return whether the induction succeeded, so that at most the obligations that no step fails are open."""
+    unproved = (each.obligation.part for each in proof.outcomes if each.answer is not Answer.PROVED)
+    return bool(proof.outcomes) and not proof.interrupted and set(unproved) <= {"execution"}
+
+
+def _real_failure(proof: Proof) -> Violation | None:
+    """Return a counterexample of the solver that starts in an initial state and is not about a lemma."""
+    for trace in (each.trace for each in proof.failures if each.trace and not each.trace.from_anywhere):
+        if trace.kind == "assertion" or (
+            trace.kind in ("invariant", "step invariant") and trace.violated in proof.invariants
+        ):
+            return Violation(trace.violated, trace.kind, trace, shortest=False)
+    return None
+
+
+def _is_within(violation: Violation, proof: Proof) -> bool:
+    """Return whether a counterexample stays within the bounds of a proof."""
+    used, free = violation.trace.system.protocol.parameters, (*proof.unbounded, *proof.any)
+    return all(name in free or used[name] == value for name, value in proof.parameters.items())

@@ -1,0 +1,113 @@
+"""Choose the invariants of a proof, and add the proof classes that serve them to the model."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+from functools import reduce
+
+from ...models.language import ModelError, Protocol
+from ...models.language.proofs import declared_proof, has_property, proof_classes, with_proof, with_proofs_defining
+from ...models.language.protocol import as_instance_of
+from ...models.language.temporal import temporal_declarations
+from ..frontend import check_unused, compile_model
+from ..ir import Program
+from .proof_request import ProofRequest
+
+
+@dataclass(frozen=True)
+class ProofModel:
+    """A protocol and its program."""
+
+    protocol: Protocol
+    program: Program
+
+    @classmethod
+    def compile(cls, protocol: Protocol) -> ProofModel:
+        """Compile a protocol. Raises: `ModelError`."""
+        program = compile_model(protocol)
+        check_unused(program)  # a candidate change without effect would get the proof of the unchanged model
+        return cls(protocol, program)
+
+    @property
+    def lemmas(self) -> list[str]:
+        """The names of the lemmas, including invariants that are marked as lemmas."""
+        return [*(p.name for p in self.program.invariants if p.helps), *(p.name for p in self.program.lemmas)]
+
+
+@dataclass(frozen=True)
+class ProofGoal:
+    """The invariants to prove, and the notes for the user about their choice."""
+
+    invariants: tuple[str, ...]
+    plain: ProofModel
+    """The user's model, with only the proof classes that define a property which the user named."""
+    extended: ProofModel
+    """The same model with the proof classes of the invariants."""
+    notes: tuple[str, ...]
+
+
+def choose_goal(protocol: Protocol, request: ProofRequest) -> ProofGoal:
+    """Decide what to prove, and on which model. Raises: `ModelError`."""
+    plain = ProofModel.compile(as_instance_of(with_proofs_defining(type(protocol), request.named), protocol))
+    for name in temporal_declarations(type(protocol)).keys() & request.named:
+        what = f"{name} is a temporal property, which induction cannot prove"
+        raise ModelError("temporal-property", what, instead=f"run quorate check with --property {name}")
+    invariants, notes = _default_invariants(plain) if request.invariants is None else (request.invariants, ())
+    extended, skipped = add_proof_classes(plain, invariants if request.lemmas is None else ())
+    return ProofGoal(tuple(dict.fromkeys(invariants)), plain, extended, (*notes, *skipped))
+
+
+def _default_invariants(model: ProofModel) -> tuple[Sequence[str], tuple[str, ...]]:
+    """Return those of the default proof that the model still has, or else all; and a note about missing ones."""
+    program, declared = model.program, declared_proof(type(model.protocol))
+    wanted = declared.invariants if declared else [p.name for p in (*program.invariants, *program.step_invariants)]
+    known = {each.name for each in program.properties}
+    kept, gone = [name for name in wanted if name in known], [name for name in wanted if name not in known]
+    if not kept:
+        what = f"{program.name} has {f'none of {_listed(gone)}' if gone else 'no invariant to prove'}"
+        advice = "name one with --invariant" if known else "write a method marked @invariant"
+        raise ModelError("no-property", what, place=program.place, instead=advice)
+    return kept, (f"not covered, because {program.name} no longer has them: {_listed(gone)}",) if gone else ()
+
+
+def _listed(names: Sequence[str]) -> str:
+    return ", ".join(names)
+
+
+def add_proof_classes(model: ProofModel, names: Collection[str] | None) -> tuple[ProofModel, list[str]]:
+    """Add the proof classes for these invariants, or all for None. Return a note for each that does not fit.
+
+    Raises: `ModelError` if a proof class is invalid even for the model that it was written for.
+    """
+    wanted = proof_classes(type(model.protocol), names)
+    try:
+        return _extend(model, wanted), []
+    except ModelError:
+        pass
+    skipped: dict[type[Protocol], str] = {}
+    for proof in wanted:
+        if not issubclass(proof, tuple(skipped)):
+            try:
+                model = _extend(model, [proof])
+            except ModelError as error:
+                ProofModel.compile(proof())
+                skipped[proof] = f"the lemmas of {proof.__name__} do not fit this model: {describe_error(error)}"
+    return model, list(skipped.values())
+
+
+def _extend(model: ProofModel, proofs: Sequence[type[Protocol]]) -> ProofModel:
+    if not proofs:
+        return model
+    return ProofModel.compile(as_instance_of(reduce(with_proof, proofs, type(model.protocol)), model.protocol))
+
+
+def has_own_lemmas(goal: ProofGoal) -> bool:
+    """Return whether the model has lemmas that the authors of its proof classes did not know."""
+    added = proof_classes(type(goal.plain.protocol), goal.invariants)
+    return bool(added) and any(not any(has_property(proof, name) for proof in added) for name in goal.plain.lemmas)
+
+
+def describe_error(error: ModelError) -> str:
+    """Describe an error on one line."""
+    return f"{error.what}, at {error.place}" if error.place else error.what

@@ -1,0 +1,148 @@
+"""One attempt at a proof in one scope: the induction, the cross-check, and the obligations that no step fails."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from functools import cached_property
+
+from ...models.language import ModelError, Protocol
+from ...models.language.aliases import is_bundled
+from ...models.language.proofs import proof_ghosts
+from ...traces import Trace
+from ..core import Limits, ModelFailed, SelfCheckFailed, reconstruct_trace
+from ..core.proof import Answer, Obligation, ObligationResult, Proof
+from ..engines.reference.sampling import survey
+from ..engines.symbolic.houdini import drop_reasons, prove_with_candidates
+from ..engines.symbolic.prove import ProofOptions, Prover
+from ..strategies.problem import build_problem
+from .api import check
+from .proof_goal import ProofGoal, ProofModel, add_proof_classes
+
+REFUTATION_LIMITS = Limits(states=100_000, seconds=10.0)
+"""Limits of the explicit search that refutes candidate lemmas."""
+
+OPTIONAL_LEMMAS = frozenset({"appends_come_from_the_leader", "indices_stay_in_the_log"})
+"""Bundled lemmas that only exclude failures. A correct extension of the protocol need not preserve them."""
+
+
+@dataclass(frozen=True)
+class ProofAttempt:
+    """An attempt to prove a goal on a model, which is the goal's own or extends it by lemmas."""
+
+    goal: ProofGoal
+    model: ProofModel
+    options: ProofOptions
+
+    @cached_property
+    def _prover(self) -> Prover:
+        return Prover(self.model.protocol, self.model.program, self.options)
+
+    def run(self, lemmas: Sequence[str] | None, houdini: Sequence[str]) -> Proof:
+        """Prove the goal with these lemmas, by default all, and conjectures. Raises: as `quorate.checker.prove`."""
+        fixed = [name for name in self.model.lemmas if name not in houdini] if lemmas is None else lemmas
+        refuted = _refute_by_search(self.model.protocol, houdini)
+        proof = prove_with_candidates(self._prover, self.goal.invariants, fixed, houdini, refuted)
+        try:
+            if lemmas is None:
+                proof = self._drop_optional_lemmas(proof)
+            return self._validate(proof) if proof else proof
+        except KeyboardInterrupt:
+            return replace(proof, interrupted=True)
+
+    def _drop_optional_lemmas(self, proof: Proof) -> Proof:
+        """Repeat the induction without the optional lemmas if nothing else failed."""
+        bundled = {each.__name__ for each in self.model.protocol.lemmas if is_bundled(each)}
+        optional = (bundled & OPTIONAL_LEMMAS) - set(proof.invariants)
+        failed = drop_reasons(proof)
+        if proof.interrupted or not failed or not failed.keys() <= optional:
+            return proof
+        fixed = [name for name in proof.lemmas if name not in optional]
+        weaker = prove_with_candidates(self._prover, proof.invariants, fixed, ())
+        return replace(weaker, dropped={**proof.dropped, **failed})
+
+    def _validate(self, proof: Proof) -> Proof:
+        """Check a successful induction against the reference engine, and add the obligations that no step fails."""
+        prover, names = self._prover, dict.fromkeys((*proof.invariants, *proof.lemmas))
+        problem = build_problem(prover.program, prover.protocol, names).problem
+        found = survey(problem)
+        if finding := found.finding:
+            trace = reconstruct_trace(finding, problem)
+            if finding.sort == "error":
+                raise ModelFailed(trace, finding.cause, finding.name)
+            return _extend(proof, [_failed_assertion(trace)])
+        counts = len(found.parents), prover.cross_check(proof, found.transitions)
+        result = _extend(proof, prover.exclude_failures(proof))
+        bounded = not (proof.unbounded or proof.any)
+        # A search prunes the steps that exceed the bound of a proof's ghost field, although the model has them.
+        if bounded and found.exhaustive and not proof_ghosts(type(prover.protocol)):
+            result = _discharge(result)
+        result = result or self._retry_with_lemmas(proof) or result
+        if bounded and not result:
+            result = self._search_for_failures(proof, result)
+        return replace(result, checked_states=counts[0], checked_transitions=counts[1])
+
+    def _retry_with_lemmas(self, proof: Proof) -> Proof | None:
+        """Try the other lemmas and proof classes: excluding failures may need some that the invariants did not."""
+        with suppress(ModelError):  # the user did not ask for these lemmas
+            if stronger := self._with_other_lemmas(self.model, proof):
+                return stronger
+            model, _ = add_proof_classes(self.model, None)
+            return None if model is self.model else self._with_other_lemmas(model, proof)
+        return None
+
+    def _with_other_lemmas(self, model: ProofModel, proof: Proof) -> Proof | None:
+        others = [name for name in model.lemmas if name not in (*proof.invariants, *proof.lemmas, *proof.dropped)]
+        if not others:
+            return None
+        prover = Prover(model.protocol, model.program, self.options)
+        stronger = prove_with_candidates(prover, proof.invariants, proof.lemmas, others)
+        if stronger.interrupted:
+            raise KeyboardInterrupt
+        if not stronger:
+            return None
+        return _extend(replace(stronger, dropped=proof.dropped), prover.exclude_failures(stronger))
+
+    def _search_for_failures(self, proof: Proof, undecided: Proof) -> Proof:
+        """Decide by exhaustive search whether a failure that the hypothesis allows is reachable."""
+        limits = Limits(seconds=self.options.time_limit)
+        result = check(self.goal.plain.protocol, properties=proof.invariants, limits=limits)
+        if result.interrupted:
+            raise KeyboardInterrupt
+        if result.violation and result.violation.found:
+            if result.violation.kind != "assertion" and proof_ghosts(type(self.model.protocol)):
+                return replace(undecided, violation=result.violation)  # the bound of a ghost field hid it
+            return _extend(proof, [_failed_assertion(result.violation.trace)])
+        return _discharge(undecided) if result.exhaustive and not result.violations else undecided
+
+
+def _failed_assertion(trace: Trace) -> ObligationResult:
+    """Return the outcome for a reachable violation. Only assertions can still be violated after the induction."""
+    if trace.kind != "assertion":
+        raise SelfCheckFailed(f"the solver proved {trace.violated}, but a run of {trace.length} steps violates it")
+    obligation = Obligation("execution", "", trace.moments[-1].step.title if trace.length else "")
+    return ObligationResult(obligation, Answer.NOT_INDUCTIVE, 0.0, trace=trace)
+
+
+def _discharge(proof: Proof) -> Proof:
+    """Mark the open obligations as proved, after an exhaustive search found no failing step."""
+    outcomes = (
+        o
+        if o.answer is Answer.PROVED
+        else ObligationResult(o.obligation, Answer.PROVED, o.seconds, "by exhaustive search")
+        for o in proof.outcomes
+    )
+    return replace(proof, outcomes=tuple(outcomes))
+
+
+def _extend(proof: Proof, outcomes: Iterable[ObligationResult]) -> Proof:
+    return replace(proof, outcomes=(*proof.outcomes, *outcomes))
+
+
+def _refute_by_search(protocol: Protocol, names: Sequence[str]) -> list[str]:
+    """Return the properties that a short explicit search violates, which saves solver time."""
+    if not names:
+        return []
+    found = check(protocol, properties=names, go_on=True, limits=REFUTATION_LIMITS)
+    return [violation.name for violation in found.violations]

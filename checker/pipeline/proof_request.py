@@ -1,0 +1,48 @@
+"""The request for a proof that every entry point builds: the command line, `quorate.toml` and Python."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+OBLIGATION_SECONDS = 60.0
+
+
+@dataclass(frozen=True, kw_only=True)
+class ProofRequest:
+    """A user's options; see `quorate.checker.prove`. The default request is plain `quorate prove MODEL`."""
+
+    invariants: tuple[str, ...] | None = None
+    lemmas: tuple[str, ...] | None = None
+    houdini: tuple[str, ...] = ()
+    infer: bool | None = None
+    unbounded: tuple[str, ...] = ()
+    any: tuple[str, ...] = ()
+    k: int = 1
+    time_limit: float | None = None
+    seed: int = 0
+    jobs: int | None = None
+
+    @property
+    def seconds(self) -> float:
+        """The time limit of each obligation, and of the search for a violation."""
+        return OBLIGATION_SECONDS if self.time_limit is None else self.time_limit
+
+    @property
+    def named(self) -> tuple[str, ...]:
+        """The properties that the user named, in any role."""
+        return (*(self.invariants or ()), *(self.lemmas or ()), *self.houdini)
+
+    def arguments(self) -> Iterator[str]:
+        """Yield the arguments of `quorate prove` for the options that a configuration can set."""
+        for name in self.invariants or ():
+            yield from ("--invariant", name)
+        values = {
+            "--unbounded": ",".join(self.unbounded),
+            "--any": ",".join(self.any),
+            "--time-limit": self.time_limit and f"{self.time_limit:f}".rstrip("0").rstrip("."),
+            "--seed": self.seed,
+            "--jobs": self.jobs,
+        }
+        for option, value in values.items():
+            yield from (option, str(value)) if value else ()

@@ -1,0 +1,117 @@
+"""Decide which bounds a proof lifts, and describe those that remain."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from itertools import chain, combinations, islice
+
+from ...models.language import Bag, Fifo, Protocol
+from ...models.language.arithmetic import evaluate_bound, names_in
+from ...models.language.domains import Bound
+from ...models.language.parameters import Derived, dependent_parameters
+from ...models.language.proofs import declared_proof
+from ...models.language.protocol import explicit_parameters, with_explicit
+from ..frontend import compile_model
+from ..ir import Program
+from ..ir.roles import ParameterRole, classify_parameters, constrained_parameters
+from ..loading.model import ModelSpec
+from ..strategies.bounds import Bounds
+from .proof_goal import ProofModel
+from .proof_request import ProofRequest
+
+Scope = tuple[str, ...]
+"""The parameters whose bounds are lifted."""
+
+MAX_SUBSETS = 16
+"""The number of subsets of the bounds to try if not all of them can be lifted."""
+
+_SEARCH_BOUNDS = (ParameterRole.BOUND, ParameterRole.CAPACITY, ParameterRole.SYMBOLS)
+
+
+class Scopes:
+    """The scopes in which to attempt a proof, from the widest to the one that the user wrote."""
+
+    def __init__(self, model: ProofModel, request: ProofRequest) -> None:
+        cls, self._written = type(model.protocol), tuple(dict.fromkeys(request.unbounded))
+        kept = explicit_parameters(model.protocol).difference(self._written)
+
+        def liftable(names: Collection[str]) -> Scope:
+            new = (name for name in cls._defaults if name in names and name not in (*self._written, *request.any))
+            return tuple(name for name in new if kept.isdisjoint(dependent_parameters(cls, [name])))
+
+        declared = declared_proof(cls)
+        others = declared.unbounded if declared else _search_bounds(model) if request.invariants is None else ()
+        self._faults = liftable(_fault_budgets(model))
+        self._others = liftable(set(others).difference(self._faults))
+        self._tries_subsets = request.invariants is None
+
+    @property
+    def widest(self) -> Scope:
+        """The scope that lifts every bound which the user did not set and the model allows to lift."""
+        return (*self._written, *self._others, *self._faults)
+
+    @property
+    def fallbacks(self) -> list[Scope]:
+        """The scope that lifts the fault budgets, then the one that the user wrote."""
+        return [(*self._written, *self._faults), self._written]
+
+    def descending(self) -> list[Scope]:
+        """Return the distinct scopes, with the widest first."""
+        sizes = range(len(self._others) - 1, 0, -1) if self._tries_subsets else ()
+        subsets = islice(chain.from_iterable(combinations(self._others, size) for size in sizes), MAX_SUBSETS)
+        partial = [(*self._written, *subset, *self._faults) for subset in subsets]
+        return list(dict.fromkeys([self.widest, *partial, *self.fallbacks]))
+
+
+def _fault_budgets(model: ProofModel) -> list[str]:
+    """Return the budgets of promised faults, except those that state how many the protocol tolerates."""
+    related, values = constrained_parameters(model.program), model.protocol.parameters
+    budgets = (name for name, role in classify_parameters(model.program).items() if role is ParameterRole.FAULTS)
+    return [name for name in budgets if name not in related or values[name] == 0]
+
+
+def _search_bounds(model: ProofModel) -> list[str]:
+    roles, defaults = Bounds.of(model.program, model.protocol).roles, type(model.protocol)._defaults
+    return [name for name in defaults if roles.get(name) in _SEARCH_BOUNDS and not isinstance(defaults[name], Derived)]
+
+
+def without_presets(protocol: Protocol, spec: ModelSpec) -> Protocol:
+    """Return the protocol with a mutant's bounds no longer counted as the user's. Its sizes and constants stay."""
+    sized = protocol.size_named(spec.size).parameters if spec.size else {}
+    presets = explicit_parameters(protocol).difference(spec.parameters, sized)
+    roles = Bounds.of(compile_model(protocol), protocol).roles if presets else {}
+    bounds = {name for name in presets if roles.get(name) in (*_SEARCH_BOUNDS, ParameterRole.FAULTS)}
+    return with_explicit(protocol, explicit_parameters(protocol) - bounds)
+
+
+def fixed_limits(program: Program, free: Collection[str]) -> Iterator[str]:
+    """Describe the bounds that are not parameters: literal budgets and capacities, and state constraints."""
+    network = program.network
+    for fault in program.faults:
+        if _is_literal(fault.times):
+            yield f"{type(fault).__name__}(times={fault.times})"
+    if isinstance(network, Bag | Fifo) and _is_literal(network.capacity):
+        yield f"{type(network).__name__}(capacity={network.capacity})"
+    if isinstance(network, Bag):
+        if network.duplicates and _is_literal(network.duplicates):
+            yield f"Bag(duplicates={network.duplicates})"
+        # Unlimited duplicates can take the place of every dropped copy.
+        if _is_literal(network.copies) and set(free).isdisjoint(names_in(network.duplicates)):
+            yield f"Bag(copies={network.copies})"
+    yield from (f"@constraint {name.rpartition('.')[2]}" for name in program.constraints)
+
+
+def _is_literal(bound: Bound | None) -> bool:
+    return bound is not None and not names_in(bound)
+
+
+def disabled_faults(model: ProofModel, free: Collection[str]) -> Iterator[str]:
+    """Describe each declared fault whose budget is zero, such as `no crash (crashes=0)`."""
+    network = model.program.network
+    budgets = [(fault.title.replace("_", " "), fault.times) for fault in model.program.faults]
+    if isinstance(network, Bag) and not _is_literal(network.duplicates):
+        budgets.append(("duplicate", network.duplicates))
+    for title, bound in budgets:
+        is_bounded = set(free).isdisjoint(names_in(bound))
+        if is_bounded and (bound if isinstance(bound, int) else evaluate_bound(bound, model.protocol.parameters)) <= 0:
+            yield f"no {title} ({'times' if isinstance(bound, int) else bound}=0)"

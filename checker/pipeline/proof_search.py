@@ -1,0 +1,162 @@
+"""Search for a reachable violation of invariants that were not proved, raising only the bounds that the proof lifts."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Collection
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from functools import cached_property
+
+from ...models.language import ModelError
+from ..core import Limits, ModelFailed, NotSymmetric, Options, Parameters, Result, Violation, reconstruct_trace
+from ..engines.reference.sampling import survey
+from ..ir.roles import ParameterRole
+from ..runtime.resources import available_memory
+from ..strategies.auto_bounds.search import AutoBoundsSearch
+from ..strategies.bounds import Bounds
+from ..strategies.exhaustive import explore
+from ..strategies.problem import CompiledProblem
+from ..strategies.query import SearchQuery
+from ..strategies.shrinking import shrink_result
+from .proof_goal import ProofGoal
+
+WIDENINGS = (1, 2, 4, 8)
+"""The amounts by which the surveys raise the bounds."""
+
+SMALL_WIDENING = 2
+"""A model is small, and needs no compiled search, if a survey is still exhaustive with the bounds this much higher."""
+
+SHORTEST_STATES = 5_000
+"""The limit of the search for a shorter trace than a survey's."""
+
+MAX_STATES = 5_000_000
+"""The limit of the search if the proof lifts no bound."""
+
+Evidence = Violation | ModelFailed | None
+"""A reachable violation, a reachable step that raises, or neither."""
+
+
+@dataclass(frozen=True)
+class ViolationSearch:
+    """A search in two stages, each run at most once: surveys on the reference engine, then the native engine.
+
+    `free` are the parameters that it may raise. It calls `heartbeat` regularly during the second stage.
+    """
+
+    goal: ProofGoal
+    free: Collection[str]
+    seconds: float
+    seed: int
+    threads: int | None
+    heartbeat: Callable[[], None]
+
+    @property
+    def quick(self) -> Evidence:
+        """The result of the first stage."""
+        return self._surveys[0]
+
+    @cached_property
+    def thorough(self) -> Evidence:
+        """The result of both stages."""
+        found, is_small = self._surveys
+        if found or is_small:
+            return found
+        try:
+            result = self._explore_automatically() if self._bounds.order else self._explore_once()
+        except ModelFailed as failed:
+            return failed
+        except ModelError:  # the explicit engines cannot enumerate everything that the solver can encode
+            return None
+        if result is not None and result.interrupted and not result.violations:
+            raise KeyboardInterrupt
+        return result.violation if result is not None else None
+
+    @cached_property
+    def _query(self) -> SearchQuery:
+        model, options = self.goal.plain, Options(threads=self.threads, progress=lambda statistics: self.heartbeat())
+        return SearchQuery(model.program, model.protocol, self.goal.invariants, (), False, options)
+
+    @cached_property
+    def _bounds(self) -> Bounds:
+        """The model's bounds, with those that the proof keeps treated as constants."""
+        model = self.goal.plain
+        bounds, clusters = Bounds.of(model.program, model.protocol), {each.name for each in model.program.clusters}
+
+        def role(name: str) -> ParameterRole:
+            if name not in self.free:
+                return ParameterRole.RULE
+            lifted = {ParameterRole.HARM: ParameterRole.FAULTS, ParameterRole.RULE: ParameterRole.BOUND}
+            return ParameterRole.CLUSTER if name in clusters else lifted.get(bounds.roles[name], bounds.roles[name])
+
+        rounds = bounds.rounds if bounds.rounds in self.free else None
+        return replace(bounds, roles={name: role(name) for name in bounds.roles}, rounds=rounds)
+
+    @cached_property
+    def _surveys(self) -> tuple[Evidence, bool]:
+        """The first finding at increasing bounds, and whether the model is small."""
+        bounds, previous = self._bounds, None
+        for by in (0, *WIDENINGS):
+            parameters = bounds.widen(by) if by else bounds.given
+            if parameters == previous:
+                continue
+            previous, is_exhaustive = parameters, False
+            with suppress(ModelError):  # as in `thorough`
+                found, is_exhaustive = self._survey(self._query.problem_at(parameters))
+                # As in a check, an overflow of a literal range at raised bounds is no evidence against the protocol.
+                if found and not (by and isinstance(found, ModelFailed) and found.code == "outside-domain"):
+                    return self._at_lower_bounds(found, parameters), True
+                is_exhaustive |= found is not None
+            if not is_exhaustive:
+                return None, by > SMALL_WIDENING
+        return None, True
+
+    def _at_lower_bounds(self, found: Evidence, parameters: Parameters) -> Evidence:
+        """Undo each raise that a violation does not need, so that its parameters point to the cause."""
+        bounds = self._bounds
+        for name in bounds.order if isinstance(found, Violation) else ():
+            lower = bounds.update(parameters, {name: bounds.given[name]})
+            if lower not in (parameters, bounds.given):
+                again, _ = self._survey(self._query.problem_at(lower))
+                found, parameters = (again, lower) if isinstance(again, Violation) else (found, parameters)
+        return found
+
+    def _survey(self, compiled: CompiledProblem) -> tuple[Evidence, bool]:
+        surveyed = survey(compiled.problem)
+        if (finding := surveyed.finding) is None:
+            return None, surveyed.exhaustive
+        trace = reconstruct_trace(finding, compiled.problem)
+        if finding.sort == "error":
+            return ModelFailed(trace, finding.cause, finding.name), False
+        with suppress(ModelFailed):
+            again = compiled._replace(problem=compiled.problem.fresh_copy())
+            shortest = explore("reference", again, Options(Limits(states=SHORTEST_STATES).begun())).violation
+            if shortest and shortest.found:
+                return shortest, False
+        return Violation(trace.violated, finding.sort, trace, shortest=False), False
+
+    def _explore_once(self) -> Result:
+        limits = Limits(states=MAX_STATES, seconds=self.seconds).begun()
+        query = self._query
+        return explore("auto", query.problem_at(self._bounds.given), replace(query.options, limits=limits))
+
+    def _explore_automatically(self) -> Result | None:
+        """Run the fixed minimum of work of a check with automatic bounds, until the time limit at most."""
+        options, deadline = Options(threads=self.threads), time.monotonic() + self.seconds
+        worker = replace(options, limits=Limits(memory=available_memory() // max(2, options.workers)))
+        any_messages = set(self._bounds.on_messages) <= set(self.free)
+
+        def run(symmetry: bool) -> Result | None:
+            query, now = (
+                replace(self._query, symmetry=symmetry, any_messages=any_messages, options=worker),
+                time.monotonic(),
+            )
+            search = AutoBoundsSearch(query, self._bounds, self.seed, now, deadline - now)
+            search.run(self.heartbeat)
+            return search.found
+
+        try:
+            found = run(symmetry=True)
+        except NotSymmetric:
+            found = run(symmetry=False)
+        return None if found is None else shrink_result(found, self._bounds.given, options)

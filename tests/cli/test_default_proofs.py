@@ -1,0 +1,108 @@
+"""`quorate prove` and proofs in `quorate ci`, with the real solver on a small model."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+from xml.etree import ElementTree
+
+import pytest
+
+from quorate.checker.reporting.formats import REPORTS
+
+from ..pipeline import proof_models
+from .conftest import Quorate, mentions
+
+FAST = ("--jobs", "1", "--no-infer", "--time-limit", "10m")
+
+
+@pytest.fixture(autouse=True)
+def _fencing(folder: Path) -> None:
+    (folder / "fencing.py").write_text(Path(proof_models.__file__).read_text())
+
+
+def test_a_violation_is_saved_before_the_counterexamples_to_induction(quorate: Quorate, folder: Path) -> None:
+    model = ("fencing.py:Declared", "--with", "fencing.py:Forgetful")
+    result = quorate("prove", *model, *FAST, "--format", "json", "--trace", "it.json")
+    found = json.loads(result.stdout)
+    assert (result.exit_code, found["outcome"], found["verdict"]) == (1, "violated", "not inductive")
+    assert (found["unbounded"], found["bounds"], found["disabled"]) == (["leases", "crashes"], ["stores=1"], [])
+    assert (found["violation"]["property"], found["violation"]["length"]) == ("had_a_lease", 4)
+    assert json.loads((folder / "it.json").read_text()) == found["violation"]["trace"]
+    assert found["meanings"]["sees_granted_tokens"]
+    induction = sorted(folder.glob("it-*.json"))
+    assert induction
+    for file in (folder / "it.json", *induction):
+        replayed = json.loads(quorate("replay", file.name, "--model", *model, "--format", "json").stdout)
+        assert replayed["traces"][0]["outcome"] == "reproduced"
+    exported = quorate("export", induction[0].name, "--model", *model, "--format", "text")
+    assert (exported.exit_code, exported.stderr, "highest" in exported.stdout) == (0, "", True)
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(("named", "status"), [((), 3), (("--invariant", "had_a_lease"), 1)])
+def test_a_counterexample_to_induction_never_exits_with_0(
+    quorate: Quorate, named: tuple[str, ...], status: int
+) -> None:
+    result = quorate("prove", "fencing.py:Fencing", *named, *FAST, "--allow-inconclusive")
+    assert (result.exit_code, result.stdout[:10]) == (status, "NOT PROVED")
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("quiet", [(), ("--quiet",)])
+def test_remaining_bounds_and_disabled_faults_are_printed(quorate: Quorate, quiet: tuple[str, ...]) -> None:
+    result = quorate("prove", "fencing.py:Declared", "-p", "crashes=0", *FAST, *quiet)
+    assert result.exit_code == 0
+    assert mentions(result.stdout, "PROVED", "stores=1", "leases=unbounded", "no crash (crashes=0)")
+
+
+def configure(folder: Path, *lines: str) -> None:
+    (folder / "quorate.toml").write_text("\n".join(["[[check]]", 'name = "safe"', *lines]))
+
+
+def test_config_shows_the_command_of_a_proof(quorate: Quorate, folder: Path) -> None:
+    keys = 'prove = ["natural"]', 'unbounded = ["leases"]', "parameters = { stores = 2 }", 'time-limit = "2m"'
+    configure(folder, 'model = "fencing.py:Declared"', *keys)
+    command = "quorate prove fencing.py:Declared -p stores=2 --invariant natural --unbounded leases --time-limit 120"
+    assert quorate("config").stdout.splitlines()[-1].strip() == command
+
+
+@pytest.mark.parametrize(
+    "keys",
+    [
+        ("prove = true", "symmetry = true"),
+        ("prove = true", 'expect = "violated: natural"'),
+        ("prove = false", 'unbounded = "leases"'),
+        ("seed = 1", "prove = 3"),
+    ],
+)
+def test_keys_of_the_other_kind_are_rejected_at_their_line(
+    quorate: Quorate, folder: Path, keys: tuple[str, str]
+) -> None:
+    configure(folder, 'model = "fencing.py:Declared"', *keys)
+    result = quorate("config")
+    assert (result.exit_code, mentions(result.stderr, "quorate.toml:5", "bad-configuration")) == (2, True)
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(
+    ("keys", "status", "outcome"),
+    [
+        (('model = "fencing.py:Declared"', "prove = true"), 0, "passed"),
+        (('model = "fencing.py:Declared"', 'with = "fencing.py:Forgetful"', "prove = true"), 1, "violated"),
+        (('model = "fencing.py:Fencing"', 'prove = "had_a_lease"'), 3, "inconclusive"),
+    ],
+)
+def test_ci_fails_unless_a_proof_succeeds(
+    quorate: Quorate, folder: Path, keys: tuple[str, ...], status: int, outcome: str
+) -> None:
+    configure(folder, *keys, 'time-limit = "10m"')
+    result = quorate("ci", *(word for form in REPORTS for word in ("--report", f"{form}=report.{form}")))
+    assert result.exit_code == status
+    case = json.loads((folder / "report.jsonl").read_text())
+    assert (case["outcome"], [each["name"] for each in case["properties"]]) == (outcome, ["had_a_lease"])
+    suites = ElementTree.parse(folder / "report.junit").getroot()
+    assert int(suites.attrib["failures"]) + int(suites.attrib["errors"]) == (status != 0)
+    assert all("stores=1" in (folder / f"report.{form}").read_text() for form in ("markdown", "html", "junit"))
+    assert len(list(folder.glob("traces/safe/*.json"))) == (status == 1)
+    assert quorate("ci", "--only-kept").exit_code == (status == 1)
