@@ -10,17 +10,21 @@ from typing import NamedTuple
 
 from ...models.language import ModelError, Protocol
 from ...models.language.parameters import dependent_parameters
-from ...models.language.proofs import proof_ghosts
+from ...models.language.proofs import declared_proof, proof_ghosts
 from ..core import ModelFailed, SelfCheckFailed, Violation
 from ..core.proof import Answer, Proof
 from ..engines.symbolic.prove import Progress, ProofOptions
 from ..frontend.overrides import specification_warnings
 from ..runtime.resources import available_cpus
+from .inference import infer_lemmas
 from .proof_goal import ProofModel, choose_goal, describe_error, has_own_lemmas
 from .proof_induction import ProofAttempt
 from .proof_request import ProofRequest
 from .proof_scope import Scope, Scopes, disabled_faults, fixed_limits
 from .proof_search import ViolationSearch
+
+INFERENCE_SECONDS = 300.0
+"""The time for lemma inference unless the user sets a limit."""
 
 ENCODING_ERRORS = ("no-symbolic-meaning", "too-many-values", "no-quorum-system")
 """The codes of errors that another scope may avoid."""
@@ -48,6 +52,7 @@ class ProofDriver:
         self._started = time.monotonic()
         self._request, self._stage = request, stage
         self._goal = choose_goal(protocol, request)
+        self._warnings = list(self._goal.notes)
         self._scopes = Scopes(self._goal.plain, request)
         jobs = request.jobs or available_cpus()
         self._options = ProofOptions((), request.any, request.k, request.seconds, request.seed, jobs, progress)
@@ -77,11 +82,18 @@ class ProofDriver:
         return result._replace(notes=(note, *result.notes))
 
     def _attempt(
-        self, model: ProofModel, lemmas: Sequence[str] | None, houdini: Sequence[str], scopes: Sequence[Scope]
+        self,
+        model: ProofModel,
+        lemmas: Sequence[str] | None,
+        houdini: Sequence[str],
+        scopes: Sequence[Scope],
+        *,
+        must_encode: bool = False,
     ) -> _Result:
         """Attempt the proof in the first scope that can be encoded and in which the solver sees no spurious failure.
 
-        A failed induction never narrows the scope, since the narrower one may merely hide a bug.
+        A failed induction never narrows the scope, since the narrower one may merely hide a bug. For the same
+        reason, a second attempt `must_encode` its scope.
         """
         reasons: list[str] = []
         while True:
@@ -89,7 +101,7 @@ class ProofDriver:
             try:
                 proof = ProofAttempt(self._goal, model, replace(self._options, unbounded=scope)).run(lemmas, houdini)
             except ModelError as error:
-                if error.code not in ENCODING_ERRORS or not scopes:
+                if error.code not in ENCODING_ERRORS or not scopes or must_encode:
                     raise
                 reasons.append(describe_error(error))
                 continue
@@ -109,21 +121,60 @@ class ProofDriver:
 
     def _repair(self, failed: _Result) -> _Result | None:
         """Look for other lemmas if the induction failed and the invariants seem true. Return only a full proof."""
-        request, goal = self._request, self._goal
-        if failed.proof or _is_inductive(failed.proof):
+        if failed.proof or _is_inductive(failed.proof) or self._search.quick:
             return None
-        scopes = self._scopes.descending()
-        scopes = scopes[scopes.index(failed.scope) :]
         # Inherited proof classes must not break a proof for which a subclass has its own lemmas.
-        if failed.model is not goal.plain and has_own_lemmas(goal) and not self._search.quick:
-            alone = self._attempt(goal.plain, request.lemmas, request.houdini, scopes)
-            if alone.proof:
-                return alone._replace(
-                    notes=(*(alone.notes or failed.notes), "the inherited proof classes are not used")
-                )
-            if alone.proof.interrupted:
-                raise KeyboardInterrupt
+        if failed.model is not self._goal.plain and has_own_lemmas(self._goal):
+            alone = self._attempt_again(failed, self._goal.plain, None, self._request.houdini)
+            if alone is not None:
+                return alone._replace(notes=(*alone.notes, "the inherited proof classes are not used"))
+        # A user who asks for inference expects the invariants to hold, so the long search can wait.
+        if self._request.infer or (self._infers_by_default() and not self._search.thorough):
+            return self._infer(failed)
         return None
+
+    def _infers_by_default(self) -> bool:
+        """Return whether to infer lemmas unasked. A named invariant of a model without lemmas gets plain induction."""
+        request, model = self._request, self._goal.extended
+        if request.infer is False or request.lemmas is not None or request.houdini:
+            return False
+        return request.invariants is None or bool(model.lemmas or declared_proof(type(model.protocol)))
+
+    def _infer(self, failed: _Result) -> _Result | None:
+        """Infer lemmas, starting from those of the failed proof, and prove them in the ordinary way."""
+        request, proof = self._request, failed.proof
+        self._stage("inferring lemmas")
+        try:
+            found = infer_lemmas(
+                failed.model.protocol,
+                proof.invariants,
+                proof.lemmas,
+                unbounded=failed.scope,
+                seconds=request.time_limit or INFERENCE_SECONDS,
+                seed=request.seed,
+            )
+            result = (
+                self._attempt_again(failed, ProofModel.compile(found.protocol), found.lemmas, ()) if found else None
+            )
+        except ModelError as error:
+            self._warnings.append(f"lemma inference failed: {describe_error(error)}")
+            return None
+        if found is None or result is None:
+            self._warnings.append("lemma inference found no proof")
+            return None
+        unused = [name for name in found.dropped if name not in result.proof.lemmas]
+        dropped = {**proof.dropped, **dict.fromkeys(unused, "inference did not keep"), **result.proof.dropped}
+        return result._replace(proof=replace(result.proof, inferred=found.source, dropped=dropped))
+
+    def _attempt_again(
+        self, failed: _Result, model: ProofModel, lemmas: Sequence[str] | None, houdini: Sequence[str]
+    ) -> _Result | None:
+        """Return a full proof with other lemmas, whose induction succeeds in the scope where the first one failed."""
+        scopes = self._scopes.descending()
+        result = self._attempt(model, lemmas, houdini, scopes[scopes.index(failed.scope) :], must_encode=True)
+        if result.proof.interrupted:
+            raise KeyboardInterrupt
+        return result._replace(notes=tuple(dict.fromkeys((*failed.notes, *result.notes)))) if result.proof else None
 
     def _with_violation(self, result: _Result) -> _Result:
         """Add a reachable violation, unless the proof succeeded for the unchanged model in the widest scope."""
@@ -152,7 +203,7 @@ class ProofDriver:
             unbounded=(*result.scope, *derived),
             limits=tuple(fixed_limits(model.program, free)),
             disabled=tuple(dict.fromkeys(disabled_faults(model, free))),
-            warnings=(*self._goal.notes, *result.notes, *specification_warnings(model.program)),
+            warnings=(*self._warnings, *result.notes, *specification_warnings(model.program)),
             elapsed_seconds=time.monotonic() - self._started,
         )
 

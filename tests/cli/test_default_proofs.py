@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import textwrap
 from pathlib import Path
 from xml.etree import ElementTree
 
@@ -54,6 +55,18 @@ def test_remaining_bounds_and_disabled_faults_are_printed(quorate: Quorate, quie
     result = quorate("prove", "fencing.py:Declared", "-p", "crashes=0", *FAST, *quiet)
     assert result.exit_code == 0
     assert mentions(result.stdout, "PROVED", "stores=1", "leases=unbounded", "no crash (crashes=0)")
+
+
+@pytest.mark.exhaustive
+def test_inferred_lemmas_can_be_pasted_into_a_proof_class(quorate: Quorate, folder: Path) -> None:
+    result = quorate("prove", "fencing.py:Fencing", "--jobs", "1", "--time-limit", "10m", "--format", "json")
+    found = json.loads(result.stdout)
+    assert (result.exit_code, found["unbounded"]) == (0, ["leases", "crashes"])
+    with (folder / "fencing.py").open("a") as file:
+        body = textwrap.indent(textwrap.dedent(found["inferred"]), "    ")
+        file.write(f'\n\n@proof_of("had_a_lease")\nclass Kept(Fencing):\n{body}\n')
+    again = json.loads(quorate("prove", "fencing.py:Fencing", *FAST, "--format", "json").stdout)
+    assert (again["outcome"], again["lemmas"], again["inferred"]) == ("proved", found["lemmas"], None)
 
 
 def configure(folder: Path, *lines: str) -> None:

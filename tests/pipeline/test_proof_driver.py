@@ -8,7 +8,8 @@ import pytest
 
 from quorate.checker import Answer, ModelFailed, Proof, ProofOutcome, check, prove
 from quorate.checker.loading.model import ModelSpec
-from quorate.checker.pipeline import proof_search
+from quorate.checker.pipeline import proof_driver, proof_search
+from quorate.checker.pipeline.inference import Inferred
 from quorate.checker.pipeline.proof_goal import ProofModel, choose_goal
 from quorate.checker.pipeline.proof_request import ProofRequest
 from quorate.checker.pipeline.proof_scope import Scopes, disabled_faults, fixed_limits, without_presets
@@ -33,6 +34,7 @@ from quorate.models.language import (
     proof_of,
     require,
     shared,
+    with_lemmas,
 )
 from quorate.models.language.protocol import explicit_parameters
 from quorate.traces import verify
@@ -303,3 +305,32 @@ class Truncates(Climbs):
 def test_the_bound_of_a_ghost_field_does_not_hide_a_violation() -> None:
     assert check(Truncates(leases=3), engine="reference").violation is None
     assert proof(Climbs(leases=3, marks=1)).outcome is ProofOutcome.VIOLATED
+
+
+@pytest.mark.parametrize(
+    ("model", "options", "expected"),
+    [
+        (Fencing, {}, [()]),
+        (Fencing, {"invariants": SAFE}, []),
+        (Fencing, {"invariants": SAFE, "lemmas": (), "infer": True}, [()]),
+        (Declared.with_process(Careless), {"invariants": SAFE}, [("sees_granted_tokens",)]),
+        (Declared.with_process(Forgetful), {"infer": True}, []),
+        (Fencing, {"lemmas": ()}, []),
+    ],
+)
+@pytest.mark.exhaustive
+def test_inference_runs_unless_the_user_chose_the_lemmas(model, options, expected, monkeypatch) -> None:
+    seeds = []
+    monkeypatch.setattr(proof_driver, "infer_lemmas", lambda protocol, invariants, given, **_: seeds.append(given))
+    assert not prove(model(), jobs=1, time_limit=600, **options)
+    assert seeds == expected
+
+
+@pytest.mark.exhaustive
+def test_wrong_inferred_lemmas_prove_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
+    source = "@lemma\ndef wishful(self) -> bool:\n    return all(s.seen == 0 for s in self.stores)"
+    wrong = Inferred(with_lemmas(Fencing, source, {})(), ("wishful",), source, ())
+    monkeypatch.setattr(proof_driver, "infer_lemmas", lambda *arguments, **options: wrong)
+    found = proof(Fencing(), infer=True)
+    assert (found.outcome, found.lemmas, found.inferred) == (ProofOutcome.NOT_PROVED, (), "")
+    assert found.failure.obligation.property == "had_a_lease"
