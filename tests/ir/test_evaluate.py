@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from quorate.checker.frontend import compile_model
-from quorate.models.language import ModelError, Protocol, Ref
+from quorate.models.language import Fifo, ModelError, Protocol, Ref
 from quorate.models.language.decorators import Disabled
 from quorate.models.semantics import Cut, Kind, Outcome, OutOfDomainError, State, Step, StepFailed, System
 from quorate.models.semantics.domains import NamedDomain
@@ -49,7 +49,9 @@ class DifferentialHarness:
         processes = {ref: named(fields[ref], values) for ref, values in pairs}
         sent, under_way = (frozenset(map(tuple, ask(state))) for ask in (self.system.sent, self.system.under_way))
         shared = named(self.shape.fields, state.shared)
-        return EvaluatorState(self.program, self.system.protocol.parameters, shared, processes, sent, under_way)
+        queues = state.network if isinstance(self.program.network, Fifo) else ()
+        parameters = self.system.protocol.parameters
+        return EvaluatorState(self.program, parameters, shared, processes, sent, under_way, queues)
 
     def choices(self, ref: Ref[Any] | None) -> Iterator[Step]:
         """Yield every action of a process or the protocol with all arguments, enabled or not."""

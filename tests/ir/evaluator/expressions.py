@@ -152,6 +152,11 @@ def _under_way(f: EvaluatorFrame, e: ir.UnderWay) -> Any:
     return _of_class(e.type, world.under_way)
 
 
+def _under_way_after(f: EvaluatorFrame, e: ir.UnderWayAfter) -> Any:
+    world: EvaluatorState = f.value(e.owner)
+    return _of_class(e.type, frozenset(each for queue in world.queues for each in queue[e.skip :]))
+
+
 def _of_class(type_: ir.Type, messages: frozenset[Any]) -> Any:
     item = ir.item_of(type_)
     classes = [each.cls for each in ir.variants(item.message)] if isinstance(item, ir.SentT) else []
@@ -247,6 +252,7 @@ EXPRESSIONS: MappingProxyType[type[ir.Expr], Callable[[EvaluatorFrame, Any], Any
         ir.Domain: _domain,
         ir.Sent: _sent,
         ir.UnderWay: _under_way,
+        ir.UnderWayAfter: _under_way_after,
         ir.Not: lambda f, e: not f.value(e.value),
         ir.Logic: _logic,
         ir.Arithmetic: _arithmetic,

@@ -21,6 +21,7 @@ class EvaluatorState(Instance):
     processes: Mapping[Ref[Any], Fields]
     sent: frozenset[Any] = frozenset()
     under_way: frozenset[Any] = frozenset()
+    queues: tuple[tuple[Any, ...], ...] = ()
 
     def changing(self, owner: Ref[Any] | None) -> EvaluatorState:
         """Return a copy in which the owner's fields can be assigned without affecting this state."""
