@@ -35,7 +35,7 @@ from .networks import Bag, Fifo, MessageSet, Network
 from .parameters import derived
 from .phases import in_phase
 from .process import Process, is_down
-from .proofs import default_proof, follows_from, proof_ghosts, proof_of, with_lemmas
+from .proofs import default_proof, follows_from, proof_ghosts, proof_of, uses, with_lemmas
 from .protocol import Cluster, Faults, Has, Invariants, Member, Protocol, Sent, StepInvariants, cluster
 from .records import message, record
 from .recovery import operator_action, recovery_goal, retransmission, timer
@@ -118,6 +118,7 @@ __all__ = [
     "shared",
     "step_invariant",
     "timer",
+    "uses",
     "vacuous_unless",
     "volatile",
     "with_lemmas",

@@ -27,6 +27,7 @@ F = TypeVar("F", bound=Callable[..., Any])
 
 _DEFAULT = "__quorate_default_proof__"
 _PROVES = "__quorate_proves__"
+_USES = "__quorate_uses__"
 _PREMISES = "__quorate_premises__"
 
 _REGISTERED: dict[type, dict[tuple[str, str], type[Protocol]]] = {}
@@ -112,6 +113,26 @@ def follows_from(*lemma_names: str) -> Callable[[F], F]:
         return function
 
     return mark
+
+
+def uses(*lemma_names: str) -> Callable[[F], F]:
+    """Hint which other lemmas show that steps preserve a lemma: `@uses("votes_bind")`.
+
+    The prover tries those alone before it tries all. The hint affects only the speed of a proof.
+    """
+    _require_names("uses", lemma_names)
+
+    def mark(function: F) -> F:
+        vars(function)[_USES] = (*lemma_names, *getattr(function, _USES, ()))
+        return function
+
+    return mark
+
+
+def used_lemmas(cls: type[Protocol], name: str) -> tuple[str, ...]:
+    """Return the lemmas that `@uses` names on a model's property."""
+    listed = (each for each in (*cls.lemmas, *cls.invariants, *cls.step_invariants) if each.__name__ == name)
+    return getattr(next(listed, None) or getattr(cls, name, None), _USES, ())
 
 
 def premises_of(function: object) -> tuple[str, ...]:

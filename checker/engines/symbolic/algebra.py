@@ -12,7 +12,7 @@ from typing import Any
 
 import z3
 
-from ....models.language import ModelError
+from ....models.language import ModelError, Ref
 from . import order
 from . import values as v
 from .logic import (
@@ -20,6 +20,7 @@ from .logic import (
     all_of,
     any_of,
     apply_relation,
+    as_term,
     conj,
     disj,
     exists,
@@ -67,7 +68,7 @@ def _dispatch_key(one: Value, other: Value) -> type:
         return v.SymPredicateSet if v.SymPredicateSet in (type(one), type(other)) else v.SymListSet
     if isinstance(one, v.Cases) and isinstance(other, v.Cases):
         return v.Cases
-    if isinstance(other, v.SymCardinality | v.SymEntryList):
+    if isinstance(other, v.SymCardinality | v.SymCount | v.SymEntryList):
         return type(other)
     if isinstance(one, v.Cases | z3.ExprRef):
         return _TERM
@@ -87,7 +88,10 @@ def _choose_cases(test: Formula, then: v.Cases, other: v.Cases) -> v.Cases:
 
 
 def _choose_term(test: Formula, then: Value, other: Value) -> Value:
-    return z3.If(test, *v.to_terms(then, other))
+    one, two = v.to_terms(then, other)
+    if not one.sort().eq(two.sort()):
+        raise v.mixed_clusters_error()
+    return one if one.eq(two) else type(one)(z3.Z3_mk_ite(one.ctx_ref(), as_term(test).ast, one.ast, two.ast), one.ctx)
 
 
 def _choose_maybe(test: Formula, then: v.SymOptional, other: v.SymOptional) -> v.SymOptional:
@@ -224,7 +228,10 @@ def _equal_cases(one: v.Cases, other: v.Cases) -> Formula:
 
 
 def _equal_terms(one: Value, other: Value) -> Formula:
-    return same_term(*v.to_terms(one, other))
+    if any(isinstance(each, v.Cases) and isinstance(next(iter(each.of)), Ref) for each in (one, other)):
+        return False  # the other identity is in a cluster of any size
+    left, right = v.to_terms(one, other)
+    return left.sort().eq(right.sort()) and same_term(left, right)
 
 
 def _equal_maybe(one: v.SymOptional, other: v.SymOptional) -> Formula:
@@ -246,7 +253,7 @@ def _equal_sequence(one: v.SymSequence, other: v.SymSequence) -> Formula:
 def _equal_array(left: Value, right: Value) -> Formula:
     one, other = as_array(left), as_array(right)
     index = z3.FreshInt("index")
-    within = conj(index >= 0, index < v.to_term(one.length))
+    within = conj(neg(int_less(index, v.constant(0))), int_less(index, one.length))
     return conj(
         equal(one.length, other.length), forall([index], implies(within, equal(one.at(index), other.at(index))))
     )
@@ -332,6 +339,11 @@ def contains(collection: v.Set, item: Value) -> Formula:
     if isinstance(collection, v.SymPredicateSet):
         return collection.contains(item)
     return any_of(conj(guard, equal(member, item)) for guard, member in members(collection))
+
+
+def occurs_in(found: Iterable[v.GuardedItem], item: Value) -> Formula:
+    """Encode that `item` equals one of the guarded items."""
+    return any_of(exists(r.variables, conj(r.guard, equal(r.item, item))) for r in found)
 
 
 def members(collection: v.SymBitSet | v.SymListSet) -> Iterator[tuple[Formula, Value]]:

@@ -14,8 +14,10 @@ from ....models.language import MessageSet
 from ... import ir
 from ...ir import types as t
 from ...ir.fits import item_of
+from . import counting, groups
 from . import values as v
 from .algebra import (
+    any_member,
     as_array,
     at_least,
     choose,
@@ -27,6 +29,7 @@ from .algebra import (
     int_less,
     is_set,
     joint_lift,
+    occurs_in,
     set_items,
 )
 from .context import EncodingContext
@@ -34,6 +37,7 @@ from .frame import SymbolicFrame, unsupported_error
 from .fresh import enumerate_domain
 from .lifting import enumerate_concrete, is_enumerable, lift, make_bit_set, sequence_items
 from .logic import Formula, all_of, any_of, conj, disj, exists, neg
+from .quorums import as_majority
 from .scalars import apply_arithmetic, less, placeholder, plus, widen_value
 from .unions import inject_variant
 from .values import Value
@@ -46,7 +50,9 @@ def iterate_items(f: SymbolicFrame, value: Value, type_: t.Type) -> Iterator[v.G
             yield from (v.GuardedItem(present, item) for present, item in sequence_items(value))
         case v.SymArray(length, at):
             index = z3.FreshInt("index")
-            yield v.GuardedItem(conj(index >= 0, index < v.to_term(length)), at(index), (index,))
+            yield v.GuardedItem(conj(neg(int_less(index, v.constant(0))), int_less(index, length)), at(index), (index,))
+        case v.SymGroup():
+            yield from groups.processes(value, apart=f.effects.in_history)
         case v.SymRange(lo, hi):
             number = z3.FreshConst(f.context.numbers, "number")
             yield v.GuardedItem(conj(neg(int_less(number, lo)), int_less(number, hi)), number, (number,))
@@ -95,9 +101,9 @@ def _concrete_members(item: t.Type, members: Iterable[tuple[Formula, Value]]) ->
     return [(concrete, any_of(guards)) for concrete, guards in found.items()]
 
 
-def occurs_in(found: list[v.GuardedItem], item: Value) -> Formula:
-    """Encode that `item` equals one of the guarded items."""
-    return any_of(exists(r.variables, conj(r.guard, equal(r.item, item))) for r in found)
+def from_items(generate: Callable[[], Iterable[v.GuardedItem]]) -> v.SymPredicateSet:
+    """Return the set of some guarded items. Each call of `generate` must use fresh bound variables."""
+    return v.SymPredicateSet(lambda x: occurs_in(generate(), x), lambda: iter(generate()))
 
 
 def normalize_set(context: EncodingContext, type_: t.Type, value: Value) -> Value:
@@ -119,13 +125,15 @@ def _make_set(f: SymbolicFrame, e: ir.MakeSet) -> Value:
 
 def _members(f: SymbolicFrame, e: ir.Members) -> Value:
     item = _item_type(e)
+    if f.context.is_unbounded(item):
+        return _domain(f, e)
     return make_bit_set(f.context, item, ((ref, True) for ref in f.context.values(item)))
 
 
-def _domain(f: SymbolicFrame, e: ir.Domain) -> Value:
+def _domain(f: SymbolicFrame, e: ir.Domain | ir.Members) -> Value:
     item = _item_type(e)
     if f.context.is_unbounded_symbol(item):
-        return v.SymPredicateSet(lambda x: True, lambda: enumerate_domain(f.context, item))
+        return from_items(lambda: enumerate_domain(f.context, item))
     if f.context.is_unbounded(item):
         raise unsupported_error(
             e.place,
@@ -139,10 +147,12 @@ def _domain(f: SymbolicFrame, e: ir.Domain) -> Value:
 
 def _majority(f: SymbolicFrame, e: ir.Majority) -> Formula:
     actor, members = f.value(e.owner), f.value(e.members)
-    cluster = f.context.cluster(next(iter(actor.ref.of)).cluster)
-    foreign = (conj(r.guard, r.item.where(lambda ref: ref not in cluster)) for r in set_items(members))
-    f.fail_unless(neg(any_of(foreign)))
-    return at_least([guard for guard, _ in distinct(members)], len(cluster) // 2 + 1)
+    name = groups.cluster_of(actor)
+    f.fail_unless(neg(any_member(members, lambda ref: neg(groups.is_in(ref, [name])))))
+    if name in f.context.any_clusters:
+        return as_majority(name, members)
+    cluster = f.context.cluster(name)
+    return at_least([contains(members, v.constant(ref)) for ref in cluster], len(cluster) // 2 + 1)
 
 
 def _set_operation(f: SymbolicFrame, e: ir.SetOperation) -> Value:
@@ -216,8 +226,13 @@ def length(value: Value) -> Value:
 
 def _length(f: SymbolicFrame, e: ir.Length) -> Value:
     value = f.value(e.value)
+    if isinstance(e.value.type, t.SetT) and (cluster := f.context.any_cluster_of(e.value.type.item)):
+        if isinstance(e.value, ir.Members | ir.Peers):
+            return v.SymCount(counting.TOTAL - int(isinstance(e.value, ir.Peers)), cluster, None)
+        if not isinstance(value, v.SymBitSet) or not value.of:
+            return v.SymCardinality(value, cluster)
     is_many = isinstance(value, v.SymPredicateSet) and not isinstance(e.value.type, t.SetT)
-    if is_many or isinstance(value, v.SymRange | v.SymTotalMap | v.SymEntryList):
+    if is_many or isinstance(value, v.SymRange | v.SymTotalMap | v.SymEntryList | v.SymGroup):
         raise unsupported_error(e.place, "cannot take the length of an unbounded collection or a partial map")
     return length(value)
 
@@ -245,18 +260,16 @@ def _make_seq(f: SymbolicFrame, e: ir.MakeSeq) -> Value:
 def _seq_item(f: SymbolicFrame, e: ir.SeqItem) -> Value:
     value, index = f.value(e.value), f.value(e.index)
     sequence = value if isinstance(value, v.SymArray) else _require_bounded(value, e)
-    index = _resolve_index(index, sequence.length)
-    f.fail_unless(conj(neg(int_less(index, v.constant(0))), int_less(index, sequence.length)))
+    index = _resolve_index(f, index, sequence.length)
+    f.fail_out_of_range(neg(int_less(index, v.constant(0))), int_less(index, sequence.length))
     found = sequence.at(index) if isinstance(sequence, v.SymArray) else item_at(sequence, index)
     return placeholder(f, e.type) if found is None else found
 
 
-def _resolve_index(index: Value, size: Value) -> Value:
+def _resolve_index(f: SymbolicFrame, index: Value, size: Value) -> Value:
     """Resolve a negative index relative to the end."""
-    negative = int_less(index, v.constant(0))
-    return (
-        choose(negative, apply_arithmetic(ir.ArithmeticOp.ADD, index, size), index) if negative is not False else index
-    )
+    negative = f.simplify(int_less(index, v.constant(0)))
+    return index if negative is False else choose(negative, apply_arithmetic(ir.ArithmeticOp.ADD, index, size), index)
 
 
 def item_at(sequence: v.SymSequence, index: Value) -> Value:
@@ -272,10 +285,10 @@ def item_at(sequence: v.SymSequence, index: Value) -> Value:
 def _slice(f: SymbolicFrame, e: ir.Slice) -> Value:
     value = f.value(e.value)
     sequence = value if isinstance(value, v.SymArray) else _require_bounded(value, e)
-    lo = v.constant(0) if e.lo is None else _clamp_index(f.value(e.lo), sequence.length)
-    hi = sequence.length if e.hi is None else _clamp_index(f.value(e.hi), sequence.length)
+    lo = v.constant(0) if e.lo is None else _clamp_index(f, f.value(e.lo), sequence.length)
+    hi = sequence.length if e.hi is None else _clamp_index(f, f.value(e.hi), sequence.length)
     size = apply_arithmetic(ir.ArithmeticOp.SUBTRACT, hi, lo)
-    size = choose(int_less(size, v.constant(0)), v.constant(0), size)
+    size = choose(f.simplify(int_less(size, v.constant(0))), v.constant(0), size)
     if isinstance(sequence, v.SymArray):
         return v.SymArray(size, lambda i: sequence.at(apply_arithmetic(ir.ArithmeticOp.ADD, lo, i)))
     longest = max(size.of) if isinstance(size, v.Cases) else len(sequence.items)
@@ -283,11 +296,11 @@ def _slice(f: SymbolicFrame, e: ir.Slice) -> Value:
     return v.SymSequence(size, items)
 
 
-def _clamp_index(index: Value, size: Value) -> Value:
+def _clamp_index(f: SymbolicFrame, index: Value, size: Value) -> Value:
     """Resolve and clamp a slice index as Python does."""
-    index = _resolve_index(index, size)
-    index = choose(int_less(index, v.constant(0)), v.constant(0), index)
-    return choose(int_less(size, index), size, index)
+    index = _resolve_index(f, index, size)
+    index = choose(f.simplify(int_less(index, v.constant(0))), v.constant(0), index)
+    return choose(f.simplify(int_less(size, index)), size, index)
 
 
 def _concat(f: SymbolicFrame, e: ir.Concat) -> Value:
@@ -360,13 +373,21 @@ def _make_tuple(*items: Value) -> v.SymTuple | None:
 
 
 def _zip(f: SymbolicFrame, e: ir.Zip) -> Value:
-    items = [_require_bounded(each, e) for each in f.all(e.items)]
-    first, *others = items
+    values = f.all(e.items)
+    if all(isinstance(each, v.SymGroup) and not each.zipped and each.clusters == values[0].clusters for each in values):
+        return v.SymGroup(tuple(each.states[0] for each in values), values[0].clusters, zipped=True)
+    is_unbounded = any(isinstance(each, v.SymArray | v.SymRange) for each in values)
+    items: list[Value] = [
+        each if isinstance(each, v.SymArray | v.SymRange) else _require_bounded(each, e) for each in values
+    ]
+    first, *others = [as_array(each) for each in items] if is_unbounded else items
     if e.strict:
         f.fail_unless(all_of(equal(first.length, other.length) for other in others))
     size = first.length
     for other in others:
         size = choose(int_less(other.length, size), other.length, size)
+    if is_unbounded:
+        return v.SymArray(size, lambda i: _make_tuple(*(each.at(i) for each in (first, *others))))
     return v.SymSequence(size, tuple(_make_tuple(*each) for each in zip(*(i.items for i in items), strict=False)))
 
 
@@ -408,7 +429,7 @@ def append_if(sequence: v.SymSequence, guard: Formula, item: Value) -> v.SymSequ
 
 def _to_seq(f: SymbolicFrame, e: ir.ToSeq) -> Value:
     value = f.value(e.value)
-    if isinstance(value, v.SymSequence | v.SymArray | v.SymTuple):
+    if isinstance(value, v.SymSequence | v.SymArray | v.SymTuple | v.SymGroup):
         return value
     sequence: v.SymSequence = v.SymSequence(v.constant(0), ())
     for element in iterate_items(f, value, e.value.type):
@@ -432,16 +453,17 @@ def _sent(f: SymbolicFrame, e: ir.Sent) -> Value:
 def _under_way(f: SymbolicFrame, e: ir.Sent | ir.UnderWay) -> Value:
     state, sent = f.value(e.owner), _item_type(e)
     (message,) = ir.parts(sent)
+    skip = e.skip if isinstance(e, ir.UnderWayAfter) else 0
 
     def of_each_class() -> Iterator[v.GuardedItem]:
         for record in ir.variants(message):
-            for element in set_items(state.under_way(t.SentT(record))):
+            for element in set_items(state.under_way(t.SentT(record), skip)):
                 *ends, content = element.item.items
                 yield v.GuardedItem(
                     element.guard, v.SymTuple((*ends, inject_variant(message, record, content))), element.variables
                 )
 
-    return collect_set(f, sent, of_each_class) if isinstance(message, t.UnionT) else state.under_way(sent)
+    return collect_set(f, sent, of_each_class) if isinstance(message, t.UnionT) else state.under_way(sent, skip)
 
 
 COLLECTIONS: MappingProxyType[type[ir.Expr], Callable[[SymbolicFrame, Any], Value]] = MappingProxyType(
@@ -451,6 +473,7 @@ COLLECTIONS: MappingProxyType[type[ir.Expr], Callable[[SymbolicFrame, Any], Valu
         ir.Domain: _domain,
         ir.Sent: _sent,
         ir.UnderWay: _under_way,
+        ir.UnderWayAfter: _under_way,
         ir.MakeSeq: _make_seq,
         ir.MakeSet: _make_set,
         ir.Length: _length,

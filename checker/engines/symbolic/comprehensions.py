@@ -9,6 +9,7 @@ from typing import Any
 
 import z3
 
+from ....models.language import ModelError
 from ... import ir
 from ...ir import types as t
 from ...ir.callgraph import walk_reachable
@@ -19,7 +20,7 @@ from .collections import append_if, collect_set, iterate_items
 from .frame import SymbolicFrame, unsupported_error
 from .logic import Formula, all_of, any_of, conj, disj, exists, forall, implies, neg
 from .maps import build_map
-from .scalars import apply_arithmetic, less, placeholder
+from .scalars import apply_arithmetic, less, placeholder, require_countable
 from .values import Value
 
 
@@ -88,14 +89,31 @@ def _quantify(f: SymbolicFrame, generators: Sequence[ir.Generator], body: ir.Exp
 def _unroll(f: SymbolicFrame, e: Any) -> Iterator[tuple[SymbolicFrame, Formula]]:
     for frame, element in _bind_generators(f, e.generators):
         if element.variables:
-            raise unsupported_error(e.place, "cannot unroll a comprehension over an unbounded collection")
+            raise _unrolling_error(e)
         yield frame, element.guard
+
+
+def _unrolling_error(e: ir.Expr) -> ModelError:
+    return unsupported_error(e.place, "cannot unroll a comprehension over an unbounded collection")
 
 
 def _sum(f: SymbolicFrame, e: ir.Sum) -> Value:
     total: Value = v.constant(0)
-    for frame, guard in _unroll(f, e):
-        total = apply_arithmetic(ir.ArithmeticOp.ADD, total, choose(guard, frame.value(e.body), v.constant(0)))
+    for frame, element in _bind_generators(f, e.generators):
+        if element.variables and not f.effects.in_history:
+            raise _unrolling_error(e)
+        term = choose(element.guard, require_countable(f, frame.value(e.body), e.place), v.constant(0))
+        if element.variables:
+            term = _approximate_sum(f, element.variables, term)
+        total = apply_arithmetic(ir.ArithmeticOp.ADD, total, term)
+    return total
+
+
+def _approximate_sum(f: SymbolicFrame, variables: Sequence[z3.ExprRef], term: Value) -> Value:
+    """Return a Skolem term for an unbounded sum, of which only the sign is known."""
+    total, zero = f.skolem("sum"), v.constant(0)
+    f.define(implies(less(total, zero), exists(variables, less(term, zero))))
+    f.define(implies(less(zero, total), exists(variables, less(zero, term))))
     return total
 
 
@@ -154,9 +172,7 @@ def _skolemize_extreme(
     """Return a Skolem term axiomatised as the minimum or maximum. It exists because a model's sets are finite."""
     if not isinstance(e.type, t.Int):
         raise unsupported_error(e.place, "min and max of an unbounded collection are supported only for integers")
-    names = [variable.sort() for variable in f.variables]
-    sort = f.context.numbers
-    best: Any = z3.FreshFunction(*names, sort)(*f.variables) if names else z3.FreshConst(sort, "extreme")
+    best = f.skolem("extreme")
     is_one = any_of(exists(r.variables, conj(r.guard, equal(best, value))) for r, value in found)
     none = all_of(forall(r.variables, neg(r.guard)) for r, _ in found)
     worse = less if e.extreme is ir.Extreme.LEAST else (lambda a, b: less(b, a))
@@ -236,7 +252,7 @@ def _map_of(f: SymbolicFrame, e: ir.MapOf) -> Value:
 def _total_map(f: SymbolicFrame, e: ir.MapOf) -> v.SymTotalMap:
     """Encode `{k: ... for k in self.domain(K)}` for an unbounded `K`."""
     first = e.generators[0]
-    simple = len(e.generators) == 1 and not first.conditions and isinstance(first.iterable, ir.Domain)
+    simple = len(e.generators) == 1 and not first.conditions and isinstance(first.iterable, ir.Domain | ir.Members)
     if not simple or not isinstance(e.key, ir.Local) or e.key.name != first.target.name:
         raise unsupported_error(e.place, "a map comprehension with unbounded keys must cover the whole key domain")
     if _has_extreme(f, [e.value]):

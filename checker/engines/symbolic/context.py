@@ -9,13 +9,15 @@ from typing import Any
 
 import z3
 
-from ....models.language import ModelError
+from ....models.language import ModelError, Ref
 from ....models.language.arithmetic import names_in
 from ...ir import types as t
 from ...ir.fits import parts
 from ...ir.instance import Instance
 from ...ir.routes import Route, find_routes
 from . import order
+from .ranges import RangeFacts
+from .values import mixed_clusters_error
 
 MAX_DOMAIN_SIZE = 20_000
 """The largest domain to enumerate. Formulas for larger ones would not fit in memory."""
@@ -25,11 +27,32 @@ MAX_DOMAIN_SIZE = 20_000
 class EncodingContext(Instance):
     """A program instance in which the parameters in `free` are unbounded.
 
-    With `failures`, steps also encode the details that only execution obligations need.
+    With `failures`, steps also encode the details that only execution obligations need. With `sparse`, an arbitrary
+    network may be limited to a few messages per route. That is enough to look for a counterexample, but proves nothing.
     """
 
     free: frozenset[str] = frozenset()
     failures: bool = False
+    sparse: bool = False
+
+    @cached_property
+    def ranges(self) -> RangeFacts:
+        """The known bounds of the symbols created in this context."""
+        return RangeFacts()
+
+    @cached_property
+    def any_clusters(self) -> frozenset[str]:
+        """The clusters that may have any size."""
+        return self.free & {cluster.name for cluster in self.program.clusters}
+
+    def cluster(self, name: str) -> tuple[Ref[Any], ...]:
+        """Return the identities of a cluster's processes. A cluster of any size has only one, for its actor."""
+        return (Ref(name, 0),) if name in self.any_clusters else super().cluster(name)
+
+    def any_cluster_of(self, type_: t.Type) -> str:
+        """Return the cluster of any size that a `Ref` type includes, or an empty string."""
+        members = self.members(type_.cls) if self.any_clusters and isinstance(type_, t.RefT) else ()
+        return next((ref.cluster for ref in members if ref.cluster in self.any_clusters), "")
 
     def bound(self, bound: t.Bound) -> int | None:
         """Return the value of a bound, or None if it is absent or unbounded."""
@@ -38,18 +61,18 @@ class EncodingContext(Instance):
     @cached_property
     def sizes(self) -> frozenset[str]:
         """The size parameters of the groups with abstracted quorums."""
-        return frozenset(str(item.cls.size) for item in self._quorum_types())
+        return self.any_clusters | {str(item.cls.size) for item in self._quorum_types()}
 
     def is_unbounded_symbol(self, type_: t.Type) -> bool:
-        """Return whether this is a symbol type with any number of members."""
-        return isinstance(type_, t.SymbolT) and self.bound(type_.cls.size) is None
+        """Return whether this is a symbol or `Ref` type with any number of members."""
+        return self.bound(type_.cls.size) is None if isinstance(type_, t.SymbolT) else bool(self.any_cluster_of(type_))
 
     def is_unbounded(self, type_: t.Type) -> bool:
         """Return whether the type has an unbounded component."""
         match type_:
             case t.Int(lo=lo, hi=hi):
                 return self.bound(lo) is None or self.bound(hi) is None
-            case t.SymbolT():
+            case t.SymbolT() | t.RefT():
                 return self.is_unbounded_symbol(type_)
             case t.SeqT(item=item, most=most):
                 return self.bound(most) is None or self.is_unbounded(item)
@@ -74,14 +97,31 @@ class EncodingContext(Instance):
         items = (set_.item for set_ in sets if isinstance(set_, t.SetT))
         return [item for item in items if isinstance(item, t.SymbolT) and self.is_unbounded_symbol(item)]
 
-    def sort(self, type_: t.SymbolT) -> z3.SortRef:
-        """Return the uninterpreted sort of an unbounded symbol type."""
+    def sort(self, type_: t.SymbolT | t.RefT) -> z3.SortRef:
+        """Return the uninterpreted sort of an unbounded symbol or `Ref` type."""
+        if isinstance(type_, t.RefT):
+            if len(self.members(type_.cls)) > 1:
+                raise mixed_clusters_error()
+            return z3.DeclareSort(self.any_cluster_of(type_))
         return z3.DeclareSort(f"{type_.cls.__module__}.{type_.cls.__qualname__}")
 
     @cached_property
     def routes(self) -> tuple[Route, ...]:
         """The routes on which the program can send messages."""
-        return tuple(find_routes(self))
+        # Two processes show every route within a cluster, and the actor stands for both.
+        found = find_routes(Instance(self.program, {**self.parameters, **dict.fromkeys(self.any_clusters, 2)}))
+        stand_in: dict[Ref[Any], Ref[Any]] = {Ref(name, 1): Ref(name, 0) for name in self.any_clusters}
+        return tuple(dict.fromkeys(Route(*(stand_in.get(end, end) for end in r.ends), r.message) for r in found))
+
+    def has_more_values_than(self, type_: t.Type, most: int) -> bool:
+        """Return whether a bounded type has more than `most` values, without enumerating them all."""
+        if (type_, most) not in self._sizes:
+            self._sizes[type_, most] = len(list(itertools.islice(self.domain(type_).values(), most + 1))) > most
+        return self._sizes[type_, most]
+
+    @cached_property
+    def _sizes(self) -> dict[tuple[t.Type, int], bool]:
+        return {}
 
     def is_inhabited(self, type_: t.Type) -> bool:
         """Return whether the type has a value. Parameters can make a range empty."""

@@ -79,6 +79,8 @@ def decode_value(context: EncodingContext, type_: t.Type, value: Value, evaluate
             return Sent(_case(source, evaluate), _case(target, evaluate), inner(message, content))
         case t.SeqT(item=item):
             return tuple(inner(item, each) for each in value.items[: _case(value.length, evaluate)])
+        case t.SetT(item=item) if isinstance(value, v.SymListSet):
+            return frozenset(inner(item, each) for guard, each in value.items if evaluate(guard))
         case t.SetT():
             return frozenset(concrete for concrete, guard in value.of.items() if evaluate(guard))
         case t.MapT(value=item):

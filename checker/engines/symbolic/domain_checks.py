@@ -37,6 +37,8 @@ def check_domain(context: EncodingContext, type_: t.Type, value: Value) -> Domai
             return _number(context, type_, value)
         case t.RefT() | t.SymbolT(), v.Cases() if not context.is_unbounded_symbol(type_):
             return _identity(context, type_, value)
+        case t.RefT(), _ if not _has_sort_of(context, type_, value):
+            raise v.mixed_clusters_error()
         case t.OptionalT(item=item), v.SymOptional(present, inner):
             found = check_domain(context, item, inner)
             return DomainCheck(
@@ -68,6 +70,10 @@ def check_domain(context: EncodingContext, type_: t.Type, value: Value) -> Domai
     return DomainCheck(value)
 
 
+def _has_sort_of(context: EncodingContext, type_: t.RefT, ref: Value) -> bool:
+    return context.is_unbounded(type_) and not isinstance(ref, v.Cases) and bool(ref.sort().eq(context.sort(type_)))
+
+
 def _any_item(context: EncodingContext, type_: t.Type, each: v.GuardedItem) -> DomainCheck:
     """Return whether some item of an unbounded collection leaves its domain."""
     _, *ways = check_domain(context, type_, each.item)
@@ -92,6 +98,8 @@ def _combine_in_order(value: Value, parts: list[DomainCheck]) -> DomainCheck:
 def _number(context: EncodingContext, type_: t.Int, value: Value) -> DomainCheck:
     lo, hi = context.bound(type_.lo), context.bound(type_.hi)
     low = False if lo is None else int_less(value, v.constant(lo))
+    if not isinstance(value, v.Cases) and context.ranges.entails((), neg(low)):
+        low = False
     high = False if hi is None else int_less(v.constant(hi), value)
     sides = ((low, type_.lo), (high, type_.hi))
     cut = any_of(side for side, bound in sides if _uses_parameter(bound))

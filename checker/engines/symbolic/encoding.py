@@ -48,7 +48,7 @@ def encode_network(context: EncodingContext, system: System, state: State) -> Sy
         handlers = context.class_of(envelope.target).handlers
         type_ = next(h.message for h in handlers if h.message.cls is type(envelope.message))
         sending = GuardedSend(True, v.constant(envelope.target), type_, lift(context, type_, envelope.message))
-        network, cut, failed = network.send(envelope.source, [sending])
+        network, cut, failed = network.send(envelope.source, [sending], [])
         assert not cut
         assert not failed
     if isinstance(network, UnorderedEncoding) and isinstance(context.program.network, Bag):

@@ -15,7 +15,7 @@ from . import values as v
 from .algebra import int_less
 from .collections import union
 from .context import EncodingContext
-from .frame import SymbolicFrame
+from .frame import SymbolicFrame, unsupported_error
 from .fresh import VariableFactory
 from .logic import Formula, any_of, conj, neg
 from .scalars import plus
@@ -39,6 +39,16 @@ class SymbolicPartitions:
 
 
 FaultState = SymbolicCrashes | SymbolicPartitions
+
+
+def require_supported(context: EncodingContext) -> None:
+    """Raise `ModelError` if a fault would have to remember a set of processes in a cluster of any size."""
+    for fault in context.program.faults:
+        affected = context.members(fault.of) if isinstance(fault, Crash) else context.refs
+        is_lasting = not isinstance(fault, Crash) or fault.stays_down
+        if is_lasting and context.bound(fault.times) != 0 and context.any_clusters & {r.cluster for r in affected}:
+            what = f"cannot encode the fault {fault} in a cluster of any size"
+            raise unsupported_error(context.program.place, what, instead="set its budget to 0, or fix the size")
 
 
 def initial_states(context: EncodingContext) -> tuple[FaultState, ...]:
@@ -102,6 +112,8 @@ def is_down(fault_state: tuple[FaultState, ...], ref: Ref[Any]) -> Formula:
 def encode_is_down(frame: SymbolicFrame, e: ir.IsDown) -> Formula:
     """Encode `is_down(process)`."""
     process = frame.value(e.process)
+    if not isinstance(process.ref, v.Cases):
+        return False  # see `require_supported`
     return any_of(conj(guard, is_down(process.state.faults, ref)) for ref, guard in process.ref.of.items())
 
 

@@ -16,6 +16,8 @@ from ...ir.variables import variable_key
 from . import values as v
 from .algebra import choose
 from .context import EncodingContext
+from .deadline import check_deadline
+from .groups import slot_of
 from .logic import Formula, all_of, any_of, conj, disj, exists, forall, implies, ite, neg
 from .symbolic_state import Fields, SymbolicState
 from .values import Value
@@ -31,12 +33,13 @@ def unsupported_error(place: Place | None, what: str, because: str = "", instead
 
 @dataclass(frozen=True)
 class GuardedSend:
-    """A message of type `type` that is sent if `guard` holds."""
+    """A message of type `type` that is sent for each assignment of `variables` that satisfies `guard`."""
 
     guard: Formula
-    to: v.Cases
+    to: Value
     type: ir.RecordT
     message: Value
+    variables: tuple[z3.ExprRef, ...] = ()
 
 
 @dataclass
@@ -51,11 +54,13 @@ class Effects:
     cut_off: list[tuple[Formula, v.Cases]] = field(default_factory=list)
     """Disconnected peers, each with its path condition."""
     defined: list[Formula] = field(default_factory=list)
-    """Axioms for the Skolem terms of min and max."""
+    """Axioms for Skolem terms, such as those of min and max."""
+    in_history: bool = False
+    """Whether a history method is running. Its counts of unbounded collections are approximated, not refused."""
     weakened: dict[Place, None] = field(default_factory=dict)
     """Locations of omitted guards."""
-    memo: dict[Any, Value] | None = None
-    """Memoised state functions. Enabled for properties, which assign nothing and repeat the same calls."""
+    memo: dict[Any, tuple[Value, Formula]] | None = None
+    """Results and failure conditions of state functions. Enabled for properties, which assign nothing."""
     branches: list[tuple[object, Formula]] = field(default_factory=list)
     """Source branches with their path conditions."""
     tests: set[int] = field(default_factory=set)
@@ -89,6 +94,7 @@ class SymbolicFrame:
 
     def value(self, expr: ir.Expr) -> Value:
         """Encode an expression."""
+        check_deadline()
         if isinstance(expr, ir.Conditional):
             self.effects.tests.add(id(expr.test))
         value = self.expressions[type(expr)](self, expr)
@@ -131,6 +137,23 @@ class SymbolicFrame:
         here = conj(self.effects.enabled, *self.path, neg(condition))
         self.effects.failed = disj(self.effects.failed, exists(self.variables, here))
 
+    def fail_out_of_range(self, *conditions: Formula) -> None:
+        """Record a failure unless some comparisons hold, leaving out those that the path guarantees."""
+        self.fail_unless(all_of(neg(self.simplify(neg(condition))) for condition in conditions))
+
+    def simplify(self, comparison: Formula) -> Formula:
+        """Return False if the path rules out a comparison of unbounded integers, and otherwise the comparison."""
+        return False if self.context.free and self.context.ranges.entails(self.path, neg(comparison)) else comparison
+
+    def skolem(self, name: str) -> z3.ExprRef:
+        """Return a fresh integer that may depend on the bound variables."""
+        sorts = [variable.sort() for variable in self.variables]
+        return (
+            z3.FreshFunction(*sorts, self.context.numbers)(*self.variables)
+            if sorts
+            else z3.FreshConst(self.context.numbers, name)
+        )
+
     def define(self, fact: Formula) -> None:
         """Add an axiom for a fresh term, universally quantified over the bound variables."""
         self.effects.defined.append(forall(self.variables, implies(all_of(self.path), fact)))
@@ -153,7 +176,7 @@ class SymbolicFrame:
     def freeze(self) -> SymbolicFrame:
         """Return a snapshot for deferred evaluation, unaffected by later assignments."""
         owner, state = self.owner, self.state
-        if isinstance(owner, v.SymProcess) and (ref := owner.ref.constant) is not None:
+        if isinstance(owner, v.SymProcess) and (ref := slot_of(owner)) is not None:
             owner = v.SymProcess(owner.state.copy_for_write(ref), owner.ref)
         elif owner is state:
             owner = state = state.copy_for_write(None)
@@ -164,13 +187,13 @@ class SymbolicFrame:
         if self.effects.memo is None or arguments or not isinstance(owner, SymbolicState):
             return self._inline(name, owner, arguments)
         key = (name, id(owner))
-        if key in self.effects.memo:
-            return self.effects.memo[key]
-        failed, defined = self.effects.failed, len(self.effects.defined)
-        result = self._inline(name, owner, arguments)
-        # Failures and axioms depend on the caller's path condition, so such calls are not memoised.
-        if self.effects.failed is failed and len(self.effects.defined) == defined:
-            self.effects.memo[key] = result
+        if key not in self.effects.memo:
+            # The result is shared, so it must not depend on this caller's path condition or bound variables.
+            own = replace(self.effects, failed=False)
+            result = replace(self, effects=own, path=(), variables=())._inline(name, owner, arguments)
+            self.effects.memo[key] = result, own.failed
+        result, failed = self.effects.memo[key]
+        self.fail_unless(neg(failed))
         return result
 
     def _inline(self, name: str, owner: Any, arguments: Sequence[Value]) -> Value:
@@ -234,7 +257,7 @@ class SymbolicFrame:
         """The fields that this step can assign."""
         owner = self.owner
         if isinstance(owner, v.SymProcess):
-            ref = owner.ref.constant
+            ref = slot_of(owner)
             return owner.state.processes[ref] if ref is not None else {}
         return self.state.shared
 

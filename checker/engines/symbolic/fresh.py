@@ -15,13 +15,20 @@ import z3
 
 from ....models.language import ModelError
 from ...ir import types as t
+from ...ir.fits import parts
 from . import values as v
-from .algebra import coerce_like, equal, has_index, int_less
+from .algebra import coerce_like, equal, has_index, int_less, occurs_in
 from .context import EncodingContext
+from .deadline import check_deadline
 from .lifting import lift, lifter, make_bit_set
-from .logic import Formula, all_of, any_of, as_term, conj, forall, neg, substitute
+from .logic import Formula, all_of, any_of, apply_function, as_term, conj, forall, neg, substitute
 from .unions import inject_variant, join_variants
 from .values import Value
+
+_IDENTIFIER = z3.DeclareSort("Identifier")
+
+_FUNCTIONS: dict[tuple[Any, ...], tuple[z3.FuncDeclRef, type[z3.ExprRef]]] = {}
+"""The declared functions and the classes of their results, by name and the addresses of their sorts."""
 
 
 @dataclass
@@ -34,10 +41,11 @@ class VariableFactory:
 
     def value(self, type_: t.Type, name: str, at: Sequence[z3.ExprRef] = ()) -> Value:
         """Return an arbitrary value of a type. The same name and arguments give the same value."""
+        check_deadline()
         match type_:
             case t.Bool():
                 return variable(name, z3.BoolSort(), at)
-            case t.Int() | t.SymbolT() if self.context.is_unbounded(type_):
+            case t.Int() | t.SymbolT() | t.RefT() if self.context.is_unbounded(type_):
                 return self._unbounded_scalar(type_, name, at)
             case t.OptionalT(item=item) if not self.context.is_inhabited(item):
                 return v.SymOptional(False, None)
@@ -70,7 +78,10 @@ class VariableFactory:
 
     def _unbounded_scalar(self, type_: t.Type, name: str, at: Sequence[z3.ExprRef]) -> z3.ExprRef:
         made = variable(name, sort_of(self.context, type_), at)
-        self._constrain(in_range(self.context, type_, made), at)
+        if self.notes:
+            self._constrain(in_range(self.context, type_, made), at)
+            if isinstance(type_, t.Int) and (lowest := self.context.bound(type_.lo)) is not None:
+                self.context.ranges.lower_bounds[name] = lowest
         return made
 
     def _constrain(self, fact: Formula, at: Sequence[z3.ExprRef]) -> None:
@@ -96,8 +107,10 @@ class VariableFactory:
         most = self.context.bound(type_.most)
         if most is None:
             length = variable(f"{name}.length", z3.IntSort(), at)
-            self._constrain(length >= 0, at)
-            item = self._function(type_.item, name, at, z3.FreshInt("index"))
+            if self.notes:
+                self._constrain(length >= 0, at)
+                self.context.ranges.lower_bounds[f"{name}.length"] = 0
+            item = self.function(type_.item, name, at, z3.FreshInt("index"))
             return v.SymArray(length, lambda i: item(v.to_term(i)))
         length = self._cases(range(most + 1), f"{name}.length", at)
         return v.SymSequence(length, tuple(self.value(type_.item, f"{name}[{i}]", at) for i in range(most)))
@@ -109,7 +122,19 @@ class VariableFactory:
             known = enumerate(self.context.values(item))
             pairs = ((concrete, variable(f"{name}:{number}", z3.BoolSort(), at)) for number, concrete in known)
             return make_bit_set(self.context, item, pairs)
-        return relation(self.context, item, name, at)
+        if _has_skeletons(self.context, item):
+            return relation(self.context, item, name, at)
+        return self._identified(item, name, at)
+
+    def _identified(self, item: t.Type, name: str, at: Sequence[z3.ExprRef]) -> v.SymPredicateSet:
+        """Return a set whose members are functions of an identifier, which suits members that contain collections."""
+        member = self.function(item, name, at, z3.FreshConst(_IDENTIFIER, "member"))
+
+        def elements() -> Iterator[v.GuardedItem]:
+            which = z3.FreshConst(_IDENTIFIER, "member")
+            yield v.GuardedItem(variable(f"{name} has", z3.BoolSort(), (*at, which)), member(which), (which,))
+
+        return v.SymPredicateSet(lambda x: occurs_in(elements(), x), elements)
 
     def _map(self, key: t.Type, value: t.Type, name: str, at: Sequence[z3.ExprRef]) -> v.SymTable | v.SymTotalMap:
         if not self.context.is_unbounded(key):
@@ -117,14 +142,15 @@ class VariableFactory:
             entries = {k: self.value(value, f"{name}[{number}]", at) for number, k in known}
             return v.SymTable(entries, lifter(self.context, key))
         sort = sort_of(self.context, key)
-        item = self._function(value, name, at, z3.FreshConst(sort, "key"))
+        item = self.function(value, name, at, z3.FreshConst(sort, "key"))
         return v.SymTotalMap(lambda k: item(v.to_term(k, sort)))
 
-    def _function(
+    def function(
         self, type_: t.Type, name: str, at: Sequence[z3.ExprRef], place: z3.ExprRef
     ) -> Callable[[z3.ExprRef], Value]:
         """Return an arbitrary function of `place`. Its domain constraints are recorded once, quantified."""
-        self.value(type_, name, (*at, place))
+        if self.notes:
+            self.value(type_, name, (*at, place))
         quiet = replace(self, notes=False)
         return lambda where: quiet.value(type_, name, (*at, where))
 
@@ -133,12 +159,17 @@ def variable(name: str, sort: z3.SortRef, at: Sequence[z3.ExprRef]) -> Any:
     """Return an uninterpreted constant, or an uninterpreted function applied to `at`."""
     if not at:
         return z3.Const(name, sort)
-    return z3.Function(name, *[each.sort() for each in at], sort)(*at)
+    key = (name, sort.ast.value, *[z3.Z3_get_sort(sort.ctx_ref(), each.ast).value for each in at])
+    if key not in _FUNCTIONS:
+        made = z3.Function(name, *[each.sort() for each in at], sort)
+        _FUNCTIONS[key] = made, type(made(*at))
+    function, result = _FUNCTIONS[key]
+    return apply_function(function, at, result)
 
 
 def sort_of(context: EncodingContext, type_: t.Type) -> z3.SortRef:
     """Return the sort of an unbounded scalar type."""
-    return context.sort(type_) if isinstance(type_, t.SymbolT) else context.numbers
+    return context.sort(type_) if isinstance(type_, t.SymbolT | t.RefT) else context.numbers
 
 
 def in_range(context: EncodingContext, type_: t.Type, term: Any) -> Formula:
@@ -160,7 +191,7 @@ class Hole:
 def skeletons(context: EncodingContext, type_: t.Type) -> Iterator[Any]:
     """Enumerate the bounded parts of a type, with a hole for each unbounded scalar."""
     match type_:
-        case t.Int() | t.SymbolT() if context.is_unbounded(type_):
+        case t.Int() | t.SymbolT() | t.RefT() if context.is_unbounded(type_):
             yield Hole(type_)
         case t.OptionalT(item=item):
             yield v.SymOptional(False, None)
@@ -179,13 +210,20 @@ def skeletons(context: EncodingContext, type_: t.Type) -> Iterator[Any]:
         case t.SetT() | t.MapT() | t.SeqT() if context.is_unbounded(type_):
             raise ModelError(
                 "no-symbolic-meaning",
-                f"cannot encode an unbounded {t.describe(type_)} as a set member or message field",
+                f"cannot enumerate the unbounded type {t.describe(type_)}",
                 place=context.program.place,
-                because="unbounded sets are encoded as relations over integers and symbols only",
+                because="a quantifier can range over integers and symbols, but not over collections",
                 instead="keep the bound of the parameters that it depends on",
             )
         case _:
             yield from (lift(context, type_, concrete) for concrete in context.values(type_))
+
+
+def _has_skeletons(context: EncodingContext, type_: t.Type) -> bool:
+    """Return whether a type has no unbounded collection and no sequence of unbounded items."""
+    if isinstance(type_, t.SetT | t.MapT | t.SeqT):
+        return not context.is_unbounded(type_)
+    return all(_has_skeletons(context, part) for part in parts(type_))
 
 
 def holes(skeleton: Any) -> Iterator[Hole]:
@@ -214,31 +252,30 @@ def fill_holes(skeleton: Any, terms: Iterator[z3.ExprRef]) -> Value:
     return skeleton
 
 
-def match_skeleton(skeleton: Any, value: Value, terms: list[z3.ExprRef], numbers: z3.SortRef) -> Formula:
-    """Encode that `value` matches `skeleton`, and append the contents of the holes to `terms`.
-
-    Integers become terms of the sort `numbers`.
-    """
+def match_skeleton(skeleton: Any, value: Value, terms: list[z3.ExprRef], context: EncodingContext) -> Formula:
+    """Encode that `value` matches `skeleton`, and append the contents of the holes to `terms`."""
     value = coerce_like(value, skeleton)
     if isinstance(value, v.SymOptional) and not isinstance(skeleton, v.SymOptional):
-        return value.present is not False and conj(value.present, match_skeleton(skeleton, value.item, terms, numbers))
+        return value.present is not False and conj(value.present, match_skeleton(skeleton, value.item, terms, context))
     match skeleton:
-        case Hole():
-            terms.append(v.to_term(value, None if isinstance(skeleton.type, t.SymbolT) else numbers))
+        case Hole(type_):
+            sort = sort_of(context, type_)
+            if isinstance(type_, t.RefT) and (isinstance(value, v.Cases) or not value.sort().eq(sort)):
+                return False  # a process of another cluster
+            terms.append(v.to_term(value, sort))
             return True
         case v.SymOptional(present, item):
             agrees = value.present if present else neg(value.present)
             if not present or agrees is False:
                 return agrees
-            return conj(agrees, match_skeleton(item, value.item, terms, numbers))
+            return conj(agrees, match_skeleton(item, value.item, terms, context))
         case v.SymTuple(items):
-            return all_of([match_skeleton(a, b, terms, numbers) for a, b in zip(items, value.items, strict=True)])
+            return all_of([match_skeleton(a, b, terms, context) for a, b in zip(items, value.items, strict=True)])
         case v.SymSequence(length, items):
             fits = len(items) <= len(value.items) and _has_length(value, length.constant)
             if fits is False:
                 return False
-            parts = [match_skeleton(a, b, terms, numbers) for a, b in zip(items, value.items, strict=False)]
-            return conj(fits, *parts)
+            return conj(fits, *[match_skeleton(a, b, terms, context) for a, b in zip(items, value.items, strict=False)])
     return equal(skeleton, value)
 
 
@@ -264,7 +301,7 @@ def relation(context: EncodingContext, item: t.Type, name: str, at: Sequence[z3.
 
     def _in_shape(value: Value, symbol: str, skeleton: Any, holes: tuple[Hole, ...]) -> Formula:
         terms: list[Any] = []
-        fits = match_skeleton(skeleton, value, terms, context.numbers)
+        fits = match_skeleton(skeleton, value, terms, context)
         return False if fits is False else conj(fits, member(symbol, holes, terms))
 
     def elements() -> Iterator[v.GuardedItem]:

@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from ... import ir
 from ...core.proof import Answer, Proof
+from .obligations import POSTPONED
 from .prove import Prover
 
 
@@ -47,5 +48,5 @@ def _distinct(properties: Sequence[ir.Property]) -> list[ir.Property]:
 
 def drop_reasons(proof: Proof) -> dict[str, str]:
     """Return the properties with unproved obligations, each with the reason for dropping it."""
-    broken = (o.obligation.property for o in proof.outcomes if o.answer is not Answer.PROVED)
+    broken = (o.obligation.property for o in proof.outcomes if o.answer is not Answer.PROVED and o.reason != POSTPONED)
     return {name: _drop_reason(proof, name) for name in broken}

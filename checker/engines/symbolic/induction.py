@@ -2,18 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cached_property
 
 from ....models.language import ModelError
+from ....models.language.proofs import used_lemmas
 from ... import ir
 from . import quorums
 from .context import EncodingContext
 from .frame import Effects
 from .fresh import VariableFactory
-from .logic import Formula, any_of, conj, neg
+from .logic import Formula, any_of, as_term, conj, conjuncts, neg
 from .moves import Move, Transition, TransitionRelation
 from .properties import EncodedProperty, Footprint, encode_property, needed_histories
 from .statements import run
@@ -27,20 +28,21 @@ class SolverQuery:
     """A satisfiability query. A solution is a counterexample, decoded from `states`.
 
     `hypotheses` maps each assumed property to its formulas, `facts` are side constraints, and `negated_goal` describes
-    the violation.
+    the violation. `hinted` names the hypotheses that probably suffice.
     """
 
     hypotheses: Mapping[str, Sequence[Formula]]
     facts: Sequence[Formula]
     negated_goal: Formula
     states: tuple[SymbolicState, ...]
+    hinted: frozenset[str] | None = None
 
     @property
     def formulas(self) -> list[Formula]:
         """All assertions of the query."""
         return self.only(self.hypotheses)
 
-    def only(self, names: Iterator[str] | Mapping[str, Sequence[Formula]] | frozenset[str]) -> list[Formula]:
+    def only(self, names: Iterable[str]) -> list[Formula]:
         """Return the assertions, keeping only the named hypotheses."""
         kept = [formula for name in sorted(names) for formula in self.hypotheses[name]]
         return [*kept, *self.facts, self.negated_goal]
@@ -130,7 +132,28 @@ class Induction:
     def implication(self, property_: ir.Property) -> SolverQuery:
         """Ask whether the property can be false in a state that satisfies the hypothesis."""
         (state, *_), facts = self._path
-        return _violation_query(self._hypotheses, facts, encode_property(property_, state), (state,))
+        query = _violation_query(self._hypotheses, facts, encode_property(property_, state), (state,))
+        return replace(query, hinted=frozenset(property_.premises).intersection(self._hypotheses) or None)
+
+    def split(self, query: SolverQuery) -> list[SolverQuery]:
+        """Return one query for each conjunct of the goal that is not literally among the hypotheses."""
+        if isinstance(query.negated_goal, bool):
+            return [query]
+        assumed = {number for name in query.hypotheses for number in self._conjuncts.get(name, ())}
+        goals = (part for part in conjuncts(as_term(neg(query.negated_goal))) if part.get_id() not in assumed)
+        return [replace(query, negated_goal=neg(goal)) for goal in goals]
+
+    @cached_property
+    def _conjuncts(self) -> dict[str, set[int]]:
+        """The identifiers of each hypothesis's conjuncts. They stay valid as long as the hypotheses are kept."""
+        terms = {
+            name: [each for each in found if not isinstance(each, bool)] for name, found in self._hypotheses.items()
+        }
+        return {name: {part.get_id() for each in found for part in conjuncts(each)} for name, found in terms.items()}
+
+    def possibility(self, taken: Transition) -> SolverQuery:
+        """Ask whether a step is enabled in any state that satisfies the hypothesis."""
+        return SolverQuery(self._hypotheses, [*self._path[1], *taken.facts], taken.enabled, self._path[0])
 
     def encode_move(self, move: Move) -> Transition | None:
         """Return a last step of this kind, or None if it is never enabled (with `failures`: if it never fails)."""
@@ -170,7 +193,28 @@ class Induction:
             return None
         encoded = encode_property(property_, before, after) if on_step else encode_property(property_, after)
         facts = [*facts, taken.enabled, *taken.facts]
-        return _violation_query(self._hypotheses, facts, encoded, (*states, after))
+        # Premises come earlier in the order of the lemmas, so assuming them after the step is not circular.
+        for premise in self._premises(property_) if self.context.free else ():
+            facts += self._encode_on(premise, [after])
+        hinted = frozenset(
+            (property_.name, *property_.premises, *used_lemmas(self.context.program.cls, property_.name))
+        )
+        query = _violation_query(self._hypotheses, facts, encoded, (*states, after))
+        return replace(query, hinted=hinted.intersection(self._hypotheses))
+
+    def _premises(self, property_: ir.Property) -> list[ir.Property]:
+        """Return the premises of a property that are assumed, and are declared before it."""
+        program = self.context.program
+        order = [each.name for each in (*program.lemmas, *program.invariants, *program.step_invariants)]
+        earlier = set(order[: order.index(property_.name)] if property_.name in order else ())
+        return [each for each in self.assumed if each.name in earlier.intersection(property_.premises)]
+
+    def deriving(self, property_: ir.Property) -> SolverQuery | None:
+        """Ask whether a property can be false where its premises hold. Return None if it has none."""
+        if not (premises := self._premises(property_)):
+            return None
+        query = self.implication(property_)
+        return replace(query, hypotheses={each.name: query.hypotheses[each.name] for each in premises}, hinted=None)
 
     def at(self, context: EncodingContext) -> Induction:
         """Return the same induction in another encoding context."""

@@ -3,22 +3,26 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import Any
 
 from ....models.language import ModelError, Protocol
 from ....models.language.parameters import without_derived
 from ....models.semantics import State, System
+from ...ir.roles import ParameterRole, classify_parameters
 from .context import EncodingContext
 from .decoding import decode_state, evaluator
 from .induction import Induction, SolverQuery
 from .minimize import minimize_model
 from .moves import Move, Transition
+from .networks import covers_duplicates
 from .solving import SolverResult
 
 INSTANCE_COUNT = 2
 """Instances tried: the given parameters, then each unbounded parameter increased by one."""
+
+_FAULT_BUDGETS = (ParameterRole.FAULTS, ParameterRole.HARM)
 
 
 @dataclass(frozen=True)
@@ -29,20 +33,23 @@ class SmallInstance:
     induction: Induction
 
     @cached_property
-    def _kinds(self) -> dict[tuple[Any, ...], Move]:
-        return {(move.title, move.about): move for move in self.induction.kinds}
-
-    @cached_property
     def _taken(self) -> dict[tuple[Any, ...], Transition | None]:
         return {}
 
     def encode_move(self, move: Move) -> Transition | None:
-        """Return this instance's transition for a move of the unbounded problem, if it has one."""
+        """Return the transition of one of this instance's moves, or None if it is never enabled."""
         key = (move.title, move.about)
         if key not in self._taken:
-            same = self._kinds.get(key)
-            self._taken[key] = None if same is None else self.induction.encode_move(same)
+            self._taken[key] = self.induction.encode_move(move)
         return self._taken[key]
+
+    def transitions(self, move: Move, general: EncodingContext) -> Iterator[Transition]:
+        """Yield the transitions that a move of the unbounded problem stands for."""
+        titles = (move.title, *([f"{move.title} (duplicate)"] if covers_duplicates(general) else []))
+        for own in self.induction.kinds:
+            is_same = own.title in titles and (own.about == move.about or general.any_clusters)
+            if is_same and (taken := self.encode_move(own)):
+                yield taken
 
     def states(self, query: SolverQuery, reply: SolverResult) -> tuple[State, ...]:
         """Decode a counterexample, minimising its first state."""
@@ -63,9 +70,7 @@ def instances(protocol: Protocol, induction: Induction) -> Iterator[SmallInstanc
     for more in range(INSTANCE_COUNT):
         try:
             small = protocol.with_parameters(**_enlarge_parameters(induction.context, protocol, more))
-            bounded = EncodingContext(
-                induction.context.program, dict(small.parameters), failures=induction.context.failures
-            )
+            bounded = replace(induction.context, parameters=dict(small.parameters), free=frozenset(), sparse=True)
             instance = SmallInstance(small, induction.at(bounded))
             # Enumerate the domains now, to detect an instance that is too large.
             list(instance.induction.kinds)
@@ -78,6 +83,10 @@ def instances(protocol: Protocol, induction: Induction) -> Iterator[SmallInstanc
 
 
 def _enlarge_parameters(context: EncodingContext, protocol: Protocol, more: int) -> dict[str, int]:
-    """Return the unbounded parameters increased by `more`. Derived parameters are left to be recomputed."""
+    """Return the unbounded parameters increased by `more`. Derived parameters are left to be recomputed.
+
+    A budget of no faults would hide every counterexample that needs one.
+    """
     names = context.free.intersection(without_derived(type(protocol), protocol.parameters)) - context.sizes
-    return {name: protocol.parameters[name] + more for name in names}
+    faults = {name for name, role in classify_parameters(context.program).items() if role in _FAULT_BUDGETS}
+    return {name: max(protocol.parameters[name] + more, int(name in faults)) for name in names}

@@ -4,12 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import permutations
-from typing import Any, TypeAlias
+from typing import Any, TypeAlias, TypeVar
 
 import z3
 
 Formula: TypeAlias = bool | z3.BoolRef
 """A truth value that may depend on the state."""
+
+T = TypeVar("T", bound=z3.ExprRef)
 
 _CONTEXT = z3.main_ctx()
 
@@ -20,7 +22,7 @@ def _id(formula: z3.ExprRef) -> int:
     return address
 
 
-def _operator(formula: z3.BoolRef) -> int | None:
+def _operator(formula: z3.ExprRef) -> int | None:
     """Return the `Z3_OP_*` code of a formula, or None for a quantifier. `z3.is_and` and the like are much slower."""
     context, ast = _CONTEXT.ref(), formula.ast
     if z3.Z3_get_ast_kind(context, ast) != z3.Z3_APP_AST:
@@ -167,10 +169,15 @@ def _bind(variables: Sequence[z3.ExprRef], body: z3.BoolRef) -> z3.BoolRef:
     return z3.BoolRef(z3.Z3_mk_exists(context, 1, 0, None, count, sorts, names, inside.ast), _CONTEXT)
 
 
-def substitute(formula: z3.BoolRef, old: Sequence[z3.ExprRef], new: Sequence[z3.ExprRef]) -> z3.BoolRef:
+def substitute(term: T, old: Sequence[z3.ExprRef], new: Sequence[z3.ExprRef]) -> T:
     """Replace terms simultaneously."""
     assert len(old) == len(new)
-    return z3.BoolRef(z3.Z3_substitute(_CONTEXT.ref(), formula.ast, len(old), _array(old), _array(new)), _CONTEXT)
+    return type(term)(z3.Z3_substitute(_CONTEXT.ref(), term.ast, len(old), _array(old), _array(new)), _CONTEXT)
+
+
+def apply_function(function: z3.FuncDeclRef, arguments: Sequence[z3.ExprRef], result: type[T]) -> T:
+    """Apply a function to terms of the right sorts, without the costly coercions of calling it."""
+    return result(z3.Z3_mk_app(_CONTEXT.ref(), function.ast, len(arguments), _array(arguments)), _CONTEXT)
 
 
 def is_true_in(model: z3.ModelRef, formula: Formula) -> bool:
@@ -188,9 +195,17 @@ def _find_definition(variables: Sequence[z3.ExprRef], body: z3.BoolRef) -> tuple
     for part in conjuncts(body):
         if _operator(part) == z3.Z3_OP_EQ:
             for one, other in permutations((part.arg(0), part.arg(1))):
-                if _id(one) in map(_id, variables) and not _occurs(one, other):
-                    return one, other
+                for variable, term in _isolate(one, other):
+                    if _id(variable) in map(_id, variables) and not _occurs(variable, term):
+                        return variable, term
     return None
+
+
+def _isolate(one: z3.ExprRef, other: z3.ExprRef) -> Iterator[tuple[z3.ExprRef, z3.ExprRef]]:
+    """Yield `one == other` solved for `one`, and for each of its two addends."""
+    yield one, other
+    if _operator(one) == z3.Z3_OP_ADD and one.num_args() == 2:
+        yield from ((addend, other - rest) for addend, rest in permutations(one.children()))
 
 
 def conjuncts(formula: z3.BoolRef) -> Iterator[z3.BoolRef]:
@@ -200,16 +215,19 @@ def conjuncts(formula: z3.BoolRef) -> Iterator[z3.BoolRef]:
 
 def _flatten(formula: z3.BoolRef, operator: int) -> Iterator[z3.BoolRef]:
     """Yield the operands of a nested connective, which can be deeper than Python's recursion limit."""
-    pending = [formula]
+    pending, seen = [formula], set[int]()
     while pending:
-        if _operator(part := pending.pop()) == operator:
+        if _id(part := pending.pop()) in seen:
+            continue
+        seen.add(_id(part))
+        if _operator(part) == operator:
             pending += reversed(_operands(part))
         else:
             yield part
 
 
 def _occurs(variable: z3.ExprRef, term: z3.ExprRef) -> bool:
-    return term.eq(variable) or any(_occurs(variable, part) for part in term.children())
+    return _id(substitute(term, [variable], [z3.FreshConst(variable.sort())])) != _id(term)
 
 
 def _fold_reflexive(formula: z3.BoolRef) -> Formula:

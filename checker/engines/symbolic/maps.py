@@ -10,7 +10,7 @@ from ... import ir
 from ...ir import types as t
 from . import values as v
 from .algebra import choose, drop_certain, equal, joint_lift, merge_values
-from .collections import append_if, occurs_in
+from .collections import append_if, from_items
 from .context import EncodingContext
 from .frame import SymbolicFrame, unsupported_error
 from .fresh import enumerate_domain, in_range
@@ -65,7 +65,8 @@ def _map_update(f: SymbolicFrame, e: ir.MapUpdate) -> Value:
     base, more = f.value(e.value), f.value(e.entries)
     if isinstance(base, v.SymTotalMap) and not isinstance(more, v.SymTotalMap):
         for guard, key, _ in _entries(more):
-            f.fail_unless(implies(guard, in_range(f.context, e.type.key, key)))
+            with f.under(guard):
+                f.fail_out_of_range(in_range(f.context, e.type.key, key))
     elif (
         isinstance(base, v.SymTable)
         and isinstance(more, v.SymEntryList)
@@ -137,7 +138,7 @@ def _update_total(base: v.SymTotalMap, entries: tuple[Entry, ...]) -> v.SymTotal
 def _map_item(f: SymbolicFrame, e: ir.MapItem) -> Value:
     value, key = f.value(e.value), f.value(e.key)
     if isinstance(value, v.SymTotalMap):
-        f.fail_unless(in_range(f.context, ir.parts(e.value.type)[0], key))
+        f.fail_out_of_range(in_range(f.context, ir.parts(e.value.type)[0], key))
         return value.at(key)
     here = [(item, guard) for guard, item in _lookup(value, key) if guard is not False]
     f.fail_unless(any_of(guard for _, guard in here))
@@ -174,7 +175,7 @@ def _map_pairs(f: SymbolicFrame, e: ir.MapPairs) -> Value:
     return _map_entries(f, e.value, lambda key, item: v.SymTuple((key, item)))
 
 
-def _image(f: SymbolicFrame, type_: t.Type, function: Callable[[Value], Value]) -> v.SymPredicateSet:
+def _image(f: SymbolicFrame, type_: t.Type, function: Callable[[Value], Value]) -> v.Set:
     """Apply `function` to each key of an unbounded map. The result is a multiset, with one item per key."""
     assert isinstance(type_, t.MapT)
     key = type_.key
@@ -182,8 +183,7 @@ def _image(f: SymbolicFrame, type_: t.Type, function: Callable[[Value], Value]) 
     def generate() -> Iterator[v.GuardedItem]:
         return (v.GuardedItem(r.guard, function(r.item), r.variables) for r in enumerate_domain(f.context, key))
 
-    found = list(generate())
-    return v.SymPredicateSet(lambda x: occurs_in(found, x), generate)
+    return from_items(generate)
 
 
 def _every(f: SymbolicFrame, e: ir.Every) -> Value:

@@ -60,6 +60,8 @@ def _prefer_simple(value: Value) -> Iterator[Formula]:
             yield from _prefer_all_simple(items)
         case v.SymBitSet(of):
             yield from (neg(guard) for guard in of.values() if not isinstance(guard, bool))
+        case v.SymListSet(items):
+            yield from _prefer_all_simple(part for pair in items for part in pair)
         case v.SymTable(of):
             yield from _prefer_all_simple(of.values())
         case dict():

@@ -4,15 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Callable, Container, Iterator, Sequence
 from dataclasses import dataclass, field, replace
+from functools import cached_property
 from typing import Any
 
-from ....models.language import Bag, Crash, LostDisk, Place, Ref
+from ....models.language import Bag, Crash, LostDisk, Place, Ref, proof_ghosts
 from ....models.language.fields import StorageClass
 from ... import ir
 from ...ir.callgraph import walk_reachable
 from ...ir.routes import Route
-from . import faults, networks
+from . import faults, groups, networks
 from . import values as v
+from .algebra import equal
 from .context import EncodingContext
 from .domain_checks import check_domain
 from .frame import Effects
@@ -58,6 +60,10 @@ class TransitionRelation:
 
     context: EncodingContext
     histories: tuple[str, ...]
+
+    @cached_property
+    def _proof_ghosts(self) -> frozenset[str]:
+        return proof_ghosts(self.context.program.cls)
 
     def all(self, representative: bool = False) -> Iterator[Move]:
         """Yield every move. With `representative`, yield only one of each set of symmetric moves."""
@@ -136,7 +142,7 @@ class TransitionRelation:
     ) -> Transition:
         """Run a process method in a state that already reflects the delivery or fault."""
         own, effects = state.copy_for_write(ref), Effects(enabled=possible)
-        run(own, name, v.SymProcess(own, v.constant(ref)), arguments, effects)
+        run(own, name, v.SymProcess(own, groups.identity(self.context, ref)), arguments, effects)
         return self._flush_sends(before, own, ref, effects, source)
 
     def _flush_sends(
@@ -145,7 +151,7 @@ class TransitionRelation:
         # fields come first, as in the reference engine: a full network must not hide a field that leaves its range
         state = self._check_domains(before, state, effects)
         connected = state.network.disconnect(ref, effects.cut_off)
-        network, cut, failed = connected.send(ref, effects.sends)
+        network, cut, failed = connected.send(ref, effects.sends, effects.defined)
         effects.failed = disj(effects.failed, conj(effects.enabled, failed))
         effects.enabled = conj(effects.enabled, neg(cut))
         return self._build_transition(before, replace(state, network=network), effects, source)
@@ -154,7 +160,11 @@ class TransitionRelation:
         title = f"{route.target.cluster}.{self._short_name(handler.function)}"
         yield Move(title, self._delivery(route, handler, kept=False), (route,))
         network = self.context.program.network
-        if isinstance(network, Bag) and self.context.bound(network.duplicates) != 0 and not handler.keeps:
+        if (
+            isinstance(network, Bag)
+            and self.context.bound(network.duplicates) != 0
+            and not (handler.keeps or networks.covers_duplicates(self.context))
+        ):
             yield Move(f"{title} (duplicate)", self._delivery(route, handler, kept=True), (route,))
 
     def _delivery(
@@ -169,10 +179,11 @@ class TransitionRelation:
                 faults.is_down(before.faults, route.target),
                 faults.is_partitioned(before.faults, route.source, route.target),
             )
-            message, present, after = found
-            arguments = [message, v.constant(route.source)] if handler.takes_sender else [message]
+            payload, present, after = found
+            sender, receiver, message = groups.unpack(self.context, route, payload)
+            arguments = [message, sender] if handler.takes_sender else [message]
             state = before if handler.keeps else replace(before, network=after)
-            possible = conj(present, neg(blocked))
+            possible = conj(present, neg(blocked), equal(receiver, groups.identity(self.context, route.target)))
             return self._run_method(before, state, route.target, handler.function, arguments, possible, source)
 
         return take
@@ -229,7 +240,7 @@ class TransitionRelation:
         source: VariableFactory,
     ) -> Transition:
         own = state.copy_for_write(ref)
-        run(own, restart, v.SymProcess(own, v.constant(ref)), [], effects)
+        run(own, restart, v.SymProcess(own, groups.identity(self.context, ref)), [], effects)
         return self._flush_sends(before, own, ref, effects, source)
 
     def _fields_after_crash(self, state: SymbolicState, ref: Ref[Any], loses_disk: bool) -> Fields:
@@ -278,9 +289,10 @@ class TransitionRelation:
         return Transition(inside, enabled, effects.failed, facts, tuple(effects.weakened), effects.branches)
 
     def _run_histories(self, before: SymbolicState, state: SymbolicState, effects: Effects) -> SymbolicState:
-        own = state.copy_for_write(None)
+        own, effects.in_history = state.copy_for_write(None), True
         for name in self.histories:
             run(own, name, own, [before], effects)
+        effects.in_history = False
         return self._check_domains(state, own, effects)
 
     def _check_domains(self, before: SymbolicState, after: SymbolicState, effects: Effects) -> SymbolicState:
@@ -299,6 +311,8 @@ class TransitionRelation:
             if new[each.name] is not old[each.name]:
                 found = check_domain(self.context, each.type, new[each.name])
                 result[each.name] = found.value
+                if each.name in self._proof_ghosts:  # pruning would hide a step of the model from the proof
+                    found = found._replace(cut=False, failed=disj(found.cut, found.failed))
                 effects.failed = disj(effects.failed, conj(effects.enabled, found.failed))
                 effects.enabled = conj(effects.enabled, neg(found.cut))
         return result

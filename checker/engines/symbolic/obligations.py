@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import itertools
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cached_property
 
@@ -13,18 +14,23 @@ from ....models.semantics import State
 from ... import ir
 from ...core import SelfCheckFailed
 from ...core.proof import Answer, Obligation
+from ...ir.routes import Route
 from . import order
+from .deadline import EncodingTimeout, encoding_limit
 from .induction import Induction, SolverQuery
 from .instances import SmallInstance, instances
-from .logic import Formula
+from .logic import Formula, any_of
 from .moves import Move, Transition
-from .solving import Sat, SolverBudget, SolverResult, minimal_core, solve, solve_bounded
+from .solving import QUICK_RLIMITS, Sat, SolverBudget, SolverResult, minimal_core, solve, solve_bounded
 
-QUICK_ROUNDS = 2
-"""Restart rounds for the unbounded query before the smallest instance is tried."""
+QUICK_ROUNDS = len(QUICK_RLIMITS)
+"""Rounds for the unbounded query before the smallest instance is tried."""
 
-CORE_ROUNDS = 4
-"""Restart rounds before larger instances are tried."""
+CORE_ROUNDS = QUICK_ROUNDS + 2
+"""Rounds before larger instances are tried."""
+
+POSTPONED = "not pursued, because another obligation fails"
+"""The reason for an obligation that the quick rounds left open."""
 
 INSTANCE_SECONDS = 20.0
 """Time limit for an auxiliary query on a small instance."""
@@ -44,7 +50,7 @@ class SolverDecision:
 
 @dataclass(frozen=True)
 class ObligationSolver:
-    """Solver for the obligations of one induction. `seconds` is the time limit per obligation."""
+    """Solver for the obligations of one induction. `seconds` is the time limit per obligation, with its encoding."""
 
     protocol: Protocol
     induction: Induction
@@ -55,7 +61,12 @@ class ObligationSolver:
         """Yield the bounded instances in increasing size, building each once on demand."""
         for number in itertools.count():
             if number == len(self._built_instances):
-                self._built_instances.extend(itertools.islice(self._pending_instances, 1))
+                try:
+                    self._built_instances.extend(itertools.islice(self._pending_instances, 1))
+                except EncodingTimeout:  # which ends the generator, so the next obligation needs a new one
+                    self._built_instances.clear()
+                    del vars(self)["_pending_instances"]
+                    raise
             if number == len(self._built_instances):
                 return
             yield self._built_instances[number]
@@ -96,25 +107,47 @@ class ObligationSolver:
         found = (taken for same in self.moves.values() for _, taken in same)
         return tuple(dict.fromkeys(place for taken in found for place in taken.weakened))
 
+    def is_impossible(self, move: Move, taken: Transition, budget: SolverBudget) -> bool:
+        """Return whether the hypothesis quickly rules out a message from a process to itself, as it usually does."""
+        if not any(isinstance(each, Route) and each.source == each.target for each in move.about):
+            return False
+        if (key := (move.title, move.about)) not in self._impossible:
+            query = self.induction.possibility(taken)
+            self._impossible[key] = solve([query.formulas], replace(budget, last=1)).sat is Sat.UNSAT
+        return self._impossible[key]
+
+    @cached_property
+    def _impossible(self) -> dict[object, bool]:
+        return {}
+
+    def derive(self, property_: ir.Property) -> SolverDecision:
+        """Try briefly to show that a property follows from its premises."""
+        return self._timed(lambda budget: _Queries(self, budget, quick=True).derivation(property_))
+
     def decide(
-        self, obligation: Obligation, property_: ir.Property | None = None, on_step: bool = False
+        self, obligation: Obligation, property_: ir.Property | None = None, on_step: bool = False, quick: bool = False
     ) -> SolverDecision:
-        """Solve an obligation. Execution obligations have no property."""
-        started = time.monotonic()
-        deadline = None if self.seconds is None else started + self.seconds
-        worst, attempts = SolverDecision(Answer.PROVED), 0
+        """Solve an obligation. Execution obligations have no property. With `quick`, a hard one is `POSTPONED`."""
         if property_ is None:
-            parts = _Queries(self, SolverBudget(deadline, self.seed)).failures(obligation.action)
-        else:
-            parts = _PropertyQueries(self, SolverBudget(deadline, self.seed), property_, on_step).parts(obligation)
-        for decision in parts:
-            attempts += decision.attempts
-            if _rank(decision) > _rank(worst):
-                worst = decision
-            if worst.answer is Answer.NOT_INDUCTIVE:
-                break
-        seconds = time.monotonic() - started
-        return SolverDecision(worst.answer, seconds, attempts, worst.reason, worst.states, worst.protocol)
+            return self._timed(lambda budget: _Queries(self, budget, quick).failures(obligation.action))
+        return self._timed(lambda budget: _PropertyQueries(self, budget, quick, property_, on_step).parts(obligation))
+
+    def _timed(self, parts: Callable[[SolverBudget], Iterator[SolverDecision]]) -> SolverDecision:
+        """Return the worst of an obligation's decisions, within the time limit."""
+        started = time.monotonic()
+        worst, attempts = SolverDecision(Answer.PROVED), 0
+        try:
+            with encoding_limit(self.seconds):
+                for decision in parts(
+                    SolverBudget(None if self.seconds is None else started + self.seconds, self.seed)
+                ):
+                    attempts += decision.attempts
+                    worst = max(worst, decision, key=_rank)
+                    if worst.answer is Answer.NOT_INDUCTIVE or worst.reason == POSTPONED:
+                        break
+        except EncodingTimeout:
+            worst = SolverDecision(Answer.UNKNOWN, reason="timeout")
+        return replace(worst, seconds=time.monotonic() - started, attempts=attempts)
 
 
 @dataclass(frozen=True)
@@ -123,10 +156,16 @@ class _Queries:
 
     tasks: ObligationSolver
     budget: SolverBudget
+    quick: bool
 
     @property
     def _induction(self) -> Induction:
         return self.tasks.induction
+
+    def derivation(self, property_: ir.Property) -> Iterator[SolverDecision]:
+        """Decide whether a property follows from its premises, without looking for a counterexample."""
+        query = self._induction.deriving(property_)
+        yield SolverDecision(Answer.UNKNOWN) if query is None else self._solve_quickly(query)[0]
 
     def failures(self, title: str) -> Iterator[SolverDecision]:
         """Decide whether each move with this title can fail; an empty title means the choice of an initial state."""
@@ -134,8 +173,12 @@ class _Queries:
             first = ((i, i.induction.initial_failure()) for i in self.tasks.instances())
             yield self._solve(self._induction.initial_failure(), first)
         for move, taken in self.tasks.moves.get(title, ()):
-            small = ((i, i.induction.failure(same)) for i in self.tasks.instances() if (same := i.encode_move(move)))
+            small = ((i, i.induction.failure(same)) for i, same in self._instance_steps(move))
             yield self._solve(self._induction.failure(taken), small)
+
+    def _instance_steps(self, move: Move) -> Iterator[tuple[SmallInstance, Transition]]:
+        for instance in self.tasks.instances():
+            yield from ((instance, taken) for taken in instance.transitions(move, self._induction.context))
 
     def _solve(self, query: SolverQuery, small: Iterator[tuple[SmallInstance, SolverQuery]]) -> SolverDecision:
         """Solve a query directly, and fall back to small instances unless it is quickly unsat."""
@@ -143,25 +186,50 @@ class _Queries:
             return self._solve_instance(next(self.tasks.instances()), query) or SolverDecision(
                 Answer.PROVED, attempts=1
             )
-        quick = solve(self._variants(query, None), replace(self.budget, last=QUICK_ROUNDS))
-        return _to_decision(quick) if quick.sat is Sat.UNSAT else self._solve_with_instances(query, small)
+        decision, left = self._solve_quickly(query)
+        if decision.answer is Answer.UNKNOWN and self.quick:
+            return replace(decision, reason=POSTPONED)
+        if decision.answer is Answer.NOT_INDUCTIVE:
+            with suppress(EncodingTimeout):
+                return self._first_counterexample(small) or decision
+        return self._solve_with_instances(left, small) if decision.answer is Answer.UNKNOWN else decision
+
+    def _solve_quickly(self, query: SolverQuery) -> tuple[SolverDecision, list[SolverQuery]]:
+        """Run the quick rounds on each conjunct of the goal. Return the decision and the conjuncts left open."""
+        parts, attempts = self._induction.split(query), 0
+        if len(parts) > 1:  # most steps preserve most lemmas for a simple reason, and then one query is cheaper
+            whole = replace(query, negated_goal=any_of(part.negated_goal for part in parts))
+            if solve(self._variants(whole)[:1], replace(self.budget, last=1)).sat is Sat.UNSAT:
+                parts = []
+        for number, part in enumerate(parts):
+            reply = solve(self._variants(part), replace(self.budget, last=QUICK_ROUNDS))
+            attempts += reply.attempts
+            if reply.sat is not Sat.UNSAT:
+                return _to_decision(reply), parts[number:]
+        return SolverDecision(Answer.PROVED, attempts=attempts), []
 
     def _solve_with_instances(
-        self, query: SolverQuery, small: Iterator[tuple[SmallInstance, SolverQuery]]
+        self, parts: list[SolverQuery], small: Iterator[tuple[SmallInstance, SolverQuery]]
     ) -> SolverDecision:
         """Try the smallest instance, the query reduced to its unsat core, larger instances, then unlimited restarts."""
         needed: frozenset[str] | None = None
         for first in itertools.islice(small, 1):
-            failure = self._solve_instance(*first)
-            if failure:
+            if failure := self._solve_instance(*first):
                 return failure
-            needed = self._core(first[1])
-        variants = self._variants(query, needed)
-        again = solve(variants, replace(self.budget, first=QUICK_ROUNDS, last=CORE_ROUNDS))
-        if again.sat is Sat.UNSAT:
-            return _to_decision(again)
-        further = (failure for each in small if (failure := self._solve_instance(*each)))
-        return next(further, None) or _to_decision(solve(variants, replace(self.budget, first=CORE_ROUNDS)))
+            needed = self._core(first[1]) if len(parts[0].hinted or ()) <= 1 else None
+        for number, part in enumerate(parts):
+            variants, is_new = self._variants(part, needed), number > 0 or needed is not None
+            reply = solve(variants, replace(self.budget, first=0 if is_new else QUICK_ROUNDS, last=CORE_ROUNDS))
+            if reply.sat is not Sat.UNSAT and (failure := self._first_counterexample(small)):
+                return failure
+            if reply.sat is Sat.UNKNOWN:
+                reply = solve(variants, replace(self.budget, first=CORE_ROUNDS))
+            if reply.sat is not Sat.UNSAT:
+                return _to_decision(reply)
+        return SolverDecision(Answer.PROVED, attempts=len(parts))
+
+    def _first_counterexample(self, small: Iterator[tuple[SmallInstance, SolverQuery]]) -> SolverDecision | None:
+        return next(filter(None, itertools.starmap(self._solve_instance, small)), None)
 
     def _solve_instance(self, instance: SmallInstance, about: SolverQuery) -> SolverDecision | None:
         """Return a counterexample or None. An unknown result is reported only if the proof itself is bounded."""
@@ -181,12 +249,12 @@ class _Queries:
     def _core(self, about: SolverQuery) -> frozenset[str] | None:
         return minimal_core(about.hypotheses, [*about.facts, about.negated_goal], self.budget)
 
-    def _variants(self, query: SolverQuery, needed: frozenset[str] | None) -> list[list[Formula]]:
-        """Put the unsat core before the full query: fewer hypotheses need fewer quantifier instantiations."""
-        whole = self._add_order_axioms(query.formulas)
-        if needed is None or needed >= set(query.hypotheses):
+    def _variants(self, query: SolverQuery, needed: frozenset[str] | None = None) -> list[list[Formula]]:
+        """Put an unsat core or the hint before the full query: fewer hypotheses need fewer instantiations."""
+        whole, fewer = self._add_order_axioms(query.formulas), query.hinted if needed is None else needed
+        if fewer is None or fewer >= set(query.hypotheses):
             return [whole]
-        return [self._add_order_axioms(query.only(needed)), whole]
+        return [self._add_order_axioms(query.only(fewer)), whole]
 
     def _add_order_axioms(self, formulas: list[Formula]) -> list[Formula]:
         """Add the total-order axioms if integers are abstracted."""
@@ -221,14 +289,14 @@ class _PropertyQueries(_Queries):
             yield self._solve(query, same)
 
     def _step(self, move: Move, taken: Transition) -> SolverDecision:
+        if self._induction.context.free and self.tasks.is_impossible(move, taken, self.budget):
+            return SolverDecision(Answer.PROVED)
         query = self._induction.consecution(taken, self.claim, self.on_step)
         return SolverDecision(Answer.PROVED) if query is None else self._solve(query, self._instance_queries(move))
 
     def _instance_queries(self, move: Move) -> Iterator[tuple[SmallInstance, SolverQuery]]:
-        for instance in self.tasks.instances():
-            taken = instance.encode_move(move)
-            query = taken and instance.induction.consecution(taken, self.claim, self.on_step)
-            if query:
+        for instance, taken in self._instance_steps(move):
+            if query := instance.induction.consecution(taken, self.claim, self.on_step):
                 yield instance, query
 
 

@@ -34,11 +34,12 @@ def encode_property(property_: ir.Property, *states: SymbolicState) -> EncodedPr
 
 @dataclass(frozen=True)
 class Footprint:
-    """The read set of a property: field names, message classes, and whether it reads the fault state."""
+    """The read set of a property: field names, message classes, and whether it reads faults or queue positions."""
 
     fields: frozenset[str]
     messages: frozenset[type]
     faults: bool
+    positions: bool
 
     @staticmethod
     def of(program: ir.Program, property_: ir.Property) -> Footprint:
@@ -48,11 +49,14 @@ class Footprint:
         messages = (message for node in reads for sent in ir.parts(node.type) for message in ir.parts(sent))
         classes = frozenset(record.cls for message in messages for record in ir.variants(message))
         faults = any(isinstance(node, ir.IsDown) for node in walk_reachable(program, function))
-        return Footprint(fields_read(program, function), classes, faults)
+        positions = any(isinstance(node, ir.UnderWayAfter) for node in walk_reachable(program, function))
+        return Footprint(fields_read(program, function), classes, faults, positions)
 
     def is_same(self, one: SymbolicState, other: SymbolicState) -> bool:
         """Return whether nothing in the read set was assigned between two states."""
         if self.faults and one.faults is not other.faults:
+            return False
+        if self.positions and one.network is not other.network:
             return False
         if self.messages and not one.network.has_same_messages(other.network, self.messages):
             return False

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import suppress
+from contextlib import closing, suppress
 from dataclasses import dataclass, field, replace
 from functools import partial
 
@@ -30,11 +30,14 @@ from ...core.proof import Answer, Obligation, ObligationResult, Proof
 from ...runtime.pool import run_forked
 from .context import EncodingContext
 from .crosscheck import CrossCheck
+from .deadline import EncodingTimeout, encoding_limit
 from .induction import Induction
 from .instances import SmallInstance
-from .obligations import ObligationSolver, SolverDecision
+from .obligations import POSTPONED, ObligationSolver, SolverDecision
 from .quorums import require_quorums
 from .workers import DecisionEvent, ProgressEvent, decide_all
+
+ENCODING_TIMEOUT = "the time limit was reached while encoding the model"
 
 Progress = Callable[[int, int, Obligation], None]
 """Callback that receives the number of finished obligations, their total and a pending one."""
@@ -112,7 +115,11 @@ class Prover:
                 what = f"{self.program.name} has no parameter {name} that can be made unbounded"
                 raise ModelError("unknown-parameter", what, instead=suggest_names(name, names))
         free = dependent_parameters(self.program.cls, (*self.options.unbounded, *self.options.any))
-        return EncodingContext(self.program, dict(self.protocol.parameters), free)
+        context = EncodingContext(self.program, dict(self.protocol.parameters), free)
+        if context.any_clusters and self.options.k > 1:
+            what = "k-induction does not support a cluster of any size"
+            raise ModelError("no-symbolic-meaning", what, instead="omit --k, or prove the property for a fixed size")
+        return context
 
     def prove(self, invariants: Sequence[ir.Property], lemmas: Sequence[ir.Property]) -> Proof:
         """Prove invariants using lemmas. Raises: `ModelError` if there is no initial state."""
@@ -156,11 +163,13 @@ class Prover:
         """Compare the encoding with the reference engine; return on how many transitions. Raises: `SelfCheckFailed`."""
 
         def work() -> Iterator[int]:
-            induction = Induction(replace(self.context(), free=frozenset()), self._established(proof))
-            comparison = CrossCheck(SmallInstance(self.protocol, induction))
+            general = self.context()
+            context = replace(general, free=frozenset(), sparse=bool(general.free))
+            comparison = CrossCheck(SmallInstance(self.protocol, Induction(context, self._established(proof))))
             checks: list[Callable[[], None]] = [partial(comparison.check_reference, *t) for t in transitions]
             for compare in (*checks, comparison.check_encoding):
-                with suppress(ModelError):  # the bounded instance of an unbounded proof can be too large to encode
+                # The bounded instance of an unbounded proof can be too large to encode.
+                with suppress(ModelError, EncodingTimeout), encoding_limit(self.options.time_limit):
                     compare()
             yield comparison.count
 
@@ -173,21 +182,47 @@ class Prover:
 
         def events() -> Iterator[Event]:
             try:
-                initial = [] if tasks.induction.initial_failure().negated_goal is False else [""]
-                work = tuple(Obligation("execution", "", title) for title in (*initial, *tasks.moves))
+                with encoding_limit(self.options.time_limit):
+                    initial = [] if tasks.induction.initial_failure().negated_goal is False else [""]
+                    work = tuple(Obligation("execution", "", title) for title in (*initial, *tasks.moves))
+                    if work:
+                        tasks.induction.prepare()
             except ModelError as error:  # in a history method that the induction could leave out
-                unknown = SolverDecision(Answer.UNKNOWN, reason=f"{error.what}, at {error.place}")
-                yield DecisionEvent(Obligation("execution", "", "history"), unknown)
+                yield _undecided(Obligation("execution", "", "history"), f"{error.what}, at {error.place}")
+                return
+            except EncodingTimeout:
+                yield _undecided(Obligation("execution", "", "a step"), ENCODING_TIMEOUT)
                 return
             yield ProofPlan(work, tuple(p.name for p in assumed))
-            if work:
-                tasks.induction.prepare()
-                yield from decide_all(tasks.decide, work, self.options.jobs)
+            yield from self._decide(lambda obligation, quick: tasks.decide(obligation, quick=quick), work)
 
         collector = _ProofCollector(self)
         for event in run_forked(events, collector.heartbeat):
             collector.record(event)
         return collector.in_order
+
+    def _decide(
+        self, decide: Callable[[Obligation, bool], SolverDecision], work: Sequence[Obligation]
+    ) -> Iterator[Event]:
+        """Give every obligation a short try, and the hard ones more time only as long as none has failed."""
+        hard, is_refuted = list[DecisionEvent](), False
+        for event in decide_all(lambda obligation: decide(obligation, True), work, self.options.jobs):
+            if isinstance(event, DecisionEvent) and event.decision.reason == POSTPONED:
+                hard.append(event)
+                continue
+            is_refuted |= isinstance(event, DecisionEvent) and bool(event.decision.states)
+            yield event
+        waiting = {event.obligation: event for event in sorted(hard, key=lambda event: work.index(event.obligation))}
+        events = decide_all(lambda obligation: decide(obligation, False), list(waiting), self.options.jobs)
+        with closing(events):
+            while not is_refuted and (later := next(events, None)):
+                if isinstance(later, ProgressEvent):
+                    yield later._replace(done=len(work) - len(waiting), total=len(work))
+                    continue
+                spent = waiting.pop(later.obligation).decision.seconds
+                is_refuted = bool(later.decision.states)
+                yield later._replace(decision=replace(later.decision, seconds=later.decision.seconds + spent))
+        yield from waiting.values()
 
     def _established(self, proof: Proof) -> tuple[ir.Property, ...]:
         proved = self.find_properties((*proof.lemmas, *proof.invariants))
@@ -206,39 +241,55 @@ class Prover:
     def _events(
         self, context: EncodingContext, invariants: Sequence[ir.Property], lemmas: Sequence[ir.Property]
     ) -> Iterator[Event]:
-        """Solve the obligations and yield events. Invariants that the lemmas imply need no induction."""
+        """Solve the obligations and yield events. If encoding takes too long, the proof is undecided."""
+        try:
+            yield from self._solve(context, invariants, lemmas)
+        except EncodingTimeout:
+            yield from (_undecided(Obligation("consecution", p.name, "a step"), ENCODING_TIMEOUT) for p in invariants)
+
+    def _solve(
+        self, context: EncodingContext, invariants: Sequence[ir.Property], lemmas: Sequence[ir.Property]
+    ) -> Iterator[Event]:
+        """Yield the events of a proof. Properties that follow from lemmas need no induction."""
         on_states = [p for p in invariants if p not in self.program.step_invariants and p not in lemmas]
         # Use k = 1, so that the implication also covers states without successors.
         alone = self._tasks(context, lemmas, invariants, k=1)
-        induced = list(lemmas)
-        for property_ in on_states:
-            implied = Obligation("implication", property_.name)
-            decision = alone.decide(implied, property_) if lemmas else SolverDecision(Answer.UNKNOWN)
-            if decision.answer is Answer.PROVED:
-                yield DecisionEvent(implied, decision)
-            else:
-                induced.append(property_)
+        with encoding_limit(self.options.time_limit):
+            alone.induction.prepare()
+
+        def derive(obligation: Obligation) -> SolverDecision:
+            property_ = self.properties[obligation.property]
+            return alone.derive(property_) if property_ in lemmas else alone.decide(obligation, property_, quick=True)
+
+        tried = [*(p for p in lemmas if p.premises), *(on_states if lemmas else ())]
+        implied = set[str]()
+        for event in decide_all(derive, [Obligation("implication", p.name) for p in tried], self.options.jobs):
+            if isinstance(event, DecisionEvent) and event.decision.answer is Answer.PROVED:
+                implied.add(event.obligation.property)
+                yield event
+        assumed = [*lemmas, *(p for p in on_states if p.name not in implied)]
+        is_same = self.options.k == 1 and len(assumed) == len(lemmas)  # then the hypothesis is already encoded
+        tasks = alone if is_same else self._tasks(context, assumed, invariants, self.options.k)
         steps = [p for p in invariants if p in self.program.step_invariants]
-        is_same = self.options.k == 1 and len(induced) == len(lemmas)  # then the hypothesis is already encoded
-        tasks = alone if is_same else self._tasks(context, induced, invariants, self.options.k)
-        yield from self._by_induction(tasks, induced, steps)
+        yield from self._by_induction(tasks, [p for p in assumed if p.name not in implied], steps)
 
     def _by_induction(
         self, tasks: ObligationSolver, induced: Sequence[ir.Property], steps: Sequence[ir.Property]
     ) -> Iterator[Event]:
         # The inductive step does not cover the first k - 1 steps, so step invariants need a base case.
         first = [*induced, *steps] if self.options.k > 1 else induced
-        work = (*_initiations(first), *_consecutions(tasks, [*induced, *steps]))
+        with encoding_limit(self.options.time_limit):
+            work = (*_initiations(first), *_consecutions(tasks, [*induced, *steps]))
+            tasks.require_states()
+            tasks.induction.prepare()
         weakened = tuple(f"{place}: {place.source().strip()}" for place in tasks.weakened)
-        yield ProofPlan(work, tuple(p.name for p in induced), weakened)
+        yield ProofPlan(work, tuple(p.name for p in tasks.induction.assumed), weakened)
 
-        def decide(obligation: Obligation) -> SolverDecision:
+        def decide(obligation: Obligation, quick: bool) -> SolverDecision:
             property_ = self.properties[obligation.property]
-            return tasks.decide(obligation, property_, property_ in steps)
+            return tasks.decide(obligation, property_, property_ in steps, quick)
 
-        tasks.require_states()
-        tasks.induction.prepare()
-        yield from decide_all(decide, work, self.options.jobs)
+        yield from self._decide(decide, work)
 
     def _tasks(
         self, context: EncodingContext, assumed: Sequence[ir.Property], others: Sequence[ir.Property], k: int
@@ -300,7 +351,11 @@ class _ProofCollector:
     def in_order(self) -> tuple[ObligationResult, ...]:
         """The outcomes in plan order, regardless of completion order."""
         place = {obligation: number for number, obligation in enumerate(self.plan.work)}
-        return tuple(sorted(self.outcomes, key=lambda outcome: place.get(outcome.obligation, -1)))
+        return tuple(sorted(self.outcomes, key=lambda each: (place.get(each.obligation, -1), each.obligation.property)))
+
+
+def _undecided(obligation: Obligation, reason: str) -> DecisionEvent:
+    return DecisionEvent(obligation, SolverDecision(Answer.UNKNOWN, reason=reason))
 
 
 def _initiations(properties: Sequence[ir.Property]) -> list[Obligation]:

@@ -32,23 +32,34 @@ def as_quorum(f: SymbolicFrame, function: ir.Function, some: v.Set) -> Formula:
     Losa, Sagiv and Shoham, "Paxos made EPR", OOPSLA 2017, section 4.1. Each `@quorum` method has its own sort, because
     quorums of different methods need not intersect.
     """
-    quorum = z3.FreshConst(_quorum_sort(function), "quorum")
-    member = z3.FreshConst(f.context.sort(member_type(function)), "member")
-    inside = implies(belongs(f.context, function, member, quorum), contains(some, member))
-    return exists([quorum], forall([member], inside))
+    return _contains_quorum(_membership(function.name, f.context.sort(member_type(function))), some)
 
 
-def intersection(context: EncodingContext, function: ir.Function) -> Formula:
-    """Encode that any two quorums intersect."""
-    one, other = z3.Consts("one other", _quorum_sort(function))
-    shared = z3.Const("shared", context.sort(member_type(function)))
-    both = conj(belongs(context, function, shared, one), belongs(context, function, shared, other))
-    return forall([one, other], exists([shared], both))
+def as_majority(cluster: str, some: v.Set) -> Formula:
+    """Encode that a set contains a majority of a cluster of any size."""
+    return _contains_quorum(_membership(cluster, z3.DeclareSort(cluster)), some)
+
+
+def _membership(name: str, members: z3.SortRef) -> z3.FuncDeclRef:
+    """Return the relation between members and the quorums of one quorum system."""
+    return z3.Function("in", members, z3.DeclareSort(f"Quorum of {name}"), z3.BoolSort())
+
+
+def _contains_quorum(belongs: z3.FuncDeclRef, some: v.Set) -> Formula:
+    member, quorum = z3.FreshConst(belongs.domain(0), "member"), z3.FreshConst(belongs.domain(1), "quorum")
+    return exists([quorum], forall([member], implies(belongs(member, quorum), contains(some, member))))
+
+
+def _intersection(belongs: z3.FuncDeclRef) -> Formula:
+    (one, other), shared = z3.Consts("one other", belongs.domain(1)), z3.Const("shared", belongs.domain(0))
+    return forall([one, other], exists([shared], conj(belongs(shared, one), belongs(shared, other))))
 
 
 def axioms(context: EncodingContext) -> list[Formula]:
-    """Return the intersection axiom of each abstracted `@quorum` method."""
-    return [intersection(context, function) for function in quorum_methods(context)]
+    """Return the axiom that any two quorums intersect, for each abstracted `@quorum` method and cluster."""
+    methods = [_membership(each.name, context.sort(member_type(each))) for each in quorum_methods(context)]
+    clusters = [_membership(name, z3.DeclareSort(name)) for name in sorted(context.any_clusters)]
+    return [_intersection(belongs) for belongs in (*methods, *clusters)]
 
 
 def quorum_methods(context: EncodingContext) -> list[ir.Function]:
@@ -63,17 +74,6 @@ def member_type(function: ir.Function) -> t.SymbolT:
     assert isinstance(set_, t.SetT)
     assert isinstance(set_.item, t.SymbolT)
     return set_.item
-
-
-def _quorum_sort(function: ir.Function) -> z3.SortRef:
-    return z3.DeclareSort(f"Quorum of {function.name}")
-
-
-def belongs(context: EncodingContext, function: ir.Function, member: z3.ExprRef, quorum: z3.ExprRef) -> z3.BoolRef:
-    """Encode that `member` is in `quorum`."""
-    relation = z3.Function("in", context.sort(member_type(function)), _quorum_sort(function), z3.BoolSort())
-    result: z3.BoolRef = relation(member, quorum)
-    return result
 
 
 MAX_TESTED_MEMBERS = 6

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import operator
 from collections.abc import Callable
+from dataclasses import replace
 from functools import partial
 from itertools import product
 from types import MappingProxyType
@@ -11,11 +12,11 @@ from typing import Any
 
 import z3
 
-from ....models.language import Place, Process, rank
+from ....models.language import ModelError, Place, Process, Ref, rank
 from ... import ir
 from ...ir import types as t
 from ...ir.variables import variable_key
-from . import order
+from . import counting, groups, order
 from . import values as v
 from .algebra import (
     WidenedLift,
@@ -28,6 +29,7 @@ from .algebra import (
     int_less,
     is_set,
     merge_values,
+    set_items,
     subset,
 )
 from .frame import SymbolicFrame, unsupported_error
@@ -48,11 +50,13 @@ def _read_field(f: SymbolicFrame, e: ir.ReadField) -> Value:
     owner = f.value(e.owner)
     if isinstance(owner, SymbolicState):
         return owner.shared[e.name]
-    return per_process(owner, lambda actor: actor.state.processes[actor.ref.constant][e.name])
+    return per_process(owner, lambda actor: groups.read_field(actor, e.name))
 
 
 def per_process(actor: v.SymProcess, function: Callable[[v.SymProcess], Value]) -> Value:
     """Apply `function` to each process that `actor` may be, and merge the results."""
+    if not isinstance(actor.ref, v.Cases):
+        return function(actor)
     found: Value = None
     for ref, guard in actor.ref.of.items():
         result = function(v.SymProcess(actor.state, v.constant(ref)))
@@ -61,6 +65,8 @@ def per_process(actor: v.SymProcess, function: Callable[[v.SymProcess], Value]) 
 
 
 def _parameter(f: SymbolicFrame, e: ir.Parameter) -> Value:
+    if e.name in f.context.any_clusters:
+        return v.SymCount(counting.TOTAL, e.name, None)
     if e.name in f.context.free:
         raise unsupported_error(
             e.place,
@@ -74,12 +80,16 @@ def _parameter(f: SymbolicFrame, e: ir.Parameter) -> Value:
 
 def _peers(f: SymbolicFrame, e: ir.Peers) -> Value:
     actor = f.value(e.owner)
-    cluster = f.context.cluster(next(iter(actor.ref.of)).cluster)
+    if not isinstance(actor.ref, v.Cases):
+        return groups.peers(actor.ref)
+    cluster = f.context.cluster(groups.cluster_of(actor))
     return v.SymBitSet({ref: neg(actor.ref.of.get(ref, False)) for ref in cluster}, v.constant)
 
 
 def _processes(f: SymbolicFrame, e: ir.Processes) -> Value:
     state = f.value(e.owner)
+    if f.context.any_clusters.intersection(e.clusters):
+        return v.SymGroup((state,), e.clusters)
     refs = [ref for cluster in e.clusters for ref in f.context.cluster(cluster)]
     actors = tuple(v.SymProcess(state, v.constant(ref)) for ref in refs)
     return v.SymSequence(v.constant(len(actors)), actors)
@@ -87,6 +97,14 @@ def _processes(f: SymbolicFrame, e: ir.Processes) -> Value:
 
 def _process_at(f: SymbolicFrame, e: ir.ProcessAt) -> Value:
     processes, ref = f.value(e.processes), f.value(e.ref)
+    if isinstance(processes, v.SymGroup):
+        f.fail_unless(groups.is_in(ref, processes.clusters))
+        if groups.is_in(ref, processes.clusters) is not True:
+            ref = groups.identity(f.context, f.context.cluster(processes.clusters[0])[0])
+        return v.SymProcess(processes.states[0], ref)
+    if not isinstance(ref, v.Cases):
+        f.fail_unless(False)
+        return processes.items[0]
     present = [actor.ref.constant for actor in processes.items]
     f.fail_unless(ref.where(lambda each: each in present))
     kept = v.cases((each, guard) for each, guard in ref.of.items() if each in present)
@@ -104,7 +122,7 @@ def _call(f: SymbolicFrame, e: ir.Call) -> Value:
         return f.call(e.functions[0], owner, arguments)
 
     def call(actor: v.SymProcess) -> Value:
-        with f.under(owner.ref.of[actor.ref.constant]):
+        with f.under(equal(owner.ref, actor.ref)):
             return f.call(_function(f, e, actor), actor, arguments)
 
     return per_process(owner, call)
@@ -120,9 +138,7 @@ def _function(f: SymbolicFrame, e: ir.Call, actor: v.SymProcess) -> str:
     classes = e.owner.type.classes if isinstance(e.owner.type, t.ProcessT) else ()
     if len(e.functions) == 1:
         return e.functions[0]
-    ref = actor.ref.constant
-    assert ref is not None
-    return e.functions[classes.index(f.context.class_of(ref).type.classes[0])]
+    return e.functions[classes.index(f.context.class_of(Ref(groups.cluster_of(actor), 0)).type.classes[0])]
 
 
 def _logic(f: SymbolicFrame, e: ir.Logic) -> Formula:
@@ -166,7 +182,13 @@ _DIVISIONS = (ir.ArithmeticOp.DIVIDE, ir.ArithmeticOp.REMAINDER)
 
 
 def _arithmetic(f: SymbolicFrame, e: ir.Arithmetic) -> Value:
-    left, right = require_countable(f.value(e.left), e.place), require_countable(f.value(e.right), e.place)
+    left, right = f.value(e.left), f.value(e.right)
+    if counting.is_count(left) or counting.is_count(right):
+        if e.op in _DIVISIONS and not (isinstance(right, v.Cases) and (right.constant or 0) > 0):
+            raise unsupported_error(e.place, "the size of a cluster of any size needs a constant, positive divisor")
+        one, other, count = counting.operands(left, right, e.place)
+        return replace(count, term=_ON_TERMS[e.op](one, other))
+    left, right = require_countable(f, left, e.place), require_countable(f, right, e.place)
     if order.is_ordered(left) or order.is_ordered(right):
         raise unsupported_error(
             e.place,
@@ -184,6 +206,10 @@ def apply_arithmetic(op: ir.ArithmeticOp, left: Value, right: Value) -> Value:
     if isinstance(left, v.Cases) and isinstance(right, v.Cases):
         pairs = product(left.of.items(), right.of.items())
         return v.cases((_OPERATORS[op](a, b), conj(g, h)) for (a, g), (b, h) in pairs)
+    if op in (ir.ArithmeticOp.ADD, ir.ArithmeticOp.SUBTRACT) and isinstance(right, v.Cases) and right.constant == 0:
+        return left
+    if op is ir.ArithmeticOp.ADD and isinstance(left, v.Cases) and left.constant == 0:
+        return right
     return _ON_TERMS[op](v.to_term(left), v.to_term(right))
 
 
@@ -198,16 +224,27 @@ def _divisor(f: SymbolicFrame, divided: Value, value: Value, place: Place) -> Va
     raise unsupported_error(place, "division with an unbounded operand needs a bounded, positive divisor")
 
 
-def require_countable(value: Value, place: Place) -> Value:
-    """Return a value for storage or arithmetic. Raises: `ModelError` if it is the size of an unbounded set."""
-    if isinstance(value, v.SymCardinality):
-        raise unsupported_error(
-            place,
-            "cannot compute the size of an unbounded set",
-            because="the set is encoded as a predicate, which has no cardinality",
-            instead="compare its length with a constant of at most 3, or use a @quorum method",
-        )
+def require_countable(f: SymbolicFrame, value: Value, place: Place) -> Value:
+    """Return a value for storage or arithmetic. A history method gets any natural number as an unbounded size.
+
+    Raises: `ModelError` if it is the size of an unbounded set anywhere else.
+    """
+    if isinstance(value, v.SymCardinality) and f.effects.in_history:
+        size = f.skolem("size")
+        f.define(neg(int_less(size, v.constant(0))))
+        return size
+    if isinstance(value, v.SymCardinality | v.SymCount):
+        raise _uncountable_error(place)
     return value
+
+
+def _uncountable_error(place: Place) -> ModelError:
+    return unsupported_error(
+        place,
+        "cannot compute the size of an unbounded set",
+        because="the set is encoded as a predicate, which has no cardinality",
+        instead="compare its length with a constant of at most 3, or use a @quorum method",
+    )
 
 
 def plus(value: Value, more: int) -> Value:
@@ -216,16 +253,17 @@ def plus(value: Value, more: int) -> Value:
 
 
 def _absolute(f: SymbolicFrame, e: ir.Absolute) -> Value:
-    value = require_countable(f.value(e.value), e.place)
+    value = require_countable(f, f.value(e.value), e.place)
     return value.map(abs) if isinstance(value, v.Cases) else z3.If(value < 0, -value, value)
 
 
-_NEVER_COMPARED = (v.SymEntryList, v.SymRange, v.SymTotalMap)
+_NEVER_COMPARED = (v.SymEntryList, v.SymRange, v.SymTotalMap, v.SymGroup)
+_SIZES = (v.SymCardinality, v.SymCount)
 
 
 def _equal(f: SymbolicFrame, e: ir.Equal) -> Formula:
     left, right = f.value(e.left), f.value(e.right)
-    if isinstance(left, v.SymCardinality) or isinstance(right, v.SymCardinality):
+    if isinstance(left, _SIZES) or isinstance(right, _SIZES):
         return conj(_size_at_most(left, right, e.place), _size_at_most(right, left, e.place))
     if isinstance(left, _NEVER_COMPARED) or isinstance(right, _NEVER_COMPARED):
         raise unsupported_error(e.place, "cannot compare unbounded maps or ranges", instead="compare their items")
@@ -237,7 +275,7 @@ def _order(f: SymbolicFrame, e: ir.Order) -> Formula:
     if e.op in (ir.OrderOp.GREATER, ir.OrderOp.GREATER_EQUAL):
         left, right = right, left
     strict = e.op in (ir.OrderOp.LESS, ir.OrderOp.GREATER)
-    if isinstance(left, v.SymCardinality) or isinstance(right, v.SymCardinality):
+    if isinstance(left, _SIZES) or isinstance(right, _SIZES):
         return neg(_size_at_most(right, left, e.place)) if strict else _size_at_most(left, right, e.place)
     return less(left, right) if strict else at_most(left, right)
 
@@ -301,20 +339,21 @@ def at_most(one: Value, other: Value) -> Formula:
 
 def _size_at_most(one: Value, other: Value, place: Place) -> Formula:
     """Encode `one <= other`, where one side is the size of an unbounded set."""
+    if isinstance(one, v.SymCount) or isinstance(other, v.SymCount):
+        return neg(counting.count_less(other, one, place))
     size, limit = (one, other) if isinstance(one, v.SymCardinality) else (other, one)
     known = limit.constant if isinstance(limit, v.Cases) else None
     if known is None or known > 3:
-        require_countable(size, place)
-        raise unsupported_error(place, "the size of an unbounded set can be compared only with a constant of at most 3")
+        raise _uncountable_error(place)
     return _has_at_most(size.of, known) if size is one else neg(_has_at_most(size.of, known - 1))
 
 
-def _has_at_most(set_: v.SymPredicateSet, most: int) -> Formula:
+def _has_at_most(set_: v.Set, most: int) -> Formula:
     """Encode that any `most + 1` members include two equal ones."""
     if most < 0:
         return False
     parts = []
-    for elements in product(*[list(set_.elements()) for _ in range(most + 1)]):
+    for elements in product(*[list(set_items(set_)) for _ in range(most + 1)]):
         # Each factor of the product is enumerated separately, so it has its own bound variables.
         pairs = [(a, b) for i, a in enumerate(elements) for b in elements[:i]]
         same = any_of(equal(a.item, b.item) for a, b in pairs)
@@ -434,7 +473,7 @@ def _replace(f: SymbolicFrame, e: ir.Replace) -> Value:
 
 
 def _product(f: SymbolicFrame, e: ir.MakeTuple | ir.MakeRecord) -> Value:
-    return v.SymTuple(tuple(require_countable(f.value(item), item.place) for item in e.items))
+    return v.SymTuple(tuple(require_countable(f, f.value(item), item.place) for item in e.items))
 
 
 def _nth(f: SymbolicFrame, e: ir.Nth) -> Value:
@@ -447,6 +486,13 @@ def _nth(f: SymbolicFrame, e: ir.Nth) -> Value:
     if not isinstance(index, v.Cases):
         raise unsupported_error(e.place, "the index passed to nth() must be bounded")
     return index.map(e.type.cls.nth)
+
+
+def _rank(f: SymbolicFrame, e: ir.Rank) -> Value:
+    ref = f.value(e.ref)
+    if not isinstance(ref, v.Cases):
+        raise unsupported_error(e.place, "cannot take the rank of a process in a cluster of any size")
+    return ref.map(rank)
 
 
 def _not(f: SymbolicFrame, e: ir.Not) -> Formula:
@@ -476,7 +522,7 @@ SCALARS: MappingProxyType[type[ir.Expr], Callable[[SymbolicFrame, Any], Value]] 
         ir.Widen: lambda f, e: widen_value(f.value(e.value), e.value.type, e.type),
         ir.Recast: _recast,
         ir.IsInstance: lambda f, e: is_one_of(split_variants(f.value(e.value), e.value.type), e.classes),
-        ir.Rank: lambda f, e: f.value(e.ref).map(rank),
+        ir.Rank: _rank,
         ir.Nth: _nth,
         ir.MakeTuple: _product,
         ir.MakeRecord: _product,

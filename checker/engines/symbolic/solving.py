@@ -18,11 +18,16 @@ import z3
 from .logic import Formula, as_term
 
 BASE_RLIMIT = 3_000_000
-"""Resource limit of the first attempts, about half a second."""
+"""Resource limit of the first restarts, a few seconds at most."""
 
-CONFIGURATIONS: tuple[Mapping[str, Any], ...] = ({}, {"smt.mbqi.force_template": 0})
-"""Quantifier instantiation settings, tried in turn."""
+QUICK_RLIMITS = (150_000, 600_000, 2_400_000)
+"""Resource limits of the rounds before the restarts. They decide nearly all queries."""
 
+_FLATTENED = {"smt.pull_nested_quantifiers": True}
+"""Merges nested quantifiers, so that one trigger must match all their variables and far fewer instances arise."""
+
+CONFIGURATIONS: tuple[Mapping[str, Any], ...] = (_FLATTENED, {}, {"smt.mbqi.force_template": 0})
+"""Quantifier instantiation settings. The quick rounds use the first, and the restarts each in turn."""
 
 CORE_SECONDS = 5.0
 """Time limit for one unsat core query."""
@@ -61,41 +66,46 @@ def solve(variants: Sequence[Sequence[Formula]], budget: SolverBudget) -> Solver
 
     The other variants are subsets of it, so only their unsat results are conclusive.
     """
-    reason, attempts = "", 0
-    for attempts, (formulas, configuration, seed, units) in enumerate(_schedule(variants, budget), 1):
-        whole = formulas is variants[-1]
-        reply = _attempt(formulas, configuration, seed, units, budget.deadline)
-        if reply.sat is Sat.UNSAT or (reply.sat is Sat.SAT and whole):
+    reason, attempts, hopeless = "", 0, set[int]()
+    for number, configuration, seed, units in _schedule(len(variants), budget):
+        if number in hopeless:
+            continue
+        attempts += 1
+        reply = _attempt(variants[number], configuration, seed, units, budget.deadline)
+        if reply.sat is Sat.UNSAT or (reply.sat is Sat.SAT and number == len(variants) - 1):
             return SolverResult(reply.sat, attempts, "", reply.model)
+        if reply.sat is Sat.SAT:
+            hopeless.add(number)
         reason = reply.reason or reason
         if budget.deadline is not None and time.monotonic() >= budget.deadline:
             break
     return SolverResult(Sat.UNKNOWN, attempts, reason or "timeout")
 
 
-def _schedule(
-    variants: Sequence[Sequence[Formula]], budget: SolverBudget
-) -> Iterator[tuple[Sequence[Formula], Mapping[str, Any], int, int]]:
-    """Yield the formulas, configuration, seed and resource limit of each attempt."""
+def _schedule(variants: int, budget: SolverBudget) -> Iterator[tuple[int, Mapping[str, Any], int, int]]:
+    """Yield the variant, configuration, seed and resource limit of each attempt."""
     for turn in itertools.count(budget.first) if budget.last is None else range(budget.first, budget.last):
-        for number, configuration in enumerate(CONFIGURATIONS):
-            # The smallest variant is usually the fastest, but may lack a necessary hypothesis.
-            for formulas in variants if number == 0 else variants[:1]:
-                yield formulas, configuration, budget.seed + turn, BASE_RLIMIT * 2 ** (turn // 2)
+        restart = turn - len(QUICK_RLIMITS)
+        units = QUICK_RLIMITS[turn] if restart < 0 else BASE_RLIMIT * 2 ** (restart // 2)
+        others = () if restart < 0 else (CONFIGURATIONS[1 + restart % (len(CONFIGURATIONS) - 1)],)
+        for configuration in (CONFIGURATIONS[0], *others):
+            yield from ((number, configuration, budget.seed + turn, units) for number in range(variants))
 
 
 def _attempt(
     formulas: Sequence[Formula], configuration: Mapping[str, Any], seed: int, units: int, deadline: float | None
 ) -> SolverResult:
-    # The default solver can exhaust its limit simplifying a large step, so only every other attempt uses it.
-    solver = z3.Solver() if configuration else z3.SimpleSolver()
+    # The default solver can exhaust its limit simplifying a large step, so only the last configuration uses it.
+    solver = z3.Solver() if configuration is CONFIGURATIONS[-1] else z3.SimpleSolver()
     solver.set("rlimit", units)
     solver.set("smt.random_seed", seed)
     for name, value in configuration.items():
         solver.set(name, value)
     _set_timeout(solver, deadline)
     for formula in formulas:
-        solver.add(as_term(formula))
+        if formula is not True:
+            term = as_term(formula)
+            z3.Z3_solver_assert(solver.ctx.ref(), solver.solver, term.ast)  # `add` would check the sort again
     return _check(solver)
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from types import MappingProxyType
 from typing import Any
 
@@ -12,11 +12,12 @@ from ....models.language import ModelError
 from ... import ir
 from ...ir.variables import variable_key
 from . import values as v
+from .algebra import set_items
 from .collections import COLLECTIONS, iterate_items, normalize_set
 from .comprehensions import COMPREHENSIONS
 from .faults import encode_is_down
 from .frame import Effects, GuardedSend, SymbolicFrame, unsupported_error
-from .logic import Formula, all_of, conj, disj, implies
+from .logic import Formula, all_of, conj, disj, implies, neg
 from .maps import MAPS, check_keys, normalize_map
 from .scalars import SCALARS, require_countable, widen_value
 from .symbolic_state import SymbolicState
@@ -34,7 +35,7 @@ def _assign(f: SymbolicFrame, s: ir.Assign) -> None:
         whole = widen_value(value, expr.type, target.type)
         if isinstance(target, ir.ToField):
             into, key = f.fields, target.name
-            whole = normalize_map(f.context, target.type, require_countable(whole, s.place))
+            whole = normalize_map(f.context, target.type, require_countable(f, whole, s.place))
             check_keys(f, whole, value)
         into[key] = normalize_set(f.context, target.type, whole)
 
@@ -68,14 +69,15 @@ def _assert(f: SymbolicFrame, s: ir.Assert) -> None:
 def _send(f: SymbolicFrame, s: ir.Send) -> None:
     to, message = f.value(s.to), f.value(s.message)
     assert isinstance(s.message.type, ir.RecordT)
-    f.effects.sends.append(GuardedSend(all_of(f.path), to, s.message.type, message))
+    f.effects.sends.append(GuardedSend(all_of(f.path), to, s.message.type, message, f.variables))
 
 
 def _broadcast(f: SymbolicFrame, s: ir.Broadcast) -> None:
     to, message = f.value(s.to), f.value(s.message)
     assert isinstance(s.message.type, ir.RecordT)
-    for ref, guard in to.of.items():
-        f.effects.sends.append(GuardedSend(conj(*f.path, guard), v.constant(ref), s.message.type, message))
+    for each in set_items(to):
+        variables = (*f.variables, *each.variables)
+        f.effects.sends.append(GuardedSend(conj(*f.path, each.guard), each.item, s.message.type, message, variables))
 
 
 def _disconnect(f: SymbolicFrame, s: ir.Disconnect) -> None:
@@ -84,7 +86,11 @@ def _disconnect(f: SymbolicFrame, s: ir.Disconnect) -> None:
 
 def _if(f: SymbolicFrame, s: ir.If) -> None:
     outer = set(f.locals)
-    f.fork(f.value(s.test), lambda: f.block(s.then), lambda: f.block(s.other))
+    test = f.value(s.test)
+    # A history method runs after every step. Fields that it provably leaves alone need no proof obligations.
+    if f.effects.in_history and f.context.free and not isinstance(test, bool):
+        test = _is_feasible(conj(f.effects.enabled, neg(f.effects.failed), *f.path, test)) and test
+    f.fork(test, lambda: f.block(s.then), lambda: f.block(s.other))
     if not s.other:
         _end_scope(f, outer)
 
@@ -97,10 +103,36 @@ def _end_scope(f: SymbolicFrame, outer: set[str]) -> None:
 
 def _for(f: SymbolicFrame, s: ir.For) -> None:
     elements = list(iterate_items(f, f.value(s.iterable), s.iterable.type))
-    if any(element.variables for element in elements):
-        raise unsupported_error(s.place, "cannot unroll a loop over an unbounded collection")
-    _loop(f, s, elements)
+    if not any(element.variables for element in elements):
+        _loop(f, s, elements)
+    else:
+        for element in elements:
+            _run_independently(f, s, element)
     f.broken = False
+
+
+def _run_independently(f: SymbolicFrame, s: ir.For, element: v.GuardedItem) -> None:
+    """Execute unboundedly many iterations at once. Raises: `ModelError` if they do anything but send messages."""
+    fields, enabled, cut_off = dict(f.fields), f.effects.enabled, len(f.effects.cut_off)
+    inner = f.inner(element)
+    _run_iteration(inner, s, element.item)
+    leaves = inner.broken is not False or inner.returned is not False
+    acts = f.effects.enabled is not enabled or len(f.effects.cut_off) != cut_off
+    if leaves or acts or not _is_same(fields, f.fields) or not _is_same(f.locals, inner.locals):
+        raise _unbounded_loop_error(s)
+
+
+def _is_same(before: Mapping[str, Value], after: Mapping[str, Value]) -> bool:
+    return all(after[name] is value for name, value in before.items())
+
+
+def _unbounded_loop_error(s: ir.For) -> ModelError:
+    return unsupported_error(
+        s.place,
+        "cannot unroll a loop over an unbounded collection",
+        because="such a loop may only send messages",
+        instead="compute the result with a comprehension, or keep the bound",
+    )
 
 
 def _loop(f: SymbolicFrame, s: ir.For, elements: Sequence[v.GuardedItem]) -> None:

@@ -2,12 +2,18 @@
 
 from __future__ import annotations
 
+from typing import Any
+
+import z3
+
+from ....models.language import Ref
 from ... import ir
 from . import faults, networks
 from .collections import normalize_set
 from .context import EncodingContext
 from .frame import Effects, SymbolicFrame
 from .fresh import VariableFactory
+from .groups import GroupFields, actor_fields
 from .maps import normalize_map
 from .scalars import widen_value
 from .statements import EXPRESSIONS, STATEMENTS
@@ -17,14 +23,15 @@ from .values import Value
 
 def default_state(context: EncodingContext) -> SymbolicState:
     """Return the state before initialisation, in which every field has its default."""
-    program = context.program
-    return SymbolicState(
-        context,
-        _defaults(context, program.shared),
-        {ref: _defaults(context, context.class_of(ref).fields) for ref in context.refs},
-        networks.empty(context),
-        faults.initial_states(context),
-    )
+    faults.require_supported(context)
+    processes = {ref: _defaults(context, context.class_of(ref).fields) for ref in context.refs}
+    groups = {ref.cluster: _uniform(fields) for ref, fields in processes.items() if ref.cluster in context.any_clusters}
+    shared = _defaults(context, context.program.shared)
+    return SymbolicState(context, shared, processes, networks.empty(context), faults.initial_states(context), groups)
+
+
+def _uniform(fields: Fields) -> GroupFields:
+    return GroupFields(lambda name, process: fields[name])
 
 
 def _defaults(context: EncodingContext, fields: tuple[ir.Field, ...]) -> Fields:
@@ -41,13 +48,26 @@ def default(context: EncodingContext, field: ir.Field) -> Value:
 
 def arbitrary_state(context: EncodingContext, source: VariableFactory, name: str = "") -> SymbolicState:
     """Return an arbitrary state whose fields are within their domains."""
-    return SymbolicState(
-        context,
-        _arbitrary_fields(source, context.program.shared, name),
-        {ref: _arbitrary_fields(source, context.class_of(ref).fields, f"{name}{ref!r}.") for ref in context.refs},
-        networks.arbitrary(context, source, name),
-        faults.arbitrary_states(context, source, name),
-    )
+    faults.require_supported(context)
+    shared = _arbitrary_fields(source, context.program.shared, name)
+    groups = {
+        ref.cluster: _arbitrary_group(source, ref, name) for ref in context.refs if ref.cluster in context.any_clusters
+    }
+    processes = {
+        ref: actor_fields(context, ref, groups[ref.cluster])
+        if ref.cluster in groups
+        else _arbitrary_fields(source, context.class_of(ref).fields, f"{name}{ref!r}.")
+        for ref in context.refs
+    }
+    network = networks.arbitrary(context, source, name)
+    return SymbolicState(context, shared, processes, network, faults.arbitrary_states(context, source, name), groups)
+
+
+def _arbitrary_group(source: VariableFactory, ref: Ref[Any], prefix: str) -> GroupFields:
+    process = z3.FreshConst(z3.DeclareSort(ref.cluster), "process")
+    fields = source.context.class_of(ref).fields
+    functions = {f.name: source.function(f.type, f"{prefix}{ref.cluster}.{f.name}", (), process) for f in fields}
+    return GroupFields(lambda name, process: functions[name](process))
 
 
 def _arbitrary_fields(source: VariableFactory, fields: tuple[ir.Field, ...], prefix: str) -> Fields:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ....models.language import Ref
@@ -19,7 +19,7 @@ Fields = dict[str, Value]
 class SymbolicState:
     """A symbolic state. It is immutable except for the fields copied by `copy_for_write`.
 
-    The modules `networks` and `faults` define the representations of those components.
+    The modules `networks`, `faults` and `groups` define the representations of those components.
     """
 
     context: EncodingContext
@@ -27,10 +27,11 @@ class SymbolicState:
     processes: Mapping[Ref[Any], Fields]
     network: Any = None
     faults: tuple[Any, ...] = ()
+    groups: Mapping[str, Any] = field(default_factory=dict)
 
-    def under_way(self, sent: t.SentT) -> v.Set:
-        """Return the in-flight messages of a class."""
-        found: v.Set = self.network.under_way(sent)
+    def under_way(self, sent: t.SentT, skip: int = 0) -> v.Set:
+        """Return the in-flight messages of a class, apart from the first `skip` of each queue."""
+        found: v.Set = self.network.under_way(sent, skip)
         return found
 
     def copy_for_write(self, owner: Ref[Any] | None) -> SymbolicState:

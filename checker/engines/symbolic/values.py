@@ -9,10 +9,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
+from functools import cache
 from typing import Any
 
 import z3
 
+from ....models.language import ModelError, Ref
 from . import order
 from .logic import Formula, any_of, conj
 
@@ -160,17 +162,39 @@ class SymTotalMap:
 
 @dataclass(frozen=True, slots=True)
 class SymCardinality:
-    """The cardinality of an unbounded set. It supports only comparison with small constants."""
+    """The cardinality of an unbounded set. It supports comparison with small constants.
 
-    of: SymPredicateSet
+    `cluster` is set if the members are processes of that cluster of any size.
+    """
+
+    of: Set
+    cluster: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class SymCount:
+    """An arithmetic `term` over the size of a cluster of any size, and the size of the set `of` its processes."""
+
+    term: z3.ArithRef
+    cluster: str
+    of: Set | None
 
 
 @dataclass(frozen=True, slots=True)
 class SymProcess:
-    """A process: a symbolic reference and the state that holds its fields."""
+    """A process: the state that holds its fields, and its identity, which is a term in a cluster of any size."""
 
     state: Any
-    ref: Cases
+    ref: Value
+
+
+@dataclass(frozen=True, slots=True)
+class SymGroup:
+    """The processes of clusters that include one of any size. If `zipped`, an item has the process in each state."""
+
+    states: tuple[Any, ...]
+    clusters: tuple[str, ...]
+    zipped: bool = False
 
 
 Set = SymBitSet | SymListSet | SymPredicateSet
@@ -180,12 +204,26 @@ def to_term(value: Value, sort: z3.SortRef | None = None) -> Any:
     """Convert a scalar to a Z3 term. A bounded integer gets the given sort."""
     if not isinstance(value, Cases):
         return value
-    known = order.literal if sort == order.SORT else z3.IntVal
+    if isinstance(next(iter(value.of)), Ref):
+        raise mixed_clusters_error()
+    known = order.literal if sort is not None and sort.eq(order.SORT) else _numeral
     (last, _), *rest = reversed(list(value.of.items()))
     result: Any = known(last)
     for each, guard in rest:
         result = z3.If(guard, known(each), result)
     return result
+
+
+_numeral = cache(z3.IntVal)
+
+
+def mixed_clusters_error() -> ModelError:
+    """Return the error for an identity that may be in a cluster of any size or in another one."""
+    return ModelError(
+        "no-symbolic-meaning",
+        "cannot mix the identities of a cluster of any size with those of another cluster",
+        instead="declare each Ref with the class of one cluster, or prove the property for a fixed size",
+    )
 
 
 def to_terms(one: Value, other: Value) -> tuple[Any, Any]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Generator, Iterator, Sequence
 from contextlib import closing
 from typing import NamedTuple
 
@@ -28,7 +28,7 @@ class DecisionEvent(NamedTuple):
     decision: SolverDecision
 
 
-def decide_all(decide: Decide, work: Sequence[Obligation], jobs: int) -> Iterator[ProgressEvent | DecisionEvent]:
+def decide_all(decide: Decide, work: Sequence[Obligation], jobs: int) -> Generator[ProgressEvent | DecisionEvent]:
     """Yield each decision as it completes, interleaved with progress events."""
     if jobs <= 1 or len(work) <= 1:
         yield from _decide_serially(decide, work)

@@ -19,10 +19,13 @@ from ..fresh import VariableFactory
 from ..lifting import enumerate_concrete, lift, lifter
 from ..logic import Formula
 from ..values import Value
-from .network import ModelDecoder, RoutedMessage, more_than, unbounded_network_error
+from .network import ModelDecoder, RoutedMessage, more_than, require_finitely_many, unbounded_network_error
 from .unordered import UnorderedEncoding
 
 ZERO = v.constant(0)
+
+SPARSE_COPIES = 2
+"""The number of equal messages in a bag without limits when looking for a counterexample."""
 
 
 @dataclass(frozen=True)
@@ -37,6 +40,8 @@ class MultisetEncoding(UnorderedEncoding):
 
     def arbitrary(self, source: VariableFactory, name: str) -> MultisetEncoding:
         limits = [limit for limit in (self.copies, self.capacity) if limit is not None]
+        if not limits and self.context.sparse:
+            limits = [SPARSE_COPIES]
         if not limits:
             raise unbounded_network_error(self.context, "Bag(copies=...) or Bag(capacity=...)")
         numbers, held = range(min(limits) + 1), dict[Route, Mapping[Any, v.Cases]]()
@@ -58,7 +63,8 @@ class MultisetEncoding(UnorderedEncoding):
             left[concrete] = choose(taken, count.map(lambda n: max(n - 1, 0)), count)
         return replace(self, held={**self.held, route: left})
 
-    def enqueue(self, routed: Sequence[RoutedMessage]) -> tuple[MultisetEncoding, Formula]:
+    def enqueue(self, routed: Sequence[RoutedMessage], facts: list[Formula]) -> tuple[MultisetEncoding, Formula]:
+        require_finitely_many(routed, self.context)
         held = {route: dict(counts) for route, counts in self.held.items()}
         for each in routed:
             counts = held.setdefault(each.route, {})

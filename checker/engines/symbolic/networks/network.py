@@ -5,19 +5,26 @@ from __future__ import annotations
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
+from itertools import islice
 from typing import Any, NamedTuple, Self
+
+import z3
 
 from .....models.language import ModelError, Ref
 from .....models.semantics.state import Envelope
 from ....ir import types as t
 from ....ir.routes import Route
 from .. import values as v
+from ..algebra import set_items
 from ..context import EncodingContext
 from ..domain_checks import check_domain
 from ..frame import GuardedSend, unsupported_error
 from ..fresh import VariableFactory
-from ..logic import Formula, any_of, at_most, conj, disj, neg
+from ..groups import identity, pack
+from ..logic import Formula, any_of, at_most, conj, disj, exists, neg
 from ..values import Value
+
+Endpoints = tuple[Ref[Any], Ref[Any]]
 
 Disconnections = Sequence[tuple[Formula, v.Cases]]
 """Peers that a step disconnects, each with its path condition."""
@@ -25,11 +32,12 @@ Disconnections = Sequence[tuple[Formula, v.Cases]]
 
 @dataclass(frozen=True)
 class RoutedMessage:
-    """A message that enters a route if `guard` holds."""
+    """A payload that enters a route for each assignment of `variables` that satisfies `guard`."""
 
     guard: Formula
     route: Route
     message: Value
+    variables: tuple[z3.ExprRef, ...] = ()
 
 
 class Delivery(NamedTuple):
@@ -59,8 +67,8 @@ class SymbolicNetwork(ABC):
         """Return this kind of network with arbitrary contents."""
 
     @abstractmethod
-    def under_way(self, sent: t.SentT) -> v.Set:
-        """Return the in-flight messages of a class, with their senders and receivers."""
+    def under_way(self, sent: t.SentT, skip: int = 0) -> v.Set:
+        """Return the in-flight messages of a class with their ends, apart from the first `skip` of each queue."""
 
     @abstractmethod
     def deliver(self, route: Route, source: VariableFactory, name: str) -> Delivery | None:
@@ -75,8 +83,8 @@ class SymbolicNetwork(ABC):
         """Encode that the capacity is exceeded."""
 
     @abstractmethod
-    def enqueue(self, routed: Sequence[RoutedMessage]) -> tuple[SymbolicNetwork, Formula]:
-        """Add messages in order. Return the new network and its overflow condition."""
+    def enqueue(self, routed: Sequence[RoutedMessage], facts: list[Formula]) -> tuple[SymbolicNetwork, Formula]:
+        """Add messages in order, and axioms to `facts`. Return the new network and its overflow condition."""
 
     @abstractmethod
     def merge(self, test: Formula, other: Self) -> Self:
@@ -95,7 +103,9 @@ class SymbolicNetwork(ABC):
         assert not peers, "a network without connections"
         return self
 
-    def send(self, source: Ref[Any], sends: Sequence[GuardedSend]) -> tuple[SymbolicNetwork, Formula, Formula]:
+    def send(
+        self, source: Ref[Any], sends: Sequence[GuardedSend], facts: list[Formula]
+    ) -> tuple[SymbolicNetwork, Formula, Formula]:
         """Send messages. Return the new network and the conditions under which the step is pruned or fails.
 
         It fails if a message violates a literal bound or its receiver has no handler for it.
@@ -103,7 +113,7 @@ class SymbolicNetwork(ABC):
         if not sends:
             return self, False, False
         parts = [_route_send(self.context, source, sending) for sending in sends]
-        after, full = self.enqueue([each for routed, _, _ in parts for each in routed])
+        after, full = self.enqueue([each for routed, _, _ in parts for each in routed], facts)
         cut = disj(full, *(pruned for _, pruned, _ in parts))
         return after, cut, any_of(failed for _, _, failed in parts)
 
@@ -115,14 +125,32 @@ def _route_send(
     found = check_domain(context, sending.type, sending.message)
     routed: list[RoutedMessage] = []
     failed = conj(sending.guard, found.failed)
-    for target, guard in v.guard_cases(sending.to, sending.guard):
-        assert isinstance(target, Ref)
+    if isinstance(sending.to, v.Cases):
+        targets = list(v.guard_cases(sending.to, sending.guard))
+    else:
+        targets = [(Ref(sending.to.sort().name(), 0), sending.guard)]
+    for target, guard in targets:
         handled = {handler.message.cls: handler.message for handler in context.class_of(target).handlers}
         if sending.type.cls not in handled:
             failed = disj(failed, guard)
         elif guard is not False:
-            routed.append(RoutedMessage(guard, Route(source, target, handled[sending.type.cls]), found.value))
-    return routed, conj(sending.guard, found.cut), failed
+            route = Route(source, target, handled[sending.type.cls])
+            payload = pack(context, route, identity(context, source), sending.to, found.value)
+            routed.append(RoutedMessage(guard, route, payload, sending.variables))
+    return routed, exists(sending.variables, conj(sending.guard, found.cut)), exists(sending.variables, failed)
+
+
+def only_family(messages: v.Set) -> v.GuardedItem | None:
+    """Return the guarded item that covers a set, if one does. With its variables left free, it is any one member."""
+    first, *others = list(islice(set_items(messages), 2)) or [None]
+    return None if others else first
+
+
+def require_finitely_many(routed: Sequence[RoutedMessage], context: EncodingContext) -> None:
+    """Raise `ModelError` if a step sends in an unbounded loop, which a network that counts messages cannot hold."""
+    if any(each.variables for each in routed):
+        what = "cannot send in a loop over an unbounded collection while the network is bounded"
+        raise unsupported_error(context.program.place, what, instead="remove the network's bound too, or keep both")
 
 
 def more_than(formulas: Sequence[Formula], most: int) -> Formula:

@@ -22,10 +22,21 @@ from ..fresh import VariableFactory
 from ..lifting import sequence_items
 from ..logic import Formula, any_of, conj
 from ..values import Value
-from .network import Delivery, Disconnections, ModelDecoder, RoutedMessage, SymbolicNetwork, unbounded_network_error
+from .network import (
+    Delivery,
+    Disconnections,
+    Endpoints,
+    ModelDecoder,
+    RoutedMessage,
+    SymbolicNetwork,
+    require_finitely_many,
+    unbounded_network_error,
+)
 
-Endpoints = tuple[Ref[Any], Ref[Any]]
 EMPTY = v.SymSequence(v.constant(0), ())
+
+SPARSE_LENGTH = 2
+"""The length of a queue without a capacity when looking for a counterexample."""
 
 
 @dataclass(frozen=True)
@@ -41,7 +52,7 @@ class QueueEncoding(SymbolicNetwork):
         return self.context.bound(declared.capacity) if isinstance(declared, Fifo) else None
 
     def arbitrary(self, source: VariableFactory, name: str) -> QueueEncoding:
-        if self.capacity is None:
+        if self.capacity is None and not self.context.sparse:
             raise unbounded_network_error(self.context, "Fifo(capacity=...), which bounds each queue")
         usable = (route for route in self.context.routes if self.context.is_inhabited(route.message))
         by_ends = sorted(usable, key=lambda route: tuple(map(self.context.refs.index, route.ends)))
@@ -52,7 +63,8 @@ class QueueEncoding(SymbolicNetwork):
         return replace(self, held=held)
 
     def _arbitrary_queue(self, routes: tuple[Route, ...], source: VariableFactory, name: str) -> v.SymSequence:
-        most, name = self.capacity or 0, f"{name}{routes[0].source!r}>{routes[0].target!r}"
+        most = SPARSE_LENGTH if self.capacity is None else self.capacity
+        name = f"{name}{routes[0].source!r}>{routes[0].target!r}"
         length = source.one_of(range(most + 1), f"{name}.length")
         return v.SymSequence(length, tuple(self._arbitrary_item(routes, source, f"{name}[{i}]") for i in range(most)))
 
@@ -65,12 +77,11 @@ class QueueEncoding(SymbolicNetwork):
         """Return the message types that a process handles."""
         return tuple(handler.message for handler in self.context.class_of(target).handlers)
 
-    def under_way(self, sent: t.SentT) -> v.SymListSet:
-        """Return the in-flight messages of a class with their senders and receivers, including duplicates."""
+    def under_way(self, sent: t.SentT, skip: int = 0) -> v.SymListSet:
         assert isinstance(sent.message, t.RecordT)
         found: list[tuple[Formula, Value]] = []
         for (source, target), queue in self.held.items():
-            for present, item in sequence_items(queue):
+            for present, item in sequence_items(queue)[skip:]:
                 is_one, message = self._read(target, item, sent.message)
                 if is_one is not False:
                     ends = (v.constant(source), v.constant(target))
@@ -113,7 +124,8 @@ class QueueEncoding(SymbolicNetwork):
                     held[ends] = _truncate(held[ends], choose(guard, v.constant(0), held[ends].length))
         return replace(self, held=held)
 
-    def enqueue(self, routed: Sequence[RoutedMessage]) -> tuple[QueueEncoding, Formula]:
+    def enqueue(self, routed: Sequence[RoutedMessage], facts: list[Formula]) -> tuple[QueueEncoding, Formula]:
+        require_finitely_many(routed, self.context)
         held = dict(self.held)
         for each in routed:
             queue = held.get(each.route.ends, EMPTY)

@@ -6,7 +6,7 @@ there had been another copy. This only adds behaviours, so proofs remain sound.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from enum import Enum
 from typing import Any, Self
@@ -17,13 +17,20 @@ from .....models.semantics.state import Envelope
 from ....ir import types as t
 from ....ir.routes import Route
 from .. import values as v
-from ..algebra import choose, equal
-from ..collections import filter_set, normalize_set, union
+from ..algebra import choose, distinct, equal
+from ..collections import filter_set, from_items, normalize_set, union
 from ..fresh import VariableFactory, variable
+from ..groups import payload_type
 from ..logic import Formula, disj, neg
+from ..renaming import with_fresh_variables
 from ..values import Value
 from .network import ModelDecoder, RoutedMessage, more_than
 from .unordered import UnorderedEncoding
+
+MAX_DENSE_MESSAGES = 64
+"""When looking for a counterexample, a route with more possible messages holds only `SPARSE_SLOTS` of them."""
+
+SPARSE_SLOTS = 2
 
 
 class DeliveryEffect(Enum):
@@ -41,8 +48,17 @@ class SetEncoding(UnorderedEncoding):
     receipt: DeliveryEffect
 
     def arbitrary(self, source: VariableFactory, name: str) -> SetEncoding:
-        held = {route: source.members(route.message, f"{name}{route}") for route in self.context.routes}
+        held = {route: self._arbitrary_messages(route, source, f"{name}{route}") for route in self.context.routes}
         return replace(self, held=held, left=self.arbitrary_budget(source, name))
+
+    def _arbitrary_messages(self, route: Route, source: VariableFactory, name: str) -> v.Set:
+        if not self._is_sparse(route):
+            return source.members(payload_type(self.context, route), name)
+        slots = (source.value(t.OptionalT(route.message), f"{name} {i}") for i in range(SPARSE_SLOTS))
+        return v.SymListSet(tuple((slot.present, slot.item) for slot in slots))
+
+    def _is_sparse(self, route: Route) -> bool:
+        return self.context.sparse and self.context.has_more_values_than(route.message, MAX_DENSE_MESSAGES)
 
     def messages(self, route: Route) -> v.Set:
         found: v.Set = self.held[route]
@@ -57,21 +73,26 @@ class SetEncoding(UnorderedEncoding):
         left = filter_set(self.held[route], lambda x: disj(stays, neg(equal(x, message))))
         return replace(self, held={**self.held, route: left})
 
-    def enqueue(self, routed: Sequence[RoutedMessage]) -> tuple[SetEncoding, Formula]:
+    def enqueue(self, routed: Sequence[RoutedMessage], facts: list[Formula]) -> tuple[SetEncoding, Formula]:
         held = dict(self.held)
         for each in routed:
-            one = v.SymListSet(((each.guard, each.message),))
-            new = normalize_set(self.context, t.SetT(each.route.message), one)
+            new = self._as_set(each)
             held[each.route] = union(held[each.route], new) if each.route in held else new
         after = replace(self, held=held)
         return after, after.exceeds_capacity()
 
+    def _as_set(self, sent: RoutedMessage) -> v.Set:
+        if sent.variables:
+            return from_items(lambda: [with_fresh_variables(v.GuardedItem(sent.guard, sent.message, sent.variables))])
+        one, type_ = v.SymListSet(((sent.guard, sent.message),)), t.SetT(payload_type(self.context, sent.route))
+        return one if self._is_sparse(sent.route) else normalize_set(self.context, type_, one)
+
     def exceeds_capacity(self) -> Formula:
         """Encode that the capacity is exceeded. The capacity is ignored for unbounded message types."""
-        present = [held for held in self.held.values() if isinstance(held, v.SymBitSet)]
+        present = [held for held in self.held.values() if isinstance(held, v.SymBitSet) or self.context.sparse]
         if self.capacity is None or len(present) < len(self.held):
             return False
-        return more_than([guard for held in present for guard in held.of.values()], self.capacity)
+        return more_than([guard for held in present for guard in _occupied(held)], self.capacity)
 
     def merge(self, test: Formula, other: Self) -> Self:
         held = {route: filter_set(present, lambda x: test) for route, present in self.held.items()}
@@ -85,3 +106,8 @@ class SetEncoding(UnorderedEncoding):
         for route, held in self.held.items():
             members: frozenset[Any] = decoder.concrete(t.SetT(route.message), held)
             yield from (Envelope(*route.ends, message) for message in members)
+
+
+def _occupied(messages: v.SymBitSet | v.SymListSet) -> Iterable[Formula]:
+    """Return a formula for each distinct message that may be in a finite set."""
+    return messages.of.values() if isinstance(messages, v.SymBitSet) else [guard for guard, _ in distinct(messages)]

@@ -7,17 +7,19 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import Any, Self
 
-from .....models.language import Bag, Sent
+from .....models.language import Bag, Ref, Sent
 from ....ir import types as t
 from ....ir.routes import Route
 from .. import values as v
 from ..algebra import contains, equal, is_known_empty, merge_values, set_items
+from ..context import EncodingContext
 from ..faults import has_budget, spend_budget
 from ..fresh import VariableFactory
+from ..groups import is_in, pack, payload_type, unpack
 from ..lifting import lifter
 from ..logic import Formula, any_of, conj
 from ..values import Value
-from .network import Delivery, SymbolicNetwork
+from .network import Delivery, SymbolicNetwork, only_family
 
 
 @dataclass(frozen=True)
@@ -47,12 +49,12 @@ class UnorderedEncoding(SymbolicNetwork):
         most = self.context.bound(declared.duplicates) if isinstance(declared, Bag) else 0
         return None if most is None else source.one_of(range(most + 1), f"{name}duplicates")
 
-    def under_way(self, sent: t.SentT) -> v.Set:
+    def under_way(self, sent: t.SentT, skip: int = 0) -> v.Set:
         assert isinstance(sent.message, t.RecordT)
         found = [(route, self.messages(route)) for route in self.held if route.message.cls is sent.message.cls]
         known = [(route, present) for route, present in found if isinstance(present, v.SymBitSet)]
         if len(known) < len(found):
-            return _predicate(found)
+            return _predicate(self.context, found)
         pairs = {Sent(*w.ends, concrete): guard for w, present in known for concrete, guard in present.of.items()}
         return v.SymBitSet(pairs, lifter(self.context, sent))
 
@@ -81,26 +83,26 @@ class UnorderedEncoding(SymbolicNetwork):
         if route not in self.held or is_known_empty(present := self.messages(route)):
             return None
         if not isinstance(present, v.SymBitSet):
-            message = source.value(route.message, name)
+            if (only := only_family(present)) is not None:
+                return only.item, only.guard
+            message = source.value(payload_type(self.context, route), name)
             return message, contains(present, message)
         which = source.one_of([key for key, guard in present.of.items() if guard is not False], name)
         message = merge_values((present.lift(key), guard) for key, guard in which.of.items())
         return message, any_of(conj(guard, present.of[key]) for key, guard in which.of.items())
 
 
-def _predicate(found: list[tuple[Route, v.Set]]) -> v.SymPredicateSet:
-    def is_member(item: Value) -> Formula:
-        source, target, message = item.items
-        ends = (conj(equal(source, v.constant(w.source)), equal(target, v.constant(w.target))) for w, _ in found)
-        return any_of(
-            end is not False and conj(end, contains(present, message))
-            for end, (_, present) in zip(ends, found, strict=True)
-        )
+def _predicate(context: EncodingContext, found: list[tuple[Route, v.Set]]) -> v.SymPredicateSet:
+    def is_end(end: Ref[Any], ref: Value) -> Formula:
+        return is_in(ref, [end.cluster]) if end.cluster in context.any_clusters else equal(ref, v.constant(end))
+
+    def is_on(route: Route, present: v.Set, source: Value, target: Value, message: Value) -> Formula:
+        ends = conj(is_end(route.source, source), is_end(route.target, target))
+        return ends is not False and conj(ends, contains(present, pack(context, route, source, target, message)))
 
     def every() -> Iterator[v.GuardedItem]:
         for route, present in found:
-            ends = (v.constant(route.source), v.constant(route.target))
             for r in set_items(present):
-                yield v.GuardedItem(r.guard, v.SymTuple((*ends, r.item)), r.variables)
+                yield v.GuardedItem(r.guard, v.SymTuple(unpack(context, route, r.item)), r.variables)
 
-    return v.SymPredicateSet(is_member, every)
+    return v.SymPredicateSet(lambda item: any_of(is_on(*each, *item.items) for each in found), every)

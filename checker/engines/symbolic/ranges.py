@@ -1,0 +1,70 @@
+"""Cheap proofs that an index or key is in range, from the comparisons on the path to it.
+
+An index that may be negative becomes an if-then-else, which Z3 cannot use as a quantifier trigger, and each range check
+that may fail adds a quantifier to the property. Most are settled by the enclosing `range` or condition.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, field
+
+import z3
+
+from .logic import Formula, conjuncts, neg
+
+_EFFORT = 20_000
+_COMPARISONS = frozenset({z3.Z3_OP_LT, z3.Z3_OP_LE, z3.Z3_OP_GT, z3.Z3_OP_GE})
+
+
+@dataclass
+class RangeFacts:
+    """The lower bounds of uninterpreted integer symbols, by name. Every query that uses a symbol asserts its bound."""
+
+    lower_bounds: dict[str, int] = field(default_factory=dict)
+    _comparisons: dict[int, tuple[Formula, list[z3.BoolRef]]] = field(default_factory=dict)
+    _solver: z3.Solver = field(default_factory=z3.SimpleSolver)
+
+    def entails(self, path: Iterable[Formula], condition: Formula) -> bool:
+        """Return True only if the path condition implies `condition`."""
+        if isinstance(condition, bool):
+            return condition
+        known = [fact for formula in (*path, neg(condition)) for fact in self._facts(formula)]
+        self._solver.set(rlimit=_EFFORT)
+        self._solver.push()
+        for fact in (*known, neg(condition)):
+            z3.Z3_solver_assert(self._solver.ctx.ref(), self._solver.solver, fact.as_ast())
+        answer = self._solver.check()
+        self._solver.pop()
+        return bool(answer == z3.unsat)
+
+    def _facts(self, formula: Formula) -> list[z3.BoolRef]:
+        """Return the comparisons among the conjuncts of a formula, and the bounds of the symbols that they compare."""
+        if isinstance(formula, bool):
+            return []
+        if formula.get_id() not in self._comparisons:
+            found = [part for part in conjuncts(formula) if _is_comparison(_atom(part))]
+            bounds = [bound for part in found for side in _atom(part).children() for bound in self._bounds(side)]
+            # The entry keeps the formula alive, so that its number is not reused.
+            self._comparisons[formula.get_id()] = formula, found + bounds
+        return self._comparisons[formula.get_id()][1]
+
+    def _bounds(self, term: z3.ExprRef) -> Iterator[z3.BoolRef]:
+        pending, seen = [term], set[int]()
+        while pending:
+            if (part := pending.pop()).get_id() in seen or not z3.is_int(part):
+                continue
+            seen.add(part.get_id())
+            if part.decl().kind() != z3.Z3_OP_UNINTERPRETED:
+                pending += part.children()
+            elif (lowest := self.lower_bounds.get(part.decl().name())) is not None:
+                yield part >= lowest
+
+
+def _atom(literal: z3.BoolRef) -> z3.BoolRef:
+    atom: z3.BoolRef = literal.arg(0) if z3.is_not(literal) else literal
+    return atom
+
+
+def _is_comparison(atom: z3.BoolRef) -> bool:
+    return bool(z3.is_app(atom) and (atom.decl().kind() in _COMPARISONS or (z3.is_eq(atom) and z3.is_int(atom.arg(0)))))
