@@ -1,5 +1,6 @@
 """Single-decree Paxos and its variants."""
 
+from . import _proof  # noqa: F401  # it registers the lemmas
 from .fast_paxos import FastPaxos
 from .flexible_paxos import FlexiblePaxos
 from .paxos import (

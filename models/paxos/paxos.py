@@ -39,6 +39,7 @@ from ..language import (
     Symbol,
     action,
     cluster,
+    default_proof,
     durable,
     from_client,
     ghost,
@@ -267,6 +268,7 @@ class Learner(Agent):
         return self.decided is not None
 
 
+@default_proof("agreement", unbounded=("ballots", "values"))
 class Paxos(Protocol):
     """Single-decree Paxos.
 

@@ -19,6 +19,7 @@ from ..language import (
     Sizes,
     Symbol,
     action,
+    default_proof,
     design_rule,
     every,
     invariant,
@@ -76,6 +77,7 @@ class Vote:
     val: Value
 
 
+@default_proof("agreement", unbounded=("ballots", "values"))
 class PaxosSets(Protocol):
     """Module Paxos; its `msgs` is kept as one set for each type of message."""
 

@@ -56,6 +56,7 @@ from ..language import (
     StepInvariants,
     action,
     cluster,
+    default_proof,
     durable,
     every,
     from_client,
@@ -371,6 +372,14 @@ class Server(Process):
         return self.log
 
 
+@default_proof(
+    "single_leader_per_epoch",
+    "single_leader_per_epoch_ever",
+    "log_matching",
+    "leader_completeness",
+    "state_machine_safety",
+    unbounded=("terms", "entries", "requests", "values", "batch", "messages"),
+)
 class Raft(Protocol):
     """Raft: servers that elect a leader and replicate its log.
 
@@ -499,7 +508,7 @@ class Raft(Protocol):
     def votes_given(self) -> frozenset[tuple[Term, Ref[Server], Ref[Server]]]:
         """Return the in-flight and counted votes as (term, voter, candidate)."""
         under_way = frozenset((m.message.term, m.sender, m.to) for m in self.under_way(Vote) if m.message.granted)
-        counted = frozenset((server.term, voter, server.id) for server in self.servers for voter in server.votes)
+        counted = frozenset((s.term, voter, s.id) for s in self.servers if s.stands() for voter in s.votes)
         return under_way | counted
 
     def appends_in_flight(self) -> frozenset[tuple[Term, Ref[Server], Ref[Server]]]:

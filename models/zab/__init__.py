@@ -1,5 +1,6 @@
 """Zab: the published protocol, a coarse abstraction, and ZooKeeper's synchronisation and election."""
 
+from . import _proof  # noqa: F401  # it registers the lemmas
 from ._complaints import Complaint
 from ._messages import (
     Ack,

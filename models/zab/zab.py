@@ -46,6 +46,7 @@ from ..language import (
     Sizes,
     StepInvariants,
     cluster,
+    default_proof,
     design_rule,
     ghost,
     history,
@@ -81,6 +82,14 @@ def _something_committed(p: Zab) -> bool:
     return len(p.committed) > 0
 
 
+@default_proof(
+    "single_leader_per_epoch",
+    "single_leader_per_epoch_ever",
+    "leader_completeness",
+    "state_machine_safety",
+    "prefix_consistency",
+    unbounded=("epochs", "transactions", "values", "timeouts"),
+)
 class Zab(Protocol):
     """Zab: primary-order atomic broadcast.
 
