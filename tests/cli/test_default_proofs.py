@@ -22,6 +22,7 @@ def _fencing(folder: Path) -> None:
     (folder / "fencing.py").write_text(Path(proof_models.__file__).read_text())
 
 
+@pytest.mark.exhaustive
 def test_a_violation_is_saved_before_the_counterexamples_to_induction(quorate: Quorate, folder: Path) -> None:
     model = ("fencing.py:Declared", "--with", "fencing.py:Forgetful")
     result = quorate("prove", *model, *FAST, "--format", "json", "--trace", "it.json")

@@ -206,6 +206,7 @@ def test_the_native_search_raises_only_the_lifted_bounds(monkeypatch: pytest.Mon
     assert proof(model(crashes=0), lemmas=()).outcome is ProofOutcome.NOT_PROVED
 
 
+@pytest.mark.exhaustive
 def test_weak_lemmas_are_not_a_violation() -> None:
     found = proof(Fencing())
     assert (found.outcome, found.answer, found.violation) == (ProofOutcome.NOT_PROVED, Answer.NOT_INDUCTIVE, None)
