@@ -7,7 +7,7 @@ messages. Positions count from 0 here, unlike the protocol's indices.
 from __future__ import annotations
 
 from ...invariants.elections import single_leader_per_epoch_ever
-from ...invariants.logs import leader_completeness
+from ...invariants.logs import leader_completeness, state_machine_safety
 from ..language import Map, Ref, every, follows_from, ghost, history, lemma, only, proof_of, uses
 from ._messages import AppendEntries, AppendReply, Index, Log, RequestVote, Term, Vote
 from .raft import Raft, Role, Server
@@ -23,7 +23,7 @@ _GROWTH = (
 )
 """The lemmas by which a term's log only grows."""
 
-_MERGE = ("appends_copy_the_term_log", "logs_follow_their_last_term", "term_logs_match", "inherited_entries_are_older")
+_MERGE = ("appends_copy_the_term_log", "logs_match_term_logs")
 """The lemmas by which a follower's log agrees with the leader's after it accepts entries."""
 
 
@@ -51,6 +51,13 @@ class LogMatchingProof(Raft):
             if not old.leads():
                 self.elected |= {new.term}
                 self.inherited |= {new.term: len(old.log)}
+
+    @lemma
+    def replies_go_to_peers(self) -> bool:
+        """No server replies to itself."""
+        return all(m.sender != m.to for m in self.under_way(Vote)) and all(
+            m.sender != m.to for m in self.under_way(AppendReply)
+        )
 
     @lemma
     def terms_have_one_leader(self) -> bool:
@@ -107,13 +114,16 @@ class LogMatchingProof(Raft):
     @uses(*_GROWTH, "entries_come_from_their_term", "logs_follow_their_last_term")
     def term_logs_match(self) -> bool:
         """Log Matching holds among the logs of all terms."""
+        return all(matches(one, other) for one in self.term_log.values() for other in self.term_log.values())
+
+    @lemma
+    @follows_from("inherited_entries_are_older", "entries_come_from_their_term", "term_logs_match")
+    def entries_determine_their_prefix(self) -> bool:
+        """Up to any entry, a term's log equals the log of that entry's term."""
         return all(
-            one[j] == other[j]
-            for one in self.term_log.values()
-            for other in self.term_log.values()
-            for i in range(len(one))
-            if i < len(other) and one[i].term == other[i].term
-            for j in range(i + 1)
+            agree(log, self.term_log[entry.term], i + 1)
+            for log in self.term_log.values()
+            for i, entry in enumerate(log)
         )
 
     @lemma
@@ -123,7 +133,7 @@ class LogMatchingProof(Raft):
         return all(self.copies_term_log(m.message) for m in self.under_way(AppendEntries))
 
     @lemma
-    @uses(*_GROWTH, *_MERGE, "entries_come_from_their_term")
+    @uses(*_MERGE, "entries_determine_their_prefix", "inherited_entries_are_older")
     def logs_follow_their_last_term(self) -> bool:
         """A server's log is a prefix of the log of its last entry's term, which is not a later term than its own."""
         return all(
@@ -131,6 +141,18 @@ class LogMatchingProof(Raft):
             for s in self.servers
             if len(s.log) > 0
         )
+
+    @lemma
+    @follows_from("term_logs_match", "logs_follow_their_last_term")
+    def logs_match_term_logs(self) -> bool:
+        """Log Matching holds between a server's log and the log of any term."""
+        return all(matches(s.log, log) for s in self.servers for log in self.term_log.values())
+
+    @lemma
+    @follows_from("logs_follow_their_last_term", "logs_match_term_logs")
+    def logs_match(self) -> bool:
+        """Log Matching holds among the servers."""
+        return all(matches(one.log, other.log) for one in self.servers for other in self.servers)
 
     def copies_term_log(self, m: AppendEntries) -> bool:
         """Return whether a message's entries, and the term before them, are those of its term's log."""
@@ -184,7 +206,7 @@ class AgreementProof(LogMatchingProof):
         )
 
     @lemma
-    @uses(*_GROWTH, *_MERGE)
+    @uses(*_MERGE, "logs_follow_their_last_term", "inherited_entries_are_older")
     def stored_entries_exist(self) -> bool:
         """A server has stored only entries of terms that it has reached, and that their leaders appended."""
         return all(
@@ -195,11 +217,19 @@ class AgreementProof(LogMatchingProof):
         )
 
     @lemma
+    @uses(*_MERGE, "logs_follow_their_last_term", "inherited_entries_are_older", "stored_entries_exist")
     def current_entries_are_recorded(self) -> bool:
         """The record for a server's current term describes its log."""
         return all(self.stored_in[s.id][s.term] == (len(s.log) if s.last_term() == s.term else 0) for s in self.servers)
 
     @lemma
+    @uses(
+        "appends_copy_the_term_log",
+        "logs_follow_their_last_term",
+        "inherited_entries_are_older",
+        "current_entries_are_recorded",
+        "stored_entries_exist",
+    )
     def replies_confirm_stored_entries(self) -> bool:
         """A successful AppendReply confirms only entries of its term that its sender has stored."""
         return all(
@@ -240,12 +270,20 @@ class AgreementProof(LogMatchingProof):
         return all(m.message.term <= self.servers[m.to].term for m in self.under_way(Vote) if m.message.granted)
 
     @lemma
-    @uses(*_GROWTH, *_MERGE, "stored_entries_exist", "leaders_inherit_committable_entries")
+    @uses(*_MERGE, "term_logs_had_a_leader", "stored_entries_exist", "leaders_inherit_committable_entries")
     def servers_keep_committable_entries(self) -> bool:
         """A server still has each committable entry that it stored in the entry's term."""
         return all(self.has_committable_entries(s.log, s.id, s.term + 1) for s in self.servers)
 
     @lemma
+    @uses(
+        "votes_bind",
+        "votes_follow_requests",
+        "vote_requests_describe_the_log",
+        "servers_keep_committable_entries",
+        "recent_logs_cover_older_ones",
+        "stored_entries_exist",
+    )
     def candidates_cover_their_voters(self) -> bool:
         """A candidate has each committable entry that one of its voters stored in an earlier term."""
         return all(
@@ -325,7 +363,13 @@ class AgreementProof(LogMatchingProof):
         )
 
     @lemma
-    @uses(*_GROWTH, *_MERGE, "decided_entries_exist", "leaders_inherit_decisions", "announced_commits_were_decided")
+    @uses(
+        *_MERGE,
+        "term_logs_had_a_leader",
+        "decided_entries_exist",
+        "leaders_inherit_decisions",
+        "announced_commits_were_decided",
+    )
     def commits_were_decided(self) -> bool:
         """A server's committed entries were committed by the leader of its term or of an earlier one."""
         return all(
@@ -365,6 +409,35 @@ class AgreementProof(LogMatchingProof):
         """Every leader has the entries that were committed in earlier terms."""
         return leader_completeness(self)
 
+    @lemma
+    @follows_from(
+        "term_logs_had_a_leader",
+        "decided_entries_exist",
+        "leaders_inherit_decisions",
+        "commits_were_decided",
+        "recorded_commits_were_decided",
+    )
+    def commits_agree_with_the_record(self) -> bool:
+        """Every server has committed the recorded entries."""
+        return state_machine_safety(self)
+
+    @lemma
+    @follows_from(
+        "term_logs_had_a_leader",
+        "inherited_entries_are_older",
+        "logs_follow_their_last_term",
+        "servers_keep_committable_entries",
+        "leaders_inherit_committable_entries",
+    )
+    def recent_logs_cover_older_ones(self) -> bool:
+        """A log that is at least as up to date as a server's has the committable entries that the server stored."""
+        return all(
+            self.has_committable_entries(s.log, voter.id, voter.term + 1)
+            for s in self.servers
+            for voter in self.servers
+            if s.id != voter.id and (s.last_term(), len(s.log)) >= (voter.last_term(), len(voter.log))
+        )
+
     def has_confirmed(self, server: Ref[Server], term: Term, index: Index) -> bool:
         """Return whether a server has stored the entries of a term up to an index, if there are any."""
         return index <= self.inherited[term] or index <= self.stored_in[server][term]
@@ -401,6 +474,16 @@ def has_entry(log: Log, position: int, term: Term) -> bool:
 def agree(one: Log, other: Log, length: int) -> bool:
     """Return whether two logs have the same first `length` entries."""
     return length <= len(one) and length <= len(other) and all(one[i] == other[i] for i in range(length))
+
+
+def matches(one: Log, other: Log) -> bool:
+    """Return whether two logs are equal up to each position at which their entries have the same term."""
+    return all(
+        one[j] == other[j]
+        for i in range(len(one))
+        if i < len(other) and one[i].term == other[i].term
+        for j in range(i + 1)
+    )
 
 
 def is_prefix(one: Log, other: Log) -> bool:

@@ -7,11 +7,22 @@ later epoch begins with the committable ones.
 
 from __future__ import annotations
 
-from ..language import Map, Ref, every, follows_from, ghost, history, lemma, only, proof_of
+from ...invariants import leader_completeness, state_machine_safety
+from ...invariants.primary_order import prefix_consistency
+from ..language import Map, Ref, every, follows_from, ghost, history, lemma, only, proof_of, uses
 from ._messages import Ack, AckEpoch, AckLeader, Commit, CommitLeader, Epoch, Index, Log, NewLeader, Propose, Txn, Zxid
 from ._proof_connections import SingleLeaderProof
 from ._server import Phase, Server
 from .zab import Zab
+
+_COMMITS = (
+    "epoch_logs_had_a_leader",
+    "histories_follow_their_epoch",
+    "epochs_inherit_decisions",
+    "commits_were_decided",
+    "recorded_commits_were_decided",
+)
+"""The lemmas that place every commit in the histories of all later epochs."""
 
 
 @proof_of("prefix_consistency", "state_machine_safety", "leader_completeness")
@@ -70,6 +81,15 @@ class AgreementProof(SingleLeaderProof):
     def beginnings_are_recorded(self) -> bool:
         """The two history variables agree on the epochs that have had a leader."""
         return self.begun == frozenset(epoch for epoch, _ in self.led)
+
+    @lemma
+    @follows_from("promises_are_stored", "leaders_had_a_quorum", "beginnings_are_recorded")
+    def beginnings_close_earlier_epochs(self) -> bool:
+        """A quorum has promised every epoch that has begun, or a later one."""
+        return all(
+            self.is_replica_quorum(frozenset(s.id for s in self.servers if s.accepted_epoch >= epoch))
+            for epoch in self.begun
+        )
 
     @lemma
     def epoch_logs_had_a_leader(self) -> bool:
@@ -223,6 +243,26 @@ class AgreementProof(SingleLeaderProof):
         )
 
     @lemma
+    @uses(
+        "roles_are_consistent",
+        "epochs_are_ordered",
+        "ack_epoch_is_a_promise",
+        "promises_are_stored",
+        "one_promise_per_epoch",
+        "counted_promises_were_made",
+        "leaders_had_a_quorum",
+        "leaders_stay_in_their_epoch",
+        "beginnings_are_recorded",
+        "epoch_logs_had_a_leader",
+        "zxids_count_transactions",
+        "stored_transactions_exist",
+        "ack_epoch_reports_the_history",
+        "latest_is_a_history",
+        "latest_covers_the_promises",
+        "beginnings_close_earlier_epochs",
+        "leaders_hold_the_epoch_log",
+        "histories_follow_their_epoch",
+    )
     def epochs_inherit_committable_transactions(self) -> bool:
         """Every epoch began with all the transactions that are committable in earlier epochs."""
         return all(
@@ -274,6 +314,24 @@ class AgreementProof(SingleLeaderProof):
             and self.was_decided(c.term, c.index)
             for c in self.committed
         )
+
+    @lemma
+    @follows_from(*_COMMITS)
+    def commits_agree_with_the_record(self) -> bool:
+        """Every server has delivered the recorded transactions."""
+        return state_machine_safety(self)
+
+    @lemma
+    @follows_from(*_COMMITS)
+    def deliveries_agree(self) -> bool:
+        """Of any two servers' delivered transactions, one sequence is a prefix of the other."""
+        return prefix_consistency(self)
+
+    @lemma
+    @follows_from(*_COMMITS, "leaders_are_recorded", "beginnings_are_recorded")
+    def leaders_have_recorded_commits(self) -> bool:
+        """Every leader has the transactions that were committed in earlier epochs."""
+        return leader_completeness(self)
 
     def is_history_of(self, epoch: Epoch, log: Log) -> bool:
         """Return whether a log is a prefix of a begun epoch's history that includes the initial history."""

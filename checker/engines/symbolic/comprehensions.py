@@ -18,9 +18,9 @@ from . import values as v
 from .algebra import choose, contains, equal
 from .collections import append_if, collect_set, iterate_items
 from .frame import SymbolicFrame, unsupported_error
-from .logic import Formula, all_of, any_of, conj, disj, exists, forall, implies, neg
+from .logic import Formula, all_of, any_of, as_term, conj, disj, exists, forall, implies, neg, substitute
 from .maps import build_map
-from .scalars import apply_arithmetic, less, placeholder, require_countable
+from .scalars import apply_arithmetic, less, placeholder, plus, require_countable
 from .values import Value
 
 
@@ -180,6 +180,11 @@ def _skolemize_extreme(
     if default is None:
         f.fail_unless(neg(none))
     f.define(conj(disj(is_one, none if default is None else conj(none, equal(best, default))), no_better))
+    # An argument about the first or last index with some property nearly always needs that its neighbour lacks it.
+    for r, value in found:
+        if len(r.variables) == 1 and z3.is_int(value) and value.eq(r.variables[0]):
+            neighbour = plus(best, -1 if e.extreme is ir.Extreme.LEAST else 1)
+            f.define(neg(substitute(as_term(r.guard), r.variables, [neighbour])))
     return best
 
 

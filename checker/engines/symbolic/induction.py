@@ -133,7 +133,10 @@ class Induction:
         """Ask whether the property can be false in a state that satisfies the hypothesis."""
         (state, *_), facts = self._path
         query = _violation_query(self._hypotheses, facts, encode_property(property_, state), (state,))
-        return replace(query, hinted=frozenset(property_.premises).intersection(self._hypotheses) or None)
+        program = self.context.program
+        reads = Footprint.of(program, property_).fields
+        related = (each.name for each in self.assumed if Footprint.of(program, each).fields <= reads)
+        return replace(query, hinted=frozenset(property_.premises or related).intersection(self._hypotheses) or None)
 
     def split(self, query: SolverQuery) -> list[SolverQuery]:
         """Return one query for each conjunct of the goal that is not literally among the hypotheses."""
