@@ -123,8 +123,14 @@ class TrackingView(View):
 
         return self._read_packets(get)
 
-    def _read_in_flight(self, kind: type) -> frozenset[Any]:
-        return self._read_packets(lambda: self._network.in_flight(self.state.network, kind))
+    def _read_in_flight(self, kind: type, *, skip: int = 0) -> frozenset[Any]:
+        def get() -> tuple[Packet, ...]:
+            if not skip:
+                return self._network.in_flight(self.state.network, kind)
+            queues = ([packet for batch in queue for packet in batch] for queue in self.state.network.pending.values())
+            return tuple(packet for queue in queues for packet in queue[skip:] if isinstance(packet.message, kind))
+
+        return self._read_packets(get)
 
     def _read_packets(self, get: Callable[[], Any]) -> frozenset[Any]:
         return frozenset([Sent(p.source, p.target, p.message) for p in self.read(get, is_history=True)])

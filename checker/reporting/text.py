@@ -20,7 +20,7 @@ from ...traces.lasso import describe_loop
 from ..core import ANY, Coverage, Result, StartState, Verdict, Violation
 from ..loading.parameters import format_parameter_value
 from . import coverage_text, shards
-from .verdicts import VERDICT_WIDTH, verdict_label
+from .verdicts import VERDICT_WIDTH, headline_label, verdict_label
 
 MIN_STATES_FOR_AVERAGE = 100_000
 """Below this number of states, fixed allocations dominate and bytes per state would mislead."""
@@ -47,7 +47,7 @@ def _format_verdicts(result: Result) -> str:
     """Return the verdict, followed by the violated properties or, if there are none, by all properties."""
     parameters = format_bounds(result.parameters)
     model = click.style(_model_label(result), bold=True)
-    first = f"{verdict_label(result.verdict, VERDICT_WIDTH)}  {model}  {parameters}".rstrip()
+    first = f"{headline_label(result, VERDICT_WIDTH)}  {model}  {parameters}".rstrip()
     if result.violations:
         lines = [line for violation in result.violations for line in _violation_lines(violation, result)]
     else:
@@ -99,7 +99,7 @@ def _other_properties(result: Result) -> Iterator[tuple[str, str]]:
 def summary(result: Result) -> str:
     """Return the verdict on one line."""
     bounds = f" ({format_bounds(result.parameters)})" if result.parameters else ""
-    return f"{verdict_label(result.verdict)}  {_model_label(result)}: {result.reason}{bounds}"
+    return f"{headline_label(result)}  {_model_label(result)}: {result.reason}{bounds}"
 
 
 def format_bounds(parameters: Mapping[str, object]) -> str:

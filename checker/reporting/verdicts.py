@@ -20,6 +20,13 @@ def verdict_label(verdict: Verdict, width: int = 0) -> str:
     return click.style(f"{verdict.value.upper():{width}}", fg=_COLOURS[verdict], bold=True)
 
 
+def headline_label(result: Result, width: int = 0) -> str:
+    """Return the label of a whole check. An interrupted one skipped searches, so it must not read as a pass."""
+    if result.interrupted and result.verdict is Verdict.HOLDS:
+        return click.style(f"{'INTERRUPTED':{width}}", fg=_COLOURS[Verdict.INCONCLUSIVE], bold=True)
+    return verdict_label(result.verdict, width)
+
+
 VERDICT_WIDTH = max(len(verdict.value) for verdict in Verdict)
 """The width of the longest verdict."""
 

@@ -14,6 +14,7 @@ from ...traces import replay as follow
 from ...traces.similarity import describe_missing_name
 from ..frontend import compile_model
 from ..ir.roles import ParameterRole, classify_parameters
+from ..loading.trace_matching import with_recorded_proofs
 
 NO_PARAMETERS: Mapping[str, object] = MappingProxyType({})
 
@@ -31,6 +32,7 @@ def replay(trace: Source, model: type[Protocol], parameters: Mapping[str, object
     Raises: `TraceError` for an invalid trace; `OSError` if it cannot be read; `ModelError` for an invalid model.
     """
     recording = open_recording(trace)
+    model = with_recorded_proofs(model, recording)
     recorded = recorded_parameters(recording.header, model)
     try:
         protocol = model(**{**without_derived(model, recorded), **parameters})

@@ -5,13 +5,14 @@ from __future__ import annotations
 import json
 import signal
 from contextlib import suppress
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 import pytest
 
 from quorate.checker import Limits
-from quorate.checker.cli import watchdog
+from quorate.checker.cli import check, watchdog
 from quorate.checker.core import LimitExceeded, report
 from quorate.checker.engines.native.engine import explorer
 from quorate.checker.engines.native.engine.search import BreadthFirstSearch
@@ -78,6 +79,16 @@ def test_interrupt_during_replay_keeps_the_violation(
     result = quorate("check", "counter.py", "-p", "limit=6", "-q", "--engine", engine)
     assert result.exit_code == 1
     assert mentions(result.stdout, "VIOLATED", "small", "reconstructed")
+
+
+@pytest.mark.parametrize("options", [(), ("-q",)])
+def test_interrupted_pass_is_not_headed_holds(
+    quorate: Quorate, monkeypatch: pytest.MonkeyPatch, options: tuple[str, ...]
+) -> None:
+    run_check = check.run_check
+    monkeypatch.setattr(check, "run_check", lambda *given: replace(run_check(*given), interrupted=True))
+    result = quorate("check", "counter.py", "--engine", "reference", *options)
+    assert (result.exit_code, result.stdout.split()[0]) == (130, "INTERRUPTED")
 
 
 @pytest.fixture

@@ -148,6 +148,22 @@ class InQueue(InSet):
 
 
 @expect_summary(
+    "20 states, 25 steps, capacity cuts 1, most cuts 1, one_at_a_time after 2, nothing_is_third after 2, "
+    "deadlock after 4..."
+)
+class Behind(InQueue):
+    """Properties about the messages that wait behind others."""
+
+    @invariant
+    def nothing_is_third(self) -> bool:
+        return not self.under_way(Word, skip=2)
+
+    @invariant
+    def waiting_is_under_way(self) -> bool:
+        return self.under_way(Word, skip=1) <= self.under_way(Word)
+
+
+@expect_summary(
     "28 states, 48 steps, capacity cuts 4, most cuts 1, one_at_a_time after 2, nothing_is_lost after 2, "
     "deadlock after 3"
 )
