@@ -109,11 +109,12 @@ class Prover:
 
     def context(self) -> EncodingContext:
         """Build the encoding context. Raises: `ModelError` for an unknown parameter."""
-        names = [parameter.name for parameter in self.program.parameters]
-        for name in (*self.options.unbounded, *self.options.any):
-            if name not in names:
+        bounds, clusters = [each.name for each in self.program.parameters], [c.name for c in self.program.clusters]
+        for given, known in ((self.options.unbounded, bounds), (self.options.any, [*clusters, *bounds])):
+            for name in (name for name in given if name not in known):
                 what = f"{self.program.name} has no parameter {name} that can be made unbounded"
-                raise ModelError("unknown-parameter", what, instead=suggest_names(name, names))
+                advice = f"write --any {name}" if name in clusters else suggest_names(name, known)
+                raise ModelError("unknown-parameter", what, instead=advice)
         free = dependent_parameters(self.program.cls, (*self.options.unbounded, *self.options.any))
         context = EncodingContext(self.program, dict(self.protocol.parameters), free)
         if context.any_clusters and self.options.k > 1:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
+from functools import cached_property
 
 import z3
 
@@ -23,20 +24,29 @@ class RangeFacts:
 
     lower_bounds: dict[str, int] = field(default_factory=dict)
     _comparisons: dict[int, tuple[Formula, list[z3.BoolRef]]] = field(default_factory=dict)
-    _solver: z3.Solver = field(default_factory=z3.SimpleSolver)
+    _answers: dict[frozenset[int], bool] = field(default_factory=dict)
+
+    @cached_property
+    def _solver(self) -> z3.Solver:
+        solver = z3.SimpleSolver()
+        solver.set(rlimit=_EFFORT)
+        return solver
 
     def entails(self, path: Iterable[Formula], condition: Formula) -> bool:
-        """Return True only if the path condition implies `condition`."""
+        """Return True only if the path condition implies a comparison."""
         if isinstance(condition, bool):
             return condition
-        known = [fact for formula in (*path, neg(condition)) for fact in self._facts(formula)]
-        self._solver.set(rlimit=_EFFORT)
-        self._solver.push()
-        for fact in (*known, neg(condition)):
-            z3.Z3_solver_assert(self._solver.ctx.ref(), self._solver.solver, fact.as_ast())
-        answer = self._solver.check()
-        self._solver.pop()
-        return bool(answer == z3.unsat)
+        known = {fact.ast.value: fact for formula in (*path, neg(condition)) for fact in self._facts(formula)}
+        if condition.ast.value in known:
+            return True
+        if (key := frozenset(known)) not in self._answers:
+            solver = self._solver
+            solver.push()
+            for fact in known.values():
+                z3.Z3_solver_assert(solver.ctx.ref(), solver.solver, fact.ast)
+            self._answers[key] = solver.check() == z3.unsat
+            solver.pop()
+        return self._answers[key]
 
     def _facts(self, formula: Formula) -> list[z3.BoolRef]:
         """Return the comparisons among the conjuncts of a formula, and the bounds of the symbols that they compare."""
