@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import itertools
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator, Sequence
 from functools import cached_property
 from random import Random
 
@@ -20,19 +20,19 @@ from .tables import Table, attempt
 from .templates import Row, Template
 from .terms import Clause, Namespace
 
-SAMPLE_STEPS = 1500
-"""Random steps in each of two enlarged instances."""
+SAMPLE_STEPS = 1200
+"""Random steps for one batch of samples, in each of two enlarged instances."""
 
 EXTRA_CAPACITY = 3
 """Added to an unbounded network capacity for sampling, because a full network ends most walks early."""
 
-RESAMPLE_STEPS = 100
+RESAMPLE_STEPS = 200
 """Random steps from the CTI of a dropped lemma."""
 
 RIVALS = 30
 """The simplest of up to this many clauses of one cost is chosen."""
 
-DECLARED_COST = 3
+DECLARED_COST = 2
 """The model's invariants are tried before clauses of this cost."""
 
 
@@ -54,17 +54,26 @@ class Candidates:
         self._declared = {each.name: each for each in properties(self._sampler.system.shape)}
         self._grammar = Grammar(context, names)
         self._templates = self._grammar.templates()
-        self._added: list[View] = []
+        self._views: list[View] = []
+        self._tables: list[Table] = []
         self._verdicts: dict[str, tuple[int, bool]] = {}
 
     @cached_property
-    def _reachable(self) -> list[View]:
+    def _explorers(self) -> list[Sampler]:
         larger = (enlarged(self._protocol, self._context, more, EXTRA_CAPACITY) for more in (2, 1))
-        return [view for each in larger for view in Sampler(each, self._random).sample(SAMPLE_STEPS)]
+        return [Sampler(each, self._random) for each in {tuple(p.parameters.items()): p for p in larger}.values()]
 
-    @cached_property
-    def _tables(self) -> list[Table]:
-        return [Table.of(self._names, [view.protocol for view in self._reachable])]
+    def explore(self) -> None:
+        """Sample more reachable states."""
+        self._add([view for each in self._explorers for view in each.sample(SAMPLE_STEPS)])
+
+    def explore_from(self, states: Sequence[State]) -> None:
+        """Treat states of the current instance, and some of their successors, as reachable."""
+        self._add(Sampler(self._sampler.system.protocol, self._random).sample(RESAMPLE_STEPS, states))
+
+    def _add(self, views: list[View]) -> None:
+        self._views += views
+        self._tables.append(Table.of(self._names, [view.protocol for view in views]))
 
     def use(self, protocol: Protocol) -> System:
         """Take further states from this instance, and return its transition system."""
@@ -89,12 +98,6 @@ class Candidates:
         """Make the conjuncts of a declared lemma candidates, also with guards."""
         self._templates[:0] = split_seed(self._declared[name].function, self._grammar, self._compile)
 
-    def add_samples(self, state: State, watched: Iterable[str]) -> list[str]:
-        """Treat a state and some of its successors as reachable. Return the watched clauses that they refute."""
-        self._added += self._sampler.sample(RESAMPLE_STEPS, [state])
-        self._tables[1:] = [Table.of(self._names, [view.protocol for view in self._added])]
-        return [name for name in watched if name in self.clauses and not self.holds_in_samples(name)]
-
     def holds_initially(self, name: str) -> bool:
         """Return whether a candidate holds in all initial states of the current instance."""
         if name in self.clauses:
@@ -107,9 +110,8 @@ class Candidates:
         if name in self.clauses:
             return not any(table.counterexample(self.clauses[name]) for table in self._tables)
         checked, holds = self._verdicts.get(name, (0, True))
-        views = [*self._reachable, *self._added]
-        holds = holds and all(self._is_true(name, view) for view in views[checked:])
-        self._verdicts[name] = len(views), holds
+        holds = holds and all(self._is_true(name, view) for view in self._views[checked:])
+        self._verdicts[name] = len(self._views), holds
         return holds
 
     def _is_true(self, name: str, view: View) -> bool:
@@ -119,15 +121,22 @@ class Candidates:
     def excluding(self, state: State) -> Iterator[str]:
         """Yield the candidates that are false in a state, the cheapest first."""
         view, rows = self._sampler.view(state), dict[Template, list[Row]]()
+        postponed: list[Clause] = []
         for cost in range(MAX_LITERALS + 2):
             if cost == DECLARED_COST:
                 others = (each.name for each in self._context.program.invariants if each.name not in self.dropped)
                 yield from (name for name in others if not self._is_true(name, view) and self.holds_in_samples(name))
             found = (each for each in self._clauses(view, cost, rows) if each.text not in self.dropped)
-            while rivals := list(itertools.islice(found, RIVALS)):
-                for clause in sorted(rivals, key=lambda each: each.size):
-                    self.clauses[clause.text] = clause
-                    yield clause.text
+            rivals, postponed = postponed, []
+            for clause in itertools.islice(found, RIVALS):
+                # A variable that no literal mentions is one more condition in disguise.
+                (rivals if clause.uses_all_variables else postponed).append(clause)
+            for clause in sorted(rivals, key=lambda each: each.size):
+                self.clauses[clause.text] = clause
+                yield clause.text
+        for clause in postponed:
+            self.clauses[clause.text] = clause
+            yield clause.text
 
     def _clauses(self, view: View, cost: int, rows: dict[Template, list[Row]]) -> Iterator[Clause]:
         for template in self._templates:

@@ -14,7 +14,7 @@ from .... import ir
 from ....ir.callgraph import reachable_functions, walk_reachable
 from ..context import EncodingContext
 from .templates import Template
-from .terms import SELF, Loop, Namespace, Term, atom, term
+from .terms import SELF, Loop, Namespace, Term, atom, grouped, term
 
 MAX_LITERALS = 4
 
@@ -217,8 +217,11 @@ class Grammar:
         terms = self._terms(loops, follow)
         tests = (each for one in terms for each in self._tests(one))
         pairs = (each for pair in itertools.combinations(terms, 2) for each in _comparisons(*pair))
-        found = [*self._quorums(terms), *self._memberships(terms), *tests, *pairs, *self._calls(terms)]
-        return list(dict.fromkeys(found))
+        # Values are built from the parts of one quantified thing, not from unrelated terms.
+        groups = [self._terms(each, follow=False) for each in grouped(loops)]
+        built = (each for parts in groups for each in (*self._quorums(terms, parts), *self._calls(terms, parts)))
+        members = (each for parts in groups for each in self._memberships(terms, parts))
+        return list(dict.fromkeys([*members, *tests, *pairs, *(replace(each, is_rich=True) for each in built)]))
 
     def _tests(self, one: Term) -> Iterator[Term]:
         match one.type:
@@ -240,11 +243,13 @@ class Grammar:
             case ir.SetT(item=item) if not self.context.is_unbounded(item):
                 yield atom("len({0}) > 0", "len({0}) == 0", one)
 
-    def _memberships(self, terms: list[Term]) -> Iterator[Term]:
+    def _memberships(self, terms: list[Term], parts: list[Term]) -> Iterator[Term]:
         for each in terms:
             if isinstance(each.type, ir.SetT):
-                for member in (*_matching(terms, each.type.item), *self._constructions(terms, each.type.item)):
-                    yield atom("{0} in {1}", "{0} not in {1}", member, each)
+                given = _matching(terms, each.type.item)
+                for member in (*given, *self._constructions(parts, each.type.item)):
+                    is_rich = member not in given or each.text.endswith("()")
+                    yield replace(atom("{0} in {1}", "{0} not in {1}", member, each), is_rich=is_rich)
 
     def _constructions(self, terms: list[Term], type_: ir.Type) -> Iterator[Term]:
         if isinstance(type_, ir.TupleT | ir.RecordT) and type_.items:
@@ -259,7 +264,7 @@ class Grammar:
             return f"{self.names.name(type_.cls)}({', '.join(items)})"
         return f"({', '.join(items)}{',' * (len(items) == 1)})"
 
-    def _quorums(self, terms: list[Term]) -> Iterator[Term]:
+    def _quorums(self, terms: list[Term], parts: list[Term]) -> Iterator[Term]:
         """Yield quorum tests of stored sets, and of the processes that a global set relates to other terms."""
         judges = [each for each in terms if isinstance(each.type, ir.ProcessT) and each.type in self._counting]
         sets = [each for each in terms if isinstance(each.type, ir.SetT)]
@@ -271,7 +276,7 @@ class Grammar:
                 form, domain = f"frozenset(voter for voter in {{0}} if {member} in {{1}})", self._domain(item.items[0])
                 voters += [
                     term(form, ir.SetT(item.items[0]), domain, relation, *rest)
-                    for rest in _combinations(terms, item.items[1:])
+                    for rest in _combinations(parts, item.items[1:])
                 ]
         for each in voters:
             # Quorum rules rarely differ within a class, so one process of each judges.
@@ -285,13 +290,13 @@ class Grammar:
         built_in = {node.owner.type for node in ir.walk(*functions) if isinstance(node, ir.Majority)}
         return {*built_in, *(each.owner for each in functions if _method(each) == "is_quorum")}
 
-    def _calls(self, terms: list[Term]) -> Iterator[Term]:
+    def _calls(self, terms: list[Term], parts: list[Term]) -> Iterator[Term]:
         for owner in terms:
             for function in self._helpers(owner.type):
                 types = [parameter.type for parameter in function.parameters]
                 if types and isinstance(function.returns, ir.Bool) and all(isinstance(t, _SCALARS) for t in types):
                     form = f"{{0}}.{_method(function)}({', '.join(f'{{{i + 1}}}' for i in range(len(types)))})"
-                    yield from (atom(form, "", owner, *arguments) for arguments in _combinations(terms, types))
+                    yield from (atom(form, "", owner, *arguments) for arguments in _combinations(parts, types))
 
 
 def _comparisons(one: Term, other: Term) -> Iterator[Term]:

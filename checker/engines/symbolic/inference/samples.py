@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import itertools
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from functools import cached_property
@@ -17,10 +19,22 @@ from .....models.semantics.views import View
 from .... import ir
 from ..context import EncodingContext
 
-WALK_STEPS = 70
+WALK_STEPS = 50
 
-WEIGHTS = (0.05, 0.3, 1.0, 1.0, 3.0)
-"""Each walk draws one of these for each kind of step, so that walks differ in character (swarm testing)."""
+WEIGHTS = (0.3, 1.0, 1.0)
+"""Each walk draws one of these for each kind of step and each process, so that walks differ (swarm testing)."""
+
+KIND_WEIGHTS = {Kind.ACTION: 1.0, Kind.RECEIVE: 60.0}
+"""Deliveries are favoured, so that a round often ends before the next begins."""
+
+FAULT_WEIGHT = 0.2
+
+DELAYED_SHARE = 0.35
+DELAYED_WEIGHT = 0.002
+"""This share of the messages gets this weight, so that a round often reaches only some processes."""
+
+ARGUMENT_DECAY = 0.1
+"""Small integer arguments are favoured, because a large ballot leaves no room for later ones."""
 
 
 class Sampler:
@@ -48,43 +62,48 @@ class Sampler:
         return view
 
     def sample(self, steps: int, starts: Sequence[State] = ()) -> list[View]:
-        """Walk for about this many steps from the initial states or from `starts`, and return the new states."""
-        starts = starts or self.initial
-        found, spent = list[View](), 0
-        while starts and spent < steps:
-            before = len(found)
-            for state in self._walk(self.random.choice(starts)):
-                spent += 1
-                if state not in self._seen:
-                    self._seen.add(state)
-                    found.append(self.view(state))
-            spent += WALK_STEPS * (len(found) == before)  # end sooner if the state space is small
-        return found
+        """Walk for about this many steps from `starts`, by default the initial states, and return the new states."""
+        starts, found = starts or self.initial, list[State]()
+        while starts and steps > 0:
+            walk = list(itertools.islice(self._walk(self.random.choice(starts)), WALK_STEPS))
+            new = [state for state in dict.fromkeys(walk) if state not in self._seen]
+            self._seen.update(new)
+            found += new
+            steps -= len(walk) if new else WALK_STEPS  # end sooner if the state space is small
+        return list(map(self.view, found))
 
     def _walk(self, state: State | None) -> Iterator[State]:
-        weights: dict[str, float] = {}
-        for _ in range(WALK_STEPS):
-            if state is None:
-                return
+        weights: dict[object, float] = {}
+        while state is not None:
             yield state
             state = self._successor(state, weights)
 
-    def _successor(self, state: State, weights: dict[str, float]) -> State | None:
+    def _successor(self, state: State, weights: dict[object, float]) -> State | None:
         """Take one random step. Computing all successors to choose one would cost ten times as much."""
-        groups: dict[str, list[Step]] = {}
-        for step in self._steps(state):
-            groups.setdefault(step.name if step.kind is not Kind.DUPLICATE else "", []).append(step)
-        for name, (step, *_) in groups.items():
-            if name not in weights:
-                usual = {Kind.ACTION: 1.0, Kind.RECEIVE: 4.0}.get(step.kind, 0.3)
-                weights[name] = usual * self.random.choice(WEIGHTS)
-        while groups:
-            (name,) = self.random.choices(list(groups), [weights[name] for name in groups])
-            step = groups[name].pop(self.random.randrange(len(groups[name])))
-            if not groups[name]:
-                del groups[name]
+        steps = list(self._steps(state))
+        shares = [ARGUMENT_DECAY ** min(_magnitude(step), 10) for step in steps]
+        totals: dict[object, float] = {}
+        for step, share in zip(steps, shares, strict=True):
+            totals[step.kind, step.name] = totals.get((step.kind, step.name), 0.0) + share
+        for key in (*totals, *(step.process for step in steps)):
+            if key not in weights:
+                weights[key] = self.random.choice(WEIGHTS)
+        for step in steps:
+            if step.envelope and step.envelope not in weights:
+                weights[step.envelope] = DELAYED_WEIGHT if self.random.random() < DELAYED_SHARE else 1.0
+        chances = [
+            KIND_WEIGHTS.get(step.kind, FAULT_WEIGHT)
+            * weights[step.process]
+            * (weights[step.envelope] if step.envelope else 1.0)
+            * weights[step.kind, step.name]
+            * (share / totals[step.kind, step.name])
+            for step, share in zip(steps, shares, strict=True)
+        ]
+        while steps:
+            (number,) = self.random.choices(range(len(steps)), chances)
+            del chances[number]
             with suppress(StepFailed):  # the prover reports it
-                tried = self.system.take(state, step)
+                tried = self.system.take(state, steps.pop(number))
                 if isinstance(tried, Outcome) and tried.state != state:
                     return tried.state
         return None
@@ -105,6 +124,10 @@ class Sampler:
             yield Step(Kind.LOSE, "lose", None, (), envelope)
         for fault, kept in zip(system.breakages, state.faults, strict=True):
             yield from (step for step, _ in fault.steps(kept))
+
+
+def _magnitude(step: Step) -> int:
+    return sum(abs(each) for each in step.arguments if type(each) is int)
 
 
 def enlarged(protocol: Protocol, context: EncodingContext, more: int, room: int = 0) -> Protocol:

@@ -24,6 +24,9 @@ from .solver import StepSolver
 INSTANCE_COUNT = 3
 """The most instances to work in. Each is larger than the one before."""
 
+CTIS_PER_BATCH = 30
+"""More states are sampled after this many CTIs, because a long search is often the pursuit of a false lemma."""
+
 NO_FAILURE = ""
 """The name of the goal that no step fails."""
 
@@ -84,6 +87,7 @@ class _Pool:
         self.candidates = candidates
         self.active = active
         self.seeds = seeds
+        self.counterexamples = 0
 
 
 class _Search:
@@ -157,15 +161,21 @@ class _Search:
         spare = list(dict.fromkeys([*spare, *[name] * is_lemma]))
         core = self._support(name, spare)
         while core is None and (core := self._support(name, active)) is None:
+            if self._pool.counterexamples % CTIS_PER_BATCH == 0:
+                candidates.explore()
+                self._drop_refuted()
+            self._pool.counterexamples += 1
             if is_lemma and not candidates.holds_in_samples(name):
                 return False
             state, model = self._solver.counterexample(candidates.compiled.get(name), self._compiled(active))
             if not any(map(self._assume, candidates.excluding(state))):
                 _LOG.debug("no candidate excludes %s", state)
                 if is_lemma:
-                    for refuted in candidates.add_samples(self._solver.successor(model), active):
-                        self._drop(refuted)
+                    # Every inductive set of candidates holds before the step, and so after it.
+                    candidates.explore_from([self._solver.successor(model)])
+                    self._drop_refuted()
                 return False
+        spare = [each for each in spare if each in active]
         for unwanted in sorted(core, key=candidates.size, reverse=True):
             if unwanted in core and unwanted not in spare:
                 fewer = self._support(name, [each for each in dict.fromkeys((*spare, *core)) if each != unwanted])
@@ -188,12 +198,17 @@ class _Search:
         self._pool.active.append(name)
         return True
 
+    def _drop_refuted(self) -> None:
+        for name in list(self._pool.active):
+            if name in self._candidates.clauses and not self._candidates.holds_in_samples(name):
+                self._drop(name)
+
     def _drop(self, name: str) -> None:
         _LOG.debug("drop %s", name)
         if name in self._pool.seeds and name in self._pool.active:
             self._candidates.salvage(name)
         self._candidates.dropped.add(name)
-        self._pool.active = [each for each in self._pool.active if each != name]
+        self._pool.active[:] = [each for each in self._pool.active if each != name]
         self._needs = {goal: core for goal, core in self._needs.items() if name not in (goal, *core)}
 
     def _compiled(self, names: Iterable[str]) -> list[ir.Property]:

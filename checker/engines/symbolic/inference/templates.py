@@ -6,6 +6,7 @@ row is true on another if it has an atom on which they differ, so the clause is 
 
 from __future__ import annotations
 
+import itertools
 from collections.abc import Callable, Iterator, Sequence
 from functools import cached_property
 from operator import itemgetter
@@ -14,6 +15,9 @@ from typing import Any, NamedTuple
 from .....models.language import Protocol
 from .tables import Table, attempt, ordered
 from .terms import SELF, Clause, Loop, Namespace, Term, subterms
+
+RICH_LENGTH = 2
+"""In a longer clause than this, a rich atom counts as two literals."""
 
 _DIGITS = {True: "t", False: "f"}
 _TRUE, _FALSE = str.maketrans("tf?", "100"), str.maketrans("tf?", "010")
@@ -55,6 +59,10 @@ class Template:
     def atoms(self) -> list[Term]:
         """The atoms, built on first use."""
         return self._build_atoms()
+
+    @cached_property
+    def _rich(self) -> int:
+        return sum(each.is_rich << number for number, each in enumerate(self.atoms))
 
     def rows(self, state: Protocol) -> list[Row]:
         """Return the distinct rows of a state."""
@@ -107,23 +115,26 @@ class Template:
 
         differences = sorted((each for each in map(difference, self._rows) if not each & fixed), key=int.bit_count)
         late: list[int] = []
-        for chosen in _hitting_sets(differences, length, defined & ~fixed, fixed, late):
+        searches = [(length, defined & ~fixed & ~(self._rich * (length > RICH_LENGTH)))]
+        searches += [(length - 1, defined & ~fixed)] * (length - 1 > RICH_LENGTH)
+        found = (_hitting_sets(differences, size, allowed, fixed, self._rich, late) for size, allowed in searches)
+        for chosen in itertools.chain.from_iterable(found):
             literals = tuple((self.atoms[bit.bit_length() - 1], not row.true & bit) for bit in _bits(chosen))
             clause = Clause(self.loops, literals)
             binding = next(filter(None, (table.counterexample(clause) for table in samples)), None)
-            if binding is None:
-                yield clause
-            else:
+            if binding is not None:
                 self._rows.append(self._row(binding))
                 late.append(difference(self._rows[-1]))
+            elif not self.cost or clause.is_connected:
+                yield clause
 
 
 def _single(index: int) -> Any:
     return itemgetter(slice(index, index + 1))
 
 
-def _hitting_sets(sets: list[int], size: int, allowed: int, chosen: int, late: list[int]) -> Iterator[int]:
-    """Yield `chosen` with up to `size` more allowed bits, so that it meets all of `sets` and of `late`.
+def _hitting_sets(sets: list[int], size: int, allowed: int, chosen: int, rich: int, late: list[int]) -> Iterator[int]:
+    """Yield `chosen` with up to `size` more allowed bits, at most one of them `rich`, that meet `sets` and `late`.
 
     The caller appends to `late` to reject a result. Branching on the smallest set keeps the search narrow.
     """
@@ -136,13 +147,14 @@ def _hitting_sets(sets: list[int], size: int, allowed: int, chosen: int, late: l
         known = len(late)
     for bit in _bits(min(sets, key=int.bit_count) & allowed if size else 0):
         allowed &= ~bit
+        rest = allowed & ~rich if bit & rich else allowed
         if size > 2:
-            yield from _hitting_sets([s for s in sets if not s & bit], size - 1, allowed, chosen | bit, late)
+            yield from _hitting_sets([s for s in sets if not s & bit], size - 1, rest, chosen | bit, rich, late)
             continue
         # Two bits or fewer are left: intersect the remaining sets instead of branching.
         sets += [each for each in late[known:] if not each & chosen]
         known = len(late)
-        last, is_met = allowed * (size - 1), True
+        last, is_met = rest * (size - 1), True
         for each in sets:
             if not each & bit:
                 last, is_met = last & each, False

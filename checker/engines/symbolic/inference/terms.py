@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any
 
 from .... import ir
+
+NUMBER_SIZE = 3
 
 
 @dataclass(frozen=True)
@@ -24,6 +26,8 @@ class Term:
     parts: tuple[Term, ...] = field(default=(), compare=False)
     guards: tuple[str, ...] = field(default=(), compare=False)
     denial: str = field(default="", compare=False)
+    is_rich: bool = field(default=False, compare=False)
+    """Whether an atom builds a value or calls a method. A clause has at most one, or it might hold by coincidence."""
 
     @cached_property
     def variables(self) -> frozenset[str]:
@@ -32,8 +36,8 @@ class Term:
 
     @cached_property
     def size(self) -> int:
-        """The number of operations in the term."""
-        return bool(self.form) + sum(part.size for part in self.parts)
+        """The number of operations in the term. A comparison with a number, which rarely generalises, counts more."""
+        return bool(self.form) + NUMBER_SIZE * bool(self.denial and self.form[-1:].isdigit()) + sum(part.size for part in self.parts)
 
     def unwrapped(self) -> Term:
         """Return the payload of an optional, or any other term unchanged."""
@@ -66,6 +70,16 @@ class Loop:
     terms: tuple[Term, ...] = field(compare=False)
 
 
+def grouped(loops: Sequence[Loop]) -> list[list[Loop]]:
+    """Group each quantifier with those that range over its parts."""
+    groups: list[list[Loop]] = [[]]
+    for loop in loops:
+        if groups[-1] and loop.source.variables == {SELF.text}:
+            groups.append([])
+        groups[-1].append(loop)
+    return groups
+
+
 @dataclass(frozen=True)
 class Clause:
     """A universally quantified disjunction. Each literal is an atom with the truth value that satisfies it."""
@@ -78,9 +92,21 @@ class Clause:
         """The source of the disjuncts, without repeated guards."""
         ordered = sorted(self.literals, key=lambda literal: literal[1])
         guards = [f"{guard} is None" for each, _ in ordered for guard in each.guards]
-        return list(dict.fromkeys([*guards, *(each.text if truth else each.denial for each, truth in ordered)])) or [
-            "False"
-        ]
+        tests = [each.text if truth else each.denial for each, truth in ordered]
+        return list(dict.fromkeys([*guards, *tests])) or ["False"]
+
+    @property
+    def is_connected(self) -> bool:
+        """Whether all variables occur, and some literal relates those of different groups."""
+        groups = [{loop.variable.text for loop in group} for group in grouped(self.loops)]
+        is_related = any(all(each.variables & group for group in groups) for each, _ in self.literals)
+        return is_related and self.uses_all_variables
+
+    @property
+    def uses_all_variables(self) -> bool:
+        """Whether each variable occurs in a literal or in a later quantifier."""
+        terms = (*(each for each, _ in self.literals), *(loop.source for loop in self.loops))
+        return all(any(loop.variable.text in each.variables for each in terms) for loop in self.loops)
 
     @property
     def size(self) -> int:
