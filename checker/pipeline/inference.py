@@ -88,7 +88,9 @@ def _drafts(
     from ..engines.symbolic.context import EncodingContext
     from ..engines.symbolic.inference import source
     from ..engines.symbolic.inference.candidates import Candidates
+    from ..engines.symbolic.inference.grammar import Grammar
     from ..engines.symbolic.inference.search import search_lemmas
+    from ..engines.symbolic.inference.slicing import sliced
     from ..engines.symbolic.inference.terms import Namespace
 
     cls = type(protocol)
@@ -100,8 +102,9 @@ def _drafts(
         protocol = _extended(protocol, text, source.globals_used(text, names))
         compiler = _IncrementalCompiler(type(protocol), names.values)
     free = dependent_parameters(cls, tuple(unbounded))
-    context = EncodingContext(compiler.program, dict(protocol.parameters), free, failures=True)
-    candidates = Candidates(protocol, context, names, compiler.compile, seed)
+    program, hidden = sliced(compiler.program, (*invariants, *seeds), [ghost.name for ghost in ghosts])
+    context = EncodingContext(program, dict(protocol.parameters), free, failures=True)
+    candidates = Candidates(protocol, Grammar(context, names, hidden), compiler.compile, seed)
     for needs in search_lemmas(protocol, context, candidates, invariants, seeds, seed):
         if needs is None:
             yield None

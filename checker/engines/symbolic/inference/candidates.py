@@ -12,13 +12,13 @@ from .....models.semantics import State, System
 from .....models.semantics.properties import properties
 from .....models.semantics.views import View
 from .... import ir
-from ..context import EncodingContext
 from .grammar import MAX_LITERALS, Grammar
 from .samples import Sampler, enlarged
 from .seeds import Compiler, split_seed
+from .slicing import reads_any
 from .tables import Table, attempt
 from .templates import Row, Template
-from .terms import Clause, Namespace
+from .terms import Clause
 
 SAMPLE_STEPS = 1200
 """Random steps for one batch of samples, in each of two enlarged instances."""
@@ -39,9 +39,8 @@ DECLARED_COST = 2
 class Candidates:
     """The candidates for one protocol. A declared property is known by its name, and a clause by its text."""
 
-    def __init__(
-        self, protocol: Protocol, context: EncodingContext, names: Namespace, compile_: Compiler, seed: int
-    ) -> None:
+    def __init__(self, protocol: Protocol, grammar: Grammar, compile_: Compiler, seed: int) -> None:
+        context, names = grammar.context, grammar.names
         self.clauses: dict[str, Clause] = {}
         self.compiled = {each.name: each for each in context.program.properties}
         self.dropped: set[str] = set()
@@ -52,7 +51,9 @@ class Candidates:
         self._random = Random(seed)
         self._sampler = Sampler(protocol, self._random)
         self._declared = {each.name: each for each in properties(self._sampler.system.shape)}
-        self._grammar = Grammar(context, names)
+        self._grammar = grammar
+        invariants = context.program.invariants
+        self._invariants = [p.name for p in invariants if not reads_any(context.program, p.function, grammar.hidden)]
         self._templates = self._grammar.templates()
         self._views: list[View] = []
         self._tables: list[Table] = []
@@ -124,7 +125,7 @@ class Candidates:
         postponed: list[Clause] = []
         for cost in range(MAX_LITERALS + 2):
             if cost == DECLARED_COST:
-                others = (each.name for each in self._context.program.invariants if each.name not in self.dropped)
+                others = (name for name in self._invariants if name not in self.dropped)
                 yield from (name for name in others if not self._is_true(name, view) and self.holds_in_samples(name))
             found = (each for each in self._clauses(view, cost, rows) if each.text not in self.dropped)
             rivals, postponed = postponed, []

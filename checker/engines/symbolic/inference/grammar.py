@@ -13,6 +13,7 @@ from .....models.language.arithmetic import names_in
 from .... import ir
 from ....ir.callgraph import reachable_functions, walk_reachable
 from ..context import EncodingContext
+from .slicing import reads_any
 from .templates import Template
 from .terms import SELF, Loop, Namespace, Term, atom, grouped, term
 
@@ -31,12 +32,13 @@ _COMPUTED = (ir.Arithmetic, ir.Rank, ir.Generator, ir.For, ir.Conditional, ir.If
 
 
 class Grammar:
-    """The templates of a program."""
+    """The templates of a program. They do not read the `hidden` fields."""
 
-    def __init__(self, context: EncodingContext, names: Namespace) -> None:
+    def __init__(self, context: EncodingContext, names: Namespace, hidden: frozenset[str]) -> None:
         self.context = context
         self.program = context.program
         self.names = names
+        self.hidden = hidden
 
     def templates(self) -> list[Template]:
         """Return the templates without a variable, with one, and with each pair."""
@@ -100,7 +102,7 @@ class Grammar:
 
     @cached_property
     def _global_terms(self) -> list[Term]:
-        fields = [self._own(field.name, field.type) for field in self.program.shared]
+        fields = [self._own(field.name, field.type) for field in self.program.shared if field.name not in self.hidden]
         helpers = [f for f in self._helpers(ir.ProtocolT(self.program.cls)) if not f.parameters]
         sets = [self._own(f"{_method(f)}()", f.returns) for f in helpers if isinstance(f.returns, ir.SetT)]
         return [part for each in (*fields, *sets) for part in self._components(each)]
@@ -123,6 +125,7 @@ class Grammar:
             if (
                 is_method
                 and function.name not in entries
+                and not reads_any(program, function.name, self.hidden)
                 and any(isinstance(node, _COMPUTED) for node in nodes)
                 and any(isinstance(node, ir.ReadField | ir.Identity) for node in nodes)
                 and not any(isinstance(node, banned) for node in nodes)

@@ -19,6 +19,7 @@ from ..induction import Induction
 from ..instances import SmallInstance, instances
 from .candidates import Candidates
 from .samples import enlarged
+from .slicing import relaxed
 from .solver import StepSolver
 
 INSTANCE_COUNT = 3
@@ -76,7 +77,7 @@ def _instances(protocol: Protocol, context: EncodingContext) -> Iterator[SmallIn
         larger = enlarged(protocol, context, more)
         if larger.parameters not in seen:
             seen.append(larger.parameters)
-            induction = Induction(replace(context, parameters=dict(larger.parameters)), ())
+            induction = Induction(replace(relaxed(context), parameters=dict(larger.parameters)), ())
             yield from itertools.islice(instances(larger, induction), 1)
 
 

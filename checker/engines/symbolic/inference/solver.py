@@ -2,21 +2,30 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from typing import Any
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from typing import Any, TypeVar
 
 import z3
 
 from .....models.semantics import State, System
 from .... import ir
+from .. import networks
+from ..algebra import choose
 from ..decoding import decode_state, evaluator
 from ..fresh import VariableFactory
 from ..instances import SmallInstance
 from ..logic import Formula, any_of, as_term, conj, implies, neg
 from ..minimize import preferences
 from ..moves import Transition
+from ..networks.network import SymbolicNetwork
+from ..networks.unordered import UnorderedEncoding
 from ..properties import Footprint, encode_property
+from ..symbolic_state import Fields, SymbolicState
 from ..unrolling import merge_states
+from ..values import Value
+
+K = TypeVar("K")
 
 Goal = ir.Property | None
 """A property that every step must preserve, or None for the claim that no step fails."""
@@ -38,7 +47,9 @@ class StepSolver:
         found = [(move, taken) for i, move in enumerate(induction.kinds) if (taken := move.take(before, f"{i} "))]
         which = VariableFactory(induction.context).one_of(range(len(found) + 1), "move").of
         self._moves = [(which[i], move, taken) for i, (move, taken) in enumerate(found)]
-        self._after = merge_states([(before, True), *((taken.state, chosen) for chosen, _, taken in self._moves)])
+        self._after = before
+        for chosen, _, taken in self._moves:
+            self._after = _merge_changes(self._after, chosen, before, taken.state)
         self._add(*start.facts, *(implies(chosen, fact) for chosen, _, taken in self._moves for fact in taken.facts))
         self._simple = [self._literal(each) for each in preferences(before) if not isinstance(each, bool)]
 
@@ -107,8 +118,52 @@ class StepSolver:
         while core := self._core([*kept, *simple]):
             simple.remove(max(core.intersection(simple)))
         model = self._solver.model()
-        return decode_state(self._system, self._before, evaluator(model)), model
+        return self._decode(self._before, model), model
 
     def successor(self, model: z3.ModelRef) -> State:
         """Return the second state of a CTI."""
-        return decode_state(self._system, self._after, evaluator(model))
+        return self._decode(self._after, model)
+
+    def _decode(self, state: SymbolicState, model: z3.ModelRef) -> State:
+        # The encoding may have removed limits that the reference engine expects.
+        context = state.context
+        declared = replace(context, program=context.program.replaced(network=context.program.cls.network))
+        state = replace(state, network=replace(state.network, context=declared))
+        return decode_state(self._system, state, evaluator(model))
+
+
+def _merge_changes(
+    merged: SymbolicState, chosen: Formula, before: SymbolicState, after: SymbolicState
+) -> SymbolicState:
+    """Return `after` if `chosen` holds, and otherwise `merged`, which equals `before` in that case.
+
+    Merging only what the move assigns keeps the formulas, and the lists of messages, several times smaller.
+    """
+
+    def changed(old: Mapping[K, Value], new: Mapping[K, Value]) -> dict[K, Value]:
+        return {key: value for key, value in new.items() if value is not old.get(key)}
+
+    def fields(known: Fields, old: Fields, new: Fields) -> Fields:
+        return {**known, **{name: choose(chosen, value, known[name]) for name, value in changed(old, new).items()}}
+
+    known, old, new = merged.network, before.network, after.network
+    if (
+        isinstance(known, UnorderedEncoding)
+        and isinstance(old, UnorderedEncoding)
+        and isinstance(new, UnorderedEncoding)
+    ):
+        routes = changed(old.held, new.held)
+        same = {route: known.held[route] for route in routes if route in known.held}
+        part = replace(new, held=routes).merge(chosen, replace(known, held=same))
+        network: SymbolicNetwork = replace(part, held={**known.held, **part.held})
+    else:
+        network = known if new is old else new.merge(chosen, known)
+    blank = replace(merged, shared={}, processes={}, network=networks.empty(merged.context))
+    return replace(
+        merge_states([(blank, True), (replace(blank, faults=after.faults), chosen)]),
+        shared=fields(merged.shared, before.shared, after.shared),
+        processes={
+            ref: fields(each, before.processes[ref], after.processes[ref]) for ref, each in merged.processes.items()
+        },
+        network=network,
+    )

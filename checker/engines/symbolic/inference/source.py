@@ -94,7 +94,10 @@ def write(
     members = []
     for goal in (each for each in needs if each in clauses):
         users = [titles.get(user, "excluding failed steps") for user in needs if user != goal and goal in needs[user]]
-        members.append(_lemma_source(titles[goal], clauses[goal], users[:MAX_USERS], names))
+        hint = _hint([titles[each] for each in needs[goal] if each != goal], names)
+        members.append(
+            f"@{names.name(language.lemma)}\n{hint}{_method(titles[goal], clauses[goal], users[:MAX_USERS])}"
+        )
     text = "\n\n".join(members)
     text = "\n\n".join([*(ghost.source for ghost in known if f"self.{ghost.name}" in text), *members])
     return f"{_import_comments(globals_used(text, names), cls)}\n\n{text}\n" if text else "", list(titles.values())
@@ -108,7 +111,15 @@ def _lemma_name(clause: Clause) -> str:
     return "_".join(["about", *snake[:3]])
 
 
-def _lemma_source(name: str, clause: Clause, users: Sequence[str], names: Namespace) -> str:
+def _hint(lemmas: Sequence[str], names: Namespace) -> str:
+    """Return a line with the decorator that names the lemmas under which steps preserve another, if there are any."""
+    start, quoted = f"@{names.name(language.uses)}(", [f'"{name}"' for name in lemmas]
+    line = f"{start}{', '.join(quoted)})"
+    lines = [line] if len(line) <= WIDTH else [start, *(f"    {name}," for name in quoted), ")"]
+    return "".join(f"{each}\n" for each in lines if lemmas)
+
+
+def _method(name: str, clause: Clause, users: Sequence[str]) -> str:
     """Return a lemma method. `users` are the goals that need it."""
     summary = textwrap.fill(
         f'"""Needed for {", ".join(users)}."""', WIDTH, initial_indent="    ", subsequent_indent="    "
@@ -120,7 +131,7 @@ def _lemma_source(name: str, clause: Clause, users: Sequence[str], names: Namesp
         lines = joined if len(joined[0]) + 8 <= WIDTH else [first, *(f"or {each}" for each in rest)]
         inside = "".join(f"        {line}\n" for line in (*lines, *(loop.text for loop in clause.loops)))
         body = f"    return {'all' * bool(clause.loops)}(\n{inside}    )"
-    return f"@{names.name(language.lemma)}\ndef {name}(self) -> bool:\n{summary}\n{body}"
+    return f"def {name}(self) -> bool:\n{summary}\n{body}"
 
 
 def globals_used(source: str, names: Namespace) -> dict[str, Any]:

@@ -37,7 +37,11 @@ class Term:
     @cached_property
     def size(self) -> int:
         """The number of operations in the term. A comparison with a number, which rarely generalises, counts more."""
-        return bool(self.form) + NUMBER_SIZE * bool(self.denial and self.form[-1:].isdigit()) + sum(part.size for part in self.parts)
+        return (
+            bool(self.form)
+            + NUMBER_SIZE * bool(self.denial and self.form[-1:].isdigit())
+            + sum(part.size for part in self.parts)
+        )
 
     def unwrapped(self) -> Term:
         """Return the payload of an optional, or any other term unchanged."""

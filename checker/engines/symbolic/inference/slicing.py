@@ -1,0 +1,39 @@
+"""Leave out what the goals do not depend on. It would slow the solver and mislead the search."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import replace
+
+from .....models.language import Bag
+from .... import ir
+from ....ir.callgraph import fields_read, fields_written
+from ..context import EncodingContext
+from ..properties import needed_histories
+
+
+def sliced(program: ir.Program, goals: Collection[str], added: Collection[str]) -> tuple[ir.Program, frozenset[str]]:
+    """Return the program with only the history methods that the goals need or that write the `added` fields.
+
+    Also return the fields that it no longer updates, which no lemma may read.
+    """
+    wanted = (each for each in program.properties if each.name in goals)
+    needed = needed_histories(program, (*wanted, *program.assumptions))
+    written = {name: fields_written(program, program.functions[name]) for name in program.histories}
+    kept = tuple(name for name in program.histories if name in needed or written[name].intersection(added))
+    stale = frozenset(field for name in program.histories if name not in kept for field in written[name])
+    return program.replaced(histories=kept), stale
+
+
+def relaxed(context: EncodingContext) -> EncodingContext:
+    """Remove the unbounded limits of the network, so that bounded instances need not count messages."""
+    network = context.program.network
+    if isinstance(network, Bag) and context.bound(network.capacity) is None:
+        is_free = context.bound(network.duplicates) is None
+        network = replace(network, capacity=None, duplicates=None if is_free else network.duplicates)
+    return replace(context, program=context.program.replaced(network=network))
+
+
+def reads_any(program: ir.Program, function: str, fields: frozenset[str]) -> bool:
+    """Return whether a function or its callees may read one of these fields."""
+    return bool(fields and fields & fields_read(program, program.functions[function]))
