@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from ..language import ghost, history, lemma, proof_of
-from .paxos import Accept, Accepted, Ballot, Paxos, Phase, Promise, Value, Vote
+from ..language import Ref, ghost, history, lemma, proof_of, uses
+from .paxos import Accept, Accepted, Acceptor, Paxos, Phase, Promise, Vote
 
 
 @proof_of("agreement")
@@ -94,14 +94,32 @@ class AgreementProof(Paxos):
         )
 
     @lemma
-    def offers_are_safe(self) -> bool:
-        """Once a value is proposed, no other value can be chosen in a lower ballot."""
+    def offers_had_a_quorum(self) -> bool:
+        """A quorum has promised the ballot of every proposal, or a higher one."""
         return all(
-            not self.is_choosable(ballot, value)
+            self.is_phase_1_quorum(frozenset(a.id for a in self.acceptors if a.promised >= offer.ballot))
             for offer in self.offered
-            for ballot in range(offer.ballot)
-            for value in self.domain(Value)
-            if value != offer.value
+        )
+
+    @lemma
+    @uses(
+        "votes_were_offered",
+        "offers_come_from_the_owner",
+        "one_offer_per_ballot",
+        "promises_report_the_last_vote",
+        "adopted_values_were_offered",
+        "counted_promises_hold",
+        "offers_had_a_quorum",
+    )
+    def overruled_offers_are_blocked(self) -> bool:
+        """If a higher ballot proposes another value, a quorum has not voted for a proposal and never will."""
+        return all(
+            self.is_phase_1_quorum(
+                frozenset(a.id for a in self.acceptors if a.promised > lower.ballot and lower not in a.cast)
+            )
+            for lower in self.offered
+            for higher in self.offered
+            if lower.ballot < higher.ballot and lower.value != higher.value
         )
 
     @lemma
@@ -115,7 +133,6 @@ class AgreementProof(Paxos):
             for heard in learner.heard
         )
 
-    def is_choosable(self, ballot: Ballot, value: Value) -> bool:
-        """Return whether a quorum has voted for the value in the ballot, or still can."""
-        able = frozenset(a.id for a in self.acceptors if a.promised <= ballot or Vote(ballot, value) in a.cast)
-        return self.would_choose(ballot, able)
+    def is_phase_1_quorum(self, acceptors: frozenset[Ref[Acceptor]]) -> bool:
+        """Return whether the promises of these acceptors suffice for some proposer."""
+        return any(proposer.is_quorum(acceptors) for proposer in self.proposers)

@@ -323,7 +323,6 @@ class AgreementProof(LogMatchingProof):
         )
 
     @lemma
-    @follows_from("stored_entries_exist", "decisions_were_replicated")
     def decided_entries_exist(self) -> bool:
         """The last entry that a term's leader committed is one that it appended."""
         return all(

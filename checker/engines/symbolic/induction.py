@@ -199,11 +199,11 @@ class Induction:
         # Premises come earlier in the order of the lemmas, so assuming them after the step is not circular.
         for premise in self._premises(property_) if self.context.free else ():
             facts += self._encode_on(premise, [after])
-        hinted = frozenset(
-            (property_.name, *property_.premises, *used_lemmas(self.context.program.cls, property_.name))
-        )
         query = _violation_query(self._hypotheses, facts, encoded, (*states, after))
-        return replace(query, hinted=hinted.intersection(self._hypotheses))
+        hints = (*property_.premises, *used_lemmas(self.context.program.cls, property_.name))
+        return replace(
+            query, hinted=frozenset((property_.name, *hints)).intersection(self._hypotheses) if hints else None
+        )
 
     def _premises(self, property_: ir.Property) -> list[ir.Property]:
         """Return the premises of a property that are assumed, and are declared before it."""

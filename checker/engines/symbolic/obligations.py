@@ -21,7 +21,7 @@ from .induction import Induction, SolverQuery
 from .instances import SmallInstance, instances
 from .logic import Formula, any_of
 from .moves import Move, Transition
-from .solving import QUICK_RLIMITS, Sat, SolverBudget, SolverResult, minimal_core, solve, solve_bounded
+from .solving import QUICK_RLIMITS, Sat, Shortcut, SolverBudget, SolverResult, minimal_core, solve, solve_bounded
 
 QUICK_ROUNDS = len(QUICK_RLIMITS)
 """Rounds for the unbounded query before the smallest instance is tried."""
@@ -107,13 +107,20 @@ class ObligationSolver:
         found = (taken for same in self.moves.values() for _, taken in same)
         return tuple(dict.fromkeys(place for taken in found for place in taken.weakened))
 
+    def is_easily_refuted(self, query: SolverQuery, budget: SolverBudget) -> bool:
+        """Return whether the shortcut refutes a query. It applies only to those that assume the whole hypothesis."""
+        is_whole = query.hypotheses is self.induction.hypothesis().hypotheses
+        return is_whole and self._shortcut.refutes([*query.facts, query.negated_goal], budget.deadline)
+
+    @cached_property
+    def _shortcut(self) -> Shortcut:
+        return Shortcut(self.induction.hypothesis().formulas, self.seed)
+
     def is_impossible(self, move: Move, taken: Transition, budget: SolverBudget) -> bool:
-        """Return whether the hypothesis quickly rules out a message from a process to itself, as it usually does."""
-        if not any(isinstance(each, Route) and each.source == each.target for each in move.about):
-            return False
+        """Return whether the hypothesis plainly rules out a move, such as a message from a process to itself."""
         if (key := (move.title, move.about)) not in self._impossible:
-            query = self.induction.possibility(taken)
-            self._impossible[key] = solve([query.formulas], replace(budget, last=1)).sat is Sat.UNSAT
+            is_to_itself = any(isinstance(each, Route) and each.source == each.target for each in move.about)
+            self._impossible[key] = is_to_itself and self.is_easily_refuted(self.induction.possibility(taken), budget)
         return self._impossible[key]
 
     @cached_property
@@ -197,11 +204,12 @@ class _Queries:
     def _solve_quickly(self, query: SolverQuery) -> tuple[SolverDecision, list[SolverQuery]]:
         """Run the quick rounds on each conjunct of the goal. Return the decision and the conjuncts left open."""
         parts, attempts = self._induction.split(query), 0
-        if len(parts) > 1:  # most steps preserve most lemmas for a simple reason, and then one query is cheaper
-            whole = replace(query, negated_goal=any_of(part.negated_goal for part in parts))
-            if solve(self._variants(whole)[:1], replace(self.budget, last=1)).sat is Sat.UNSAT:
-                parts = []
+        whole = replace(query, negated_goal=any_of(part.negated_goal for part in parts))
+        if len(parts) > 1 and self.tasks.is_easily_refuted(whole, self.budget):
+            parts = []
         for number, part in enumerate(parts):
+            if self.tasks.is_easily_refuted(part, self.budget):
+                continue
             reply = solve(self._variants(part), replace(self.budget, last=QUICK_ROUNDS))
             attempts += reply.attempts
             if reply.sat is not Sat.UNSAT:
@@ -216,7 +224,7 @@ class _Queries:
         for first in itertools.islice(small, 1):
             if failure := self._solve_instance(*first):
                 return failure
-            needed = self._core(first[1]) if len(parts[0].hinted or ()) <= 1 else None
+            needed = self._core(first[1]) if parts[0].hinted is None else None
         for number, part in enumerate(parts):
             variants, is_new = self._variants(part, needed), number > 0 or needed is not None
             reply = solve(variants, replace(self.budget, first=0 if is_new else QUICK_ROUNDS, last=CORE_ROUNDS))

@@ -20,7 +20,7 @@ from .logic import Formula, as_term
 BASE_RLIMIT = 3_000_000
 """Resource limit of the first restarts, a few seconds at most."""
 
-QUICK_RLIMITS = (150_000, 600_000, 2_400_000)
+QUICK_RLIMITS = (300_000, 1_200_000, 1_200_000)
 """Resource limits of the rounds before the restarts. They decide nearly all queries."""
 
 _FLATTENED = {"smt.pull_nested_quantifiers": True}
@@ -61,6 +61,27 @@ class SolverBudget:
     last: int | None = None
 
 
+class Shortcut:
+    """A solver that keeps the induction hypothesis between queries and instantiates quantifiers only by triggers.
+
+    It refutes most queries in a fraction of the time that a new solver needs to read the hypothesis.
+    """
+
+    def __init__(self, shared: Sequence[Formula], seed: int) -> None:
+        self._shared = {each.get_id(): each for each in shared if not isinstance(each, bool)}
+        self._solver = _configured({**_FLATTENED, "smt.mbqi": False}, seed, QUICK_RLIMITS[0])
+        _add(self._solver, shared)
+
+    def refutes(self, formulas: Sequence[Formula], deadline: float | None) -> bool:
+        """Return True only if the formulas contradict the shared ones."""
+        self._solver.push()
+        _set_timeout(self._solver, deadline)
+        _add(self._solver, [each for each in formulas if isinstance(each, bool) or each.get_id() not in self._shared])
+        answer = self._solver.check()
+        self._solver.pop()
+        return bool(answer == z3.unsat)
+
+
 def solve(variants: Sequence[Sequence[Formula]], budget: SolverBudget) -> SolverResult:
     """Check the satisfiability of the last variant.
 
@@ -95,18 +116,23 @@ def _schedule(variants: int, budget: SolverBudget) -> Iterator[tuple[int, Mappin
 def _attempt(
     formulas: Sequence[Formula], configuration: Mapping[str, Any], seed: int, units: int, deadline: float | None
 ) -> SolverResult:
+    solver = _configured(configuration, seed, units)
+    _set_timeout(solver, deadline)
+    _add(solver, formulas)
+    return _check(solver)
+
+
+def _configured(configuration: Mapping[str, Any], seed: int, units: int) -> z3.Solver:
     # The default solver can exhaust its limit simplifying a large step, so only the last configuration uses it.
     solver = z3.Solver() if configuration is CONFIGURATIONS[-1] else z3.SimpleSolver()
-    solver.set("rlimit", units)
-    solver.set("smt.random_seed", seed)
-    for name, value in configuration.items():
+    for name, value in {"rlimit": units, "smt.random_seed": seed, **configuration}.items():
         solver.set(name, value)
-    _set_timeout(solver, deadline)
-    for formula in formulas:
-        if formula is not True:
-            term = as_term(formula)
-            z3.Z3_solver_assert(solver.ctx.ref(), solver.solver, term.ast)  # `add` would check the sort again
-    return _check(solver)
+    return solver
+
+
+def _add(solver: z3.Solver, formulas: Sequence[Formula]) -> None:
+    for term in (as_term(formula) for formula in formulas if formula is not True):
+        z3.Z3_solver_assert(solver.ctx.ref(), solver.solver, term.ast)  # `add` would check the sort again
 
 
 def _set_timeout(solver: z3.Solver, deadline: float | None) -> None:
