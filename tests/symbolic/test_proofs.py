@@ -55,7 +55,7 @@ PROVED, NOT_INDUCTIVE, UNKNOWN = Answer.PROVED, Answer.NOT_INDUCTIVE, Answer.UNK
 
 
 def proof(protocol: Protocol, *invariants: str, lemmas: Sequence[str] | None = (), **options: Any) -> Proof:
-    return prove(protocol, invariants, lemmas, **{"jobs": 1, **options})
+    return prove(protocol, invariants, lemmas, **{"jobs": 1, "infer": False, **options})
 
 
 def failures(found: Proof) -> list[Obligation]:
@@ -118,7 +118,7 @@ COMMIT_MUTANTS = mutants(TwoPhaseCommit, "consistent", "commits_are_unanimous")
 RAFT_MUTANTS = mutants(Raft, "single_leader_per_epoch", "vote_once")
 
 
-@pytest.mark.long_except("paxos-sets-forgets-vote", "raft-takes-half", "two-phase-*")
+@pytest.mark.long_except("paxos-sets-forgets-vote", "two-phase-*")
 @pytest.mark.represented_by("two-phase-commit-by-majority")
 @pytest.mark.parametrize(
     ("mutant", "invariant", "options"),
@@ -361,6 +361,7 @@ def test_unknown_solver_result_is_not_a_proof(unbounded: Sequence[str], monkeypa
     gave_up = SolverResult(Sat.UNKNOWN, 1, "gave up")
     for name in ("solve", "solve_bounded"):
         monkeypatch.setattr(obligations, name, lambda formulas, effort: gave_up)
+    monkeypatch.setattr(obligations.Shortcut, "refutes", lambda self, formulas, deadline: False)
     found = proof(Stuck(), "slow", lemmas=["small"], unbounded=unbounded)
     assert (found.answer, {outcome.answer for outcome in found.outcomes}) == (UNKNOWN, {UNKNOWN})
     assert {outcome.reason for outcome in found.outcomes} == {"gave up"}

@@ -14,7 +14,7 @@ SAFETY = ["single_leader_per_epoch"]
 INDICES = "indices_stay_in_the_log"
 
 
-@pytest.mark.long_except("pre-vote", "reads")
+@pytest.mark.long_except("pre-vote")
 @pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "protocol",

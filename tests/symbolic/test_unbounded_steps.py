@@ -148,10 +148,10 @@ def describes(lemmas, state, false):
     return [f for name, each in encoded.items() for f in (iff(each.holds, name not in false), *each.facts)]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("case", CASES)
 @given(seed=st.integers(0, 1000))
 @examples(7, phases=[Phase.generate])
-@pytest.mark.represented_by("fifo")
 def test_no_reference_transition_is_refuted(case, seed, tmp_path_factory):
     network, free = CASES[case]
     protocol = probed_protocol(tmp_path_factory.mktemp("probed"), network)
