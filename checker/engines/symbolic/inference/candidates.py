@@ -23,7 +23,7 @@ from .terms import Clause
 SAMPLE_STEPS = 1200
 """Random steps for one batch of samples, in each of two enlarged instances."""
 
-EXTRA_CAPACITY = 3
+EXTRA_CAPACITY = 15
 """Added to an unbounded network capacity for sampling, because a full network ends most walks early."""
 
 RESAMPLE_STEPS = 200

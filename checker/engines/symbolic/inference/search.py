@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import itertools
 import logging
+import math
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
@@ -27,6 +28,12 @@ INSTANCE_COUNT = 3
 
 CTIS_PER_BATCH = 30
 """More states are sampled after this many CTIs, because a long search is often the pursuit of a false lemma."""
+
+CLAUSE_CTIS = 10
+"""A clause with more CTIs of its own is dropped. It is probably false in a state that the samples lack."""
+
+FAILURE_CTIS = 40
+"""The most CTIs per instance for the goal that no step fails, without which the other lemmas are still useful."""
 
 NO_FAILURE = ""
 """The name of the goal that no step fails."""
@@ -61,11 +68,11 @@ def search_lemmas(
             return
         if not known:
             yield search.result(invariants)
-        if not search.establish(goals):
+        if not search.establish(goals, FAILURE_CTIS):
             goals = list(invariants)
         kept = [*goals, *search.inductive_seeds()]
         yield (found := search.result(kept))
-        if found.keys() <= known.keys():
+        if found.keys() - {NO_FAILURE} <= known.keys():
             return
         search.minimize(kept)
         yield (known := search.result(kept))
@@ -100,10 +107,15 @@ class _Search:
         self._solver = solver
         self._earlier = earlier
         self._needs: Needs = {}
+        self._last = math.inf
 
-    def establish(self, goals: Sequence[str]) -> bool:
-        """Add lemmas until the goals and the lemmas that they need are inductive. Return whether that succeeded."""
-        while self._candidates.dropped.isdisjoint(goals):
+    def establish(self, goals: Sequence[str], patience: float = math.inf) -> bool:
+        """Add lemmas until the goals and the lemmas that they need are inductive. Return whether that succeeded.
+
+        Give up after `patience` CTIs.
+        """
+        self._last = self._pool.counterexamples + patience
+        while self._candidates.dropped.isdisjoint(goals) and self._pool.counterexamples < self._last:
             name = next((each for each in self._closure(goals) if each not in self._needs), None)
             if name is None:
                 return True
@@ -152,7 +164,7 @@ class _Search:
         return found
 
     def _justify(self, name: str) -> bool:
-        """Find lemmas under which every step preserves a goal. Return False if there are none."""
+        """Look for lemmas under which every step preserves a goal. Return False if there are none."""
         candidates, active = self._candidates, self._pool.active
         is_lemma = name in active
         if is_lemma and not candidates.holds_initially(name):
@@ -161,7 +173,12 @@ class _Search:
         spare = [each for each in active if each in self._needs or each in self._earlier or each in self._pool.seeds]
         spare = list(dict.fromkeys([*spare, *[name] * is_lemma]))
         core = self._support(name, spare)
+        attempts = itertools.count()
         while core is None and (core := self._support(name, active)) is None:
+            if next(attempts) == CLAUSE_CTIS and name in candidates.clauses:
+                return False
+            if self._pool.counterexamples >= self._last:
+                return True
             if self._pool.counterexamples % CTIS_PER_BATCH == 0:
                 candidates.explore()
                 self._drop_refuted()
@@ -205,7 +222,8 @@ class _Search:
                 self._drop(name)
 
     def _drop(self, name: str) -> None:
-        _LOG.debug("drop %s", name)
+        if name not in self._candidates.dropped:
+            _LOG.debug("drop %s", name)
         if name in self._pool.seeds and name in self._pool.active:
             self._candidates.salvage(name)
         self._candidates.dropped.add(name)

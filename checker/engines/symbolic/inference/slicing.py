@@ -4,12 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Collection
 from dataclasses import replace
+from typing import Any
 
 from .....models.language import Bag
 from .... import ir
 from ....ir.callgraph import fields_read, fields_written
 from ..context import EncodingContext
 from ..properties import needed_histories
+
+_LIMITS = ("capacity", "duplicates")
 
 
 def sliced(program: ir.Program, goals: Collection[str], added: Collection[str]) -> tuple[ir.Program, frozenset[str]]:
@@ -29,8 +32,8 @@ def relaxed(context: EncodingContext) -> EncodingContext:
     """Remove the unbounded limits of the network, so that bounded instances need not count messages."""
     network = context.program.network
     if isinstance(network, Bag) and context.bound(network.capacity) is None:
-        is_free = context.bound(network.duplicates) is None
-        network = replace(network, capacity=None, duplicates=None if is_free else network.duplicates)
+        limits: dict[str, Any] = {name: None for name in _LIMITS if context.bound(getattr(network, name)) is None}
+        network = replace(network, **limits)
     return replace(context, program=context.program.replaced(network=network))
 
 
