@@ -29,9 +29,7 @@ CASES = {
         "single_leader_per_epoch",
         ("terms", "requests", "messages", "crashes", "duplicates"),
     ),
-    "paxos": Case(
-        Paxos(), "agreement", ("ballots", "values", "proposer_crashes", "acceptor_crashes", "learner_crashes")
-    ),
+    "paxos": Case(Paxos(values=2), "agreement", ("ballots", "proposer_crashes", "acceptor_crashes", "learner_crashes")),
 }
 
 

@@ -11,7 +11,7 @@ import itertools
 import logging
 import math
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
 from .....models.language import ModelError, Protocol
 from .... import ir
@@ -63,13 +63,15 @@ def search_lemmas(
     for instance in _instances(protocol, context):
         _LOG.debug("instance %s", dict(instance.protocol.parameters))
         search = _Search(pool, StepSolver(instance, candidates.use(instance.protocol), seed), known)
-        if not search.establish(invariants):
+        is_inductive = search.establish(invariants)
+        if is_inductive and not known:
+            yield search.result(invariants)
+        if is_inductive and not search.establish(goals, FAILURE_CTIS):
+            goals = list(invariants)
+            is_inductive = search.establish(goals)  # new samples may have refuted one of their lemmas
+        if not is_inductive:
             yield None
             return
-        if not known:
-            yield search.result(invariants)
-        if not search.establish(goals, FAILURE_CTIS):
-            goals = list(invariants)
         kept = [*goals, *search.inductive_seeds()]
         yield (found := search.result(kept))
         if found.keys() - {NO_FAILURE} <= known.keys():
@@ -88,14 +90,14 @@ def _instances(protocol: Protocol, context: EncodingContext) -> Iterator[SmallIn
             yield from itertools.islice(instances(larger, induction), 1)
 
 
+@dataclass
 class _Pool:
-    """The lemmas that may be assumed, in the order of their discovery."""
+    """The progress that carries over to the next instance. `active` lists the lemmas that may be assumed."""
 
-    def __init__(self, candidates: Candidates, active: list[str], seeds: Sequence[str]) -> None:
-        self.candidates = candidates
-        self.active = active
-        self.seeds = seeds
-        self.counterexamples = 0
+    candidates: Candidates
+    active: list[str]
+    seeds: Sequence[str]
+    counterexamples: int = 0
 
 
 class _Search:
