@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from ..language import Ref, ghost, history, lemma, proof_of, uses
+from ...invariants import agreement
+from ..language import Ref, follows_from, ghost, history, lemma, proof_of, uses
 from .paxos import Accept, Accepted, Acceptor, Paxos, Phase, Promise, Vote
 
 
@@ -132,6 +133,12 @@ class AgreementProof(Paxos):
             for learner in self.learners
             for heard in learner.heard
         )
+
+    @lemma
+    @follows_from("votes_were_offered", "one_offer_per_ballot", "overruled_offers_are_blocked")
+    def chosen_values_agree(self) -> bool:
+        """At most one value is chosen."""
+        return agreement(self)
 
     def is_phase_1_quorum(self, acceptors: frozenset[Ref[Acceptor]]) -> bool:
         """Return whether the promises of these acceptors suffice for some proposer."""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from functools import reduce
 
 import pytest
@@ -14,6 +15,7 @@ from quorate.checker.engines.symbolic.obligations import ObligationSolver
 from quorate.checker.pipeline.proof_goal import choose_goal
 from quorate.checker.pipeline.proof_request import ProofRequest
 from quorate.checker.pipeline.proof_scope import Scopes
+from quorate.models.language import ModelError
 from quorate.models.language.proofs import declared_proof, lemmas_of, proof_classes, used_lemmas, with_proof
 from quorate.models.language.protocol import with_explicit
 from quorate.models.mutants import MUTANTS
@@ -100,8 +102,13 @@ def test_step_of_a_mutant_that_breaks_the_hypothesis_is_not_proved(name):
     properties = {each.name: each for each in program.properties}
     hypothesis = list(dict.fromkeys([*goal.extended.lemmas, *goal.invariants]))
     title, (broken, *_) = first_broken_obligation(protocol, hypothesis, read()[name])
-    context = EncodingContext(program, dict(protocol.parameters), frozenset(Scopes(goal.plain, request).widest))
-    tasks = ObligationSolver(protocol, Induction(context, tuple(map(properties.get, hypothesis))), None, 0)
+    for scope in Scopes(goal.plain, request).descending():  # the widest that can be encoded, as in `prove`
+        context = EncodingContext(program, dict(protocol.parameters), frozenset(scope))
+        tasks = ObligationSolver(protocol, Induction(context, tuple(map(properties.get, hypothesis))), None, 0)
+        with suppress(ModelError):
+            tasks.induction.prepare()
+            if tasks.moves:
+                break
     assert title in tasks.moves
     decision = tasks.decide(Obligation("consecution", broken, title), properties[broken], quick=True)
     assert decision.answer is not Answer.PROVED

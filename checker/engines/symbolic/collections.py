@@ -38,9 +38,10 @@ from .fresh import enumerate_domain
 from .lifting import enumerate_concrete, is_enumerable, lift, make_bit_set, sequence_items
 from .logic import Formula, all_of, any_of, conj, disj, exists, neg
 from .quorums import as_majority
-from .scalars import apply_arithmetic, less, placeholder, plus, widen_value
+from .scalars import apply_arithmetic, less, placeholder, plus
 from .unions import inject_variant
 from .values import Value
+from .widening import widen_value
 
 
 def iterate_items(f: SymbolicFrame, value: Value, type_: t.Type) -> Iterator[v.GuardedItem]:

@@ -111,7 +111,8 @@ class EncodingContext(Instance):
         # Two processes show every route within a cluster, and the actor stands for both.
         found = find_routes(Instance(self.program, {**self.parameters, **dict.fromkeys(self.any_clusters, 2)}))
         stand_in: dict[Ref[Any], Ref[Any]] = {Ref(name, 1): Ref(name, 0) for name in self.any_clusters}
-        return tuple(dict.fromkeys(Route(*(stand_in.get(end, end) for end in r.ends), r.message) for r in found))
+        routes = (Route(stand_in.get(r.source, r.source), stand_in.get(r.target, r.target), r.message) for r in found)
+        return tuple(dict.fromkeys(routes))
 
     def has_more_values_than(self, type_: t.Type, most: int) -> bool:
         """Return whether a bounded type has more than `most` values, without enumerating them all."""

@@ -172,12 +172,14 @@ def _bind(variables: Sequence[z3.ExprRef], body: z3.BoolRef) -> z3.BoolRef:
 def substitute(term: T, old: Sequence[z3.ExprRef], new: Sequence[z3.ExprRef]) -> T:
     """Replace terms simultaneously."""
     assert len(old) == len(new)
-    return type(term)(z3.Z3_substitute(_CONTEXT.ref(), term.ast, len(old), _array(old), _array(new)), _CONTEXT)
+    result: T = type(term)(z3.Z3_substitute(_CONTEXT.ref(), term.ast, len(old), _array(old), _array(new)), _CONTEXT)
+    return result
 
 
 def apply_function(function: z3.FuncDeclRef, arguments: Sequence[z3.ExprRef], result: type[T]) -> T:
     """Apply a function to terms of the right sorts, without the costly coercions of calling it."""
-    return result(z3.Z3_mk_app(_CONTEXT.ref(), function.ast, len(arguments), _array(arguments)), _CONTEXT)
+    term: T = result(z3.Z3_mk_app(_CONTEXT.ref(), function.ast, len(arguments), _array(arguments)), _CONTEXT)
+    return term
 
 
 def is_true_in(model: z3.ModelRef, formula: Formula) -> bool:

@@ -110,7 +110,9 @@ class ObligationSolver:
     def is_easily_refuted(self, query: SolverQuery, budget: SolverBudget) -> bool:
         """Return whether the shortcut refutes a query. It applies only to those that assume the whole hypothesis."""
         is_whole = query.hypotheses is self.induction.hypothesis().hypotheses
-        return is_whole and self._shortcut.refutes([*query.facts, query.negated_goal], budget.deadline)
+        if not is_whole or not budget.flatten:
+            return False
+        return self._shortcut.refutes([*query.facts, query.negated_goal], budget.deadline)
 
     @cached_property
     def _shortcut(self) -> Shortcut:
@@ -143,11 +145,12 @@ class ObligationSolver:
         """Return the worst of an obligation's decisions, within the time limit."""
         started = time.monotonic()
         worst, attempts = SolverDecision(Answer.PROVED), 0
+        # Abstract quorums rely on model-based instantiation, which merged quantifiers slow down.
+        flatten = not self.induction.context.sizes
+        budget = SolverBudget(None if self.seconds is None else started + self.seconds, self.seed, flatten=flatten)
         try:
             with encoding_limit(self.seconds):
-                for decision in parts(
-                    SolverBudget(None if self.seconds is None else started + self.seconds, self.seed)
-                ):
+                for decision in parts(budget):
                     attempts += decision.attempts
                     worst = max(worst, decision, key=_rank)
                     if worst.answer is Answer.NOT_INDUCTIVE or worst.reason == POSTPONED:

@@ -53,12 +53,13 @@ class SolverResult:
 
 @dataclass(frozen=True)
 class SolverBudget:
-    """A monotonic deadline (None for no limit), a seed, and the range of restart rounds to run."""
+    """A monotonic deadline or None, a seed, the range of rounds to run, and whether to merge quantifiers."""
 
     deadline: float | None = None
     seed: int = 0
     first: int = 0
     last: int | None = None
+    flatten: bool = True
 
 
 class Shortcut:
@@ -109,7 +110,7 @@ def _schedule(variants: int, budget: SolverBudget) -> Iterator[tuple[int, Mappin
         restart = turn - len(QUICK_RLIMITS)
         units = QUICK_RLIMITS[turn] if restart < 0 else BASE_RLIMIT * 2 ** (restart // 2)
         others = () if restart < 0 else (CONFIGURATIONS[1 + restart % (len(CONFIGURATIONS) - 1)],)
-        for configuration in (CONFIGURATIONS[0], *others):
+        for configuration in (CONFIGURATIONS[0], *others) if budget.flatten else CONFIGURATIONS[1:]:
             yield from ((number, configuration, budget.seed + turn, units) for number in range(variants))
 
 

@@ -19,9 +19,10 @@ from .faults import encode_is_down
 from .frame import Effects, GuardedSend, SymbolicFrame, unsupported_error
 from .logic import Formula, all_of, conj, disj, implies, neg
 from .maps import MAPS, check_keys, normalize_map
-from .scalars import SCALARS, require_countable, widen_value
+from .scalars import SCALARS, require_countable
 from .symbolic_state import SymbolicState
 from .values import Value
+from .widening import widen_value
 
 EXPRESSIONS: MappingProxyType[type[ir.Expr], Callable[[SymbolicFrame, Any], Value]] = MappingProxyType(
     {**SCALARS, **COLLECTIONS, **MAPS, **COMPREHENSIONS, ir.IsDown: encode_is_down}

@@ -15,10 +15,10 @@ from .frame import Effects, SymbolicFrame
 from .fresh import VariableFactory
 from .groups import GroupFields, actor_fields
 from .maps import normalize_map
-from .scalars import widen_value
 from .statements import EXPRESSIONS, STATEMENTS
 from .symbolic_state import Fields, SymbolicState
 from .values import Value
+from .widening import widen_value
 
 
 def default_state(context: EncodingContext) -> SymbolicState:

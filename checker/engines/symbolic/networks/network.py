@@ -142,8 +142,8 @@ def _route_send(
 
 def only_family(messages: v.Set) -> v.GuardedItem | None:
     """Return the guarded item that covers a set, if one does. With its variables left free, it is any one member."""
-    first, *others = list(islice(set_items(messages), 2)) or [None]
-    return None if others else first
+    found = list(islice(set_items(messages), 2))
+    return found[0] if len(found) == 1 else None
 
 
 def require_finitely_many(routed: Sequence[RoutedMessage], context: EncodingContext) -> None:
