@@ -15,6 +15,7 @@ from quorate.checker.loading.importing import import_file
 from quorate.checker.pipeline.inference import infer_lemmas
 from quorate.models.language import (
     Cluster,
+    Map,
     MessageSet,
     Network,
     Process,
@@ -213,6 +214,19 @@ class StaleTallies(Raft):
         return super().votes_given() | frozenset((s.term, voter, s.id) for s in self.servers for voter in s.votes)
 
 
+class KeepsProgress(Server):
+    """A harmless change: the indices of followers are reset on taking office, not on stepping down."""
+
+    def follow(self) -> None:
+        next_index, match_index = self.next_index, self.match_index
+        super().follow()
+        self.next_index, self.match_index = next_index, match_index
+
+    def lead(self) -> None:
+        super().lead()
+        self.match_index = Map({server: 0 for server in self.members(Server)})
+
+
 ELECTIONS = ["terms", "requests", "messages", "crashes", "duplicates"]
 
 
@@ -223,11 +237,19 @@ def test_raft_elections_need_no_given_lemmas():
 
 
 @pytest.mark.long
-def test_the_election_proof_is_repaired_after_a_harmless_change():
+@pytest.mark.parametrize(
+    ("model", "broken", "kept"),
+    [
+        (StaleTallies, "votes_bind", "indices_stay_in_the_log"),
+        (Raft.with_process(KeepsProgress), "indices_stay_in_the_log", "votes_bind"),
+    ],
+    ids=["tallies", "progress"],
+)
+def test_the_election_proof_is_repaired_after_a_harmless_change(model, broken, kept):
     seeds, unbounded = [each.__name__ for each in Raft.lemmas], [*ELECTIONS, "entries", "values", "batch"]
-    found = infer(StaleTallies(), "single_leader_per_epoch", seeds, unbounded)
-    assert "votes_bind" in found.dropped
-    assert "indices_stay_in_the_log" in found.lemmas
+    found = infer(model(), "single_leader_per_epoch", seeds, unbounded)
+    assert broken in found.dropped
+    assert kept in found.lemmas
     assert proves(found, "single_leader_per_epoch", unbounded)
 
 

@@ -145,4 +145,10 @@ class Candidates:
                 if template not in rows:
                     rows[template] = template.rows(view.protocol)
                 for row in rows[template]:
-                    yield from template.separate(row, length, self._tables)
+                    found = template.separate(row, length, self._tables)
+                    # A seed has broken once, so try a cautious guard first: `is not LEADER` before `is FOLLOWER`.
+                    yield from sorted(itertools.islice(found, RIVALS), key=_positives) if template.fixed else found
+
+
+def _positives(clause: Clause) -> int:
+    return sum(truth for _, truth in clause.literals)
