@@ -8,11 +8,11 @@ from dataclasses import dataclass, field
 
 @dataclass(frozen=True)
 class ProofCase:
-    """A bundled proof. If `lemmas` is None, it uses all the model's lemmas."""
+    """A bundled proof. Without an `invariant`, it is the model's default proof. If `lemmas` is None, it uses all."""
 
     name: str
     model: str
-    invariant: str
+    invariant: str = ""
     parameters: Mapping[str, int] = field(default_factory=dict)
     unbounded: tuple[str, ...] = ()
     any: tuple[str, ...] = ()
@@ -31,6 +31,11 @@ class BugCase:
 PAXOS = ("ballots", "values")
 
 PROOFS = (
+    ProofCase("default paxos", "paxos"),
+    ProofCase("default raft", "raft"),
+    ProofCase("default zab", "zab"),
+    ProofCase("any size, paxos", "paxos", any=("acceptors",)),
+    ProofCase("any size, raft elections", "raft", "single_leader_per_epoch", any=("servers",)),
     ProofCase("two-phase commit, 3 managers", "two_phase_commit", "consistent", {"managers": 3}),
     ProofCase("two-phase commit, 10 managers", "two_phase_commit", "consistent", {"managers": 10}),
     ProofCase("Paxos, 3 acceptors", "paxos_sets", "agreement", {"acceptors": 3}, PAXOS),

@@ -14,8 +14,9 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from quorate.checker import ir
-from quorate.checker.frontend import compile_model
 from quorate.checker.loading.model import load
+from quorate.checker.pipeline.proof_goal import choose_goal
+from quorate.checker.pipeline.proof_request import ProofRequest
 from quorate.models.language import Place
 
 from .cases import ProofCase
@@ -33,7 +34,8 @@ class LemmaSize:
 
 def measure_lemmas(proof: ProofCase) -> LemmaSize:
     """Count the lemmas of a proof and their lines of code."""
-    program = compile_model(load(proof.model).model(**proof.parameters))
+    request = ProofRequest(invariants=(proof.invariant,) if proof.invariant else None)
+    program = choose_goal(load(proof.model).model(**proof.parameters), request).extended.program
     lemmas = [p for p in (*program.invariants, *program.lemmas) if _is_lemma(p, program, proof)]
     places = {(place.file, place.line) for place in _lemma_only_functions([p.function for p in lemmas], program)}
     return LemmaSize(

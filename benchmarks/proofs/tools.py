@@ -63,8 +63,9 @@ class QuorateProof:
         unbounded = ["--unbounded", ",".join(proof.unbounded)] if proof.unbounded else []
         any_size = ["--any", ",".join(proof.any)] if proof.any else []
         lemmas = [word for name in proof.lemmas or () for word in ("--lemma", name)]
-        target = [proof.model, *parameters, "--invariant", proof.invariant, *lemmas, *unbounded, *any_size]
-        options = ["--jobs", "1", "--seed", str(seed), "--time-limit", str(self.time_limit)]
+        invariant = ["--invariant", proof.invariant] if proof.invariant else []
+        target = [proof.model, *parameters, *invariant, *lemmas, *unbounded, *any_size]
+        options = ["--jobs", "1", "--no-infer", "--seed", str(seed), "--time-limit", str(self.time_limit)]
         return [*QUORATE, "prove", *target, *options, "--format", "json", "--progress", "off"]
 
     def read(self, output: str) -> ProverReport:

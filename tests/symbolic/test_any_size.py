@@ -87,12 +87,13 @@ def test_quorum_that_is_a_majority_only_of_three_is_not_proved(tmp_path):
     [
         {"leads": "2 * len(self.votes) >= len(self.members(Node))"},
         {"leads": "rank(self.id) == 0"},
+        {"leads": "any(i == 2 for i in range(len(self.peers)))"},
         {"network": "Fifo()"},
         {"faults": "Crash(stays_down=True),"},
         {"faults": "Partition(),"},
         {"k": 2},
     ],
-    ids=["half", "rank", "fifo", "stays-down", "partition", "k"],
+    ids=["half", "rank", "range", "fifo", "stays-down", "partition", "k"],
 )
 def test_construct_that_needs_a_fixed_size_is_refused(change, tmp_path):
     with pytest.raises(ModelError) as raised:

@@ -173,3 +173,55 @@ def test_no_reference_transition_is_refuted(case, seed, tmp_path_factory):
     # The encoding is also precise enough to refute a step that the reference engine lacks.
     false = transitions[0][1]
     assert set(answers("nodes.grow", false, false ^ {"probe5"})) == {Sat.UNSAT}
+
+
+TRAPS = """
+from __future__ import annotations
+
+from typing import Annotated
+
+from quorate.models.language import *
+
+Number = Annotated[int, Range(1, "top")]
+
+
+@record
+class Piece:
+    length: Number
+
+
+class Traps(Protocol):
+    top: int = 2
+    pieces: Annotated[tuple[Piece, ...], AtMost("top")] = shared(())
+    numbers: frozenset[Number] = shared(frozenset())
+    count: Annotated[int, Range(0, "top")] = ghost(0)
+
+    @action
+    def add(self, one: Number, other: Number) -> None:
+        self.numbers |= {one, other}
+
+    @history
+    def recount(self, before: Traps) -> None:
+        self.count = sum(1 for _ in self.numbers)
+
+    @invariant
+    def never_one(self) -> bool:
+        return self.count != 1
+
+    @invariant
+    def has_first_piece(self) -> bool:
+        return self.pieces[0].length > 0
+"""
+
+
+def test_range_checks_and_sums_are_not_simplified_too_far(tmp_path):
+    """A field's bound is not that of a sequence's length, and equal items of a set count once."""
+    protocol = load(tmp_path, TRAPS).Traps()
+    program = compile_model(protocol)
+    induction = Induction(
+        EncodingContext(program, dict(protocol.parameters), frozenset({"top"})), (), program.invariants
+    )
+    never_one, has_first_piece = program.invariants
+    (add,) = map(induction.encode_move, induction.kinds)
+    for query in (induction.consecution(add, never_one), induction.implication(has_first_piece)):
+        assert solve([query.formulas], SolverBudget(last=3)).sat is Sat.SAT

@@ -69,7 +69,11 @@ def iterate_items(f: SymbolicFrame, value: Value, type_: t.Type) -> Iterator[v.G
         case v.SymListSet():
             yield from (v.GuardedItem(guard, item) for guard, item in distinct(value))
         case _:
-            yield from set_items(value)
+            items = list(set_items(value))
+            if isinstance(value, v.SymPredicateSet) and not any(each.variables for each in items):
+                yield from iterate_items(f, v.SymListSet(tuple((each.guard, each.item) for each in items)), type_)
+            else:
+                yield from items
 
 
 def collect_set(f: SymbolicFrame, item: t.Type, generate: Callable[[], Iterable[v.GuardedItem]]) -> v.Set:
@@ -227,11 +231,9 @@ def length(value: Value) -> Value:
 
 def _length(f: SymbolicFrame, e: ir.Length) -> Value:
     value = f.value(e.value)
-    if isinstance(e.value.type, t.SetT) and (cluster := f.context.any_cluster_of(e.value.type.item)):
-        if isinstance(e.value, ir.Members | ir.Peers):
-            return v.SymCount(counting.TOTAL - int(isinstance(e.value, ir.Peers)), cluster, None)
-        if not isinstance(value, v.SymBitSet) or not value.of:
-            return v.SymCardinality(value, cluster)
+    if isinstance(e.value.type, t.SetT) and f.context.any_cluster_of(e.value.type.item):
+        if (count := counting.count_processes(f.context, e.value, value)) is not None:
+            return count
     is_many = isinstance(value, v.SymPredicateSet) and not isinstance(e.value.type, t.SetT)
     if is_many or isinstance(value, v.SymRange | v.SymTotalMap | v.SymEntryList | v.SymGroup):
         raise unsupported_error(e.place, "cannot take the length of an unbounded collection or a partial map")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
+from functools import partial
 from types import MappingProxyType
 from typing import Any
 
@@ -98,22 +99,25 @@ def _unrolling_error(e: ir.Expr) -> ModelError:
 
 
 def _sum(f: SymbolicFrame, e: ir.Sum) -> Value:
-    total: Value = v.constant(0)
+    terms: list[v.GuardedItem] = []
     for frame, element in _bind_generators(f, e.generators):
         if element.variables and not f.effects.in_history:
             raise _unrolling_error(e)
-        term = choose(element.guard, require_countable(f, frame.value(e.body), e.place), v.constant(0))
-        if element.variables:
-            term = _approximate_sum(f, element.variables, term)
-        total = apply_arithmetic(ir.ArithmeticOp.ADD, total, term)
+        terms.append(replace(element, item=require_countable(f, frame.value(e.body), e.place)))
+    if any(term.variables for term in terms):
+        return _approximate_sum(f, terms)
+    total: Value = v.constant(0)
+    for term in terms:
+        total = apply_arithmetic(ir.ArithmeticOp.ADD, total, choose(term.guard, term.item, v.constant(0)))
     return total
 
 
-def _approximate_sum(f: SymbolicFrame, variables: Sequence[z3.ExprRef], term: Value) -> Value:
+def _approximate_sum(f: SymbolicFrame, terms: Sequence[v.GuardedItem]) -> Value:
     """Return a Skolem term for an unbounded sum, of which only the sign is known."""
     total, zero = f.skolem("sum"), v.constant(0)
-    f.define(implies(less(total, zero), exists(variables, less(term, zero))))
-    f.define(implies(less(zero, total), exists(variables, less(zero, term))))
+    for has_sign in (partial(less, other=zero), partial(less, zero)):
+        some = any_of(exists(term.variables, conj(term.guard, has_sign(term.item))) for term in terms)
+        f.define(implies(has_sign(total), some))
     return total
 
 

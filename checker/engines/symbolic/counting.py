@@ -11,7 +11,10 @@ from functools import cache
 import z3
 
 from ....models.language import ModelError, Place
+from ... import ir
 from . import values as v
+from .algebra import set_items
+from .context import EncodingContext
 from .frame import unsupported_error
 from .logic import Formula, neg
 from .quorums import as_majority
@@ -23,6 +26,19 @@ SIZE, TOTAL = z3.Ints("size_of_set size_of_cluster")
 def is_count(value: Value) -> bool:
     """Return whether the value depends on the size of a cluster of any size, or of a set of its processes."""
     return isinstance(value, v.SymCount) or (isinstance(value, v.SymCardinality) and bool(value.cluster))
+
+
+def count_processes(context: EncodingContext, e: ir.Expr, some: v.Set) -> v.SymCount | v.SymCardinality | None:
+    """Return the size of a set of processes, or None if none of them is in a cluster of any size."""
+    clusters = {"" if isinstance(each.item, v.Cases) else each.item.sort().name() for each in set_items(some)}
+    if clusters == {""}:
+        return None
+    if len(clusters) > 1:
+        raise v.mixed_clusters_error()
+    cluster = clusters.pop() if clusters else context.any_cluster_of(ir.parts(e.type)[0])
+    if isinstance(e, ir.Members | ir.Peers):
+        return v.SymCount(TOTAL - int(isinstance(e, ir.Peers)), cluster, None)
+    return v.SymCardinality(some, cluster)
 
 
 def operands(left: Value, right: Value, place: Place) -> tuple[z3.ArithRef, z3.ArithRef, v.SymCount]:

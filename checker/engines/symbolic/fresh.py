@@ -81,7 +81,7 @@ class VariableFactory:
         if self.notes:
             self._constrain(in_range(self.context, type_, made), at)
             if isinstance(type_, t.Int) and (lowest := self.context.bound(type_.lo)) is not None:
-                self.context.ranges.lower_bounds[name] = lowest
+                self.context.ranges.record(made, lowest)
         return made
 
     def _constrain(self, fact: Formula, at: Sequence[z3.ExprRef]) -> None:
@@ -109,7 +109,7 @@ class VariableFactory:
             length = variable(f"{name}.length", z3.IntSort(), at)
             if self.notes:
                 self._constrain(length >= 0, at)
-                self.context.ranges.lower_bounds[f"{name}.length"] = 0
+                self.context.ranges.record(length, 0)
             item = self.function(type_.item, name, at, z3.FreshInt("index"))
             return v.SymArray(length, lambda i: item(v.to_term(i)))
         length = self._cases(range(most + 1), f"{name}.length", at)

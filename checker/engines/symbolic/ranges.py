@@ -20,9 +20,9 @@ _COMPARISONS = frozenset({z3.Z3_OP_LT, z3.Z3_OP_LE, z3.Z3_OP_GT, z3.Z3_OP_GE})
 
 @dataclass
 class RangeFacts:
-    """The lower bounds of uninterpreted integer symbols, by name. Every query that uses a symbol asserts its bound."""
+    """The lower bounds of uninterpreted integer symbols. Every query that uses a symbol asserts its bound."""
 
-    lower_bounds: dict[str, int] = field(default_factory=dict)
+    _lower_bounds: dict[int, tuple[z3.FuncDeclRef, int]] = field(default_factory=dict)
     _comparisons: dict[int, tuple[Formula, list[z3.BoolRef]]] = field(default_factory=dict)
     _answers: dict[frozenset[int], bool] = field(default_factory=dict)
 
@@ -31,6 +31,10 @@ class RangeFacts:
         solver = z3.SimpleSolver()
         solver.set(rlimit=_EFFORT)
         return solver
+
+    def record(self, term: z3.ExprRef, lowest: int) -> None:
+        """Record the lower bound of a term's symbol, for all arguments."""
+        self._lower_bounds[term.decl().get_id()] = term.decl(), lowest
 
     def entails(self, path: Iterable[Formula], condition: Formula) -> bool:
         """Return True only if the path condition implies a comparison."""
@@ -67,8 +71,8 @@ class RangeFacts:
             seen.add(part.get_id())
             if part.decl().kind() != z3.Z3_OP_UNINTERPRETED:
                 pending += part.children()
-            elif (lowest := self.lower_bounds.get(part.decl().name())) is not None:
-                yield part >= lowest
+            elif known := self._lower_bounds.get(part.decl().get_id()):
+                yield part >= known[1]
 
 
 def _atom(literal: z3.BoolRef) -> z3.BoolRef:

@@ -202,6 +202,8 @@ Set = SymBitSet | SymListSet | SymPredicateSet
 
 def to_term(value: Value, sort: z3.SortRef | None = None) -> Any:
     """Convert a scalar to a Z3 term. A bounded integer gets the given sort."""
+    if isinstance(value, SymCardinality | SymCount):
+        raise ModelError("no-symbolic-meaning", "cannot use the size of an unbounded collection as a number")
     if not isinstance(value, Cases):
         return value
     if isinstance(next(iter(value.of)), Ref):
@@ -228,7 +230,7 @@ def mixed_clusters_error() -> ModelError:
 
 def to_terms(one: Value, other: Value) -> tuple[Any, Any]:
     """Convert two scalars to terms of the same sort. At least one must already be a term."""
-    sort = (other if isinstance(one, Cases) else one).sort()
+    sort = to_term(other if isinstance(one, Cases) else one).sort()
     return to_term(one, sort), to_term(other, sort)
 
 

@@ -54,7 +54,9 @@ class UnorderedEncoding(SymbolicNetwork):
         found = [(route, self.messages(route)) for route in self.held if route.message.cls is sent.message.cls]
         known = [(route, present) for route, present in found if isinstance(present, v.SymBitSet)]
         if len(known) < len(found):
-            return _predicate(self.context, found)
+            every = _predicate(self.context, found)
+            is_finite = not any(isinstance(present, v.SymPredicateSet) for _, present in found)
+            return v.SymListSet(tuple((each.guard, each.item) for each in every.elements())) if is_finite else every
         pairs = {Sent(*w.ends, concrete): guard for w, present in known for concrete, guard in present.of.items()}
         return v.SymBitSet(pairs, lifter(self.context, sent))
 
