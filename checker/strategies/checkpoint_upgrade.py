@@ -69,6 +69,9 @@ _RELEASED_MERGE = (
     r"  if (not all(\1(self, index, entry) for (index, entry) in enumerate(m.entries, (m.previous + 1))))\n"
     r"    do \2(self, m.previous, m.entries)"
 )
+# Raft's `votes_given` now skips followers, whose votes no step counts.
+_TALLY = "server.id) for server in self.servers if (not (server.role == Role.FOLLOWER)) for voter in server.votes}"
+_RELEASED_TALLY = "server.id) for server in self.servers for voter in server.votes}"
 _LEASE = "leases_end_first"
 
 
@@ -132,7 +135,8 @@ def text_digest(program: Program) -> str:
     if lease := _lease_assumption(program):
         others = tuple(each for each in program.assumptions if each.function != lease)
         released = released.replaced(constraints=(lease, *program.constraints), assumptions=others)
-    return hashlib.sha256(_MERGE.sub(_RELEASED_MERGE, _show_with_released_names(released)).encode()).hexdigest()[:16]
+    text = _MERGE.sub(_RELEASED_MERGE, _show_with_released_names(released)).replace(_TALLY, _RELEASED_TALLY)
+    return hashlib.sha256(text.encode()).hexdigest()[:16]
 
 
 def _show_with_released_names(program: Program) -> str:

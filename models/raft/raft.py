@@ -508,7 +508,12 @@ class Raft(Protocol):
     def votes_given(self) -> frozenset[tuple[Term, Ref[Server], Ref[Server]]]:
         """Return the in-flight and counted votes as (term, voter, candidate)."""
         under_way = frozenset((m.message.term, m.sender, m.to) for m in self.under_way(Vote) if m.message.granted)
-        counted = frozenset((s.term, voter, s.id) for s in self.servers if s.stands() for voter in s.votes)
+        counted = frozenset(
+            (server.term, voter, server.id)
+            for server in self.servers
+            if server.role is not Role.FOLLOWER
+            for voter in server.votes
+        )
         return under_way | counted
 
     def appends_in_flight(self) -> frozenset[tuple[Term, Ref[Server], Ref[Server]]]:

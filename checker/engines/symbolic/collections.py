@@ -231,9 +231,9 @@ def length(value: Value) -> Value:
 
 def _length(f: SymbolicFrame, e: ir.Length) -> Value:
     value = f.value(e.value)
-    if isinstance(e.value.type, t.SetT) and f.context.any_cluster_of(e.value.type.item):
-        if (count := counting.count_processes(f.context, e.value, value)) is not None:
-            return count
+    is_of_any_size = isinstance(e.value.type, t.SetT) and f.context.any_cluster_of(e.value.type.item)
+    if is_of_any_size and (count := counting.count_processes(f.context, e.value, value)):
+        return count
     is_many = isinstance(value, v.SymPredicateSet) and not isinstance(e.value.type, t.SetT)
     if is_many or isinstance(value, v.SymRange | v.SymTotalMap | v.SymEntryList | v.SymGroup):
         raise unsupported_error(e.place, "cannot take the length of an unbounded collection or a partial map")
