@@ -18,7 +18,7 @@ from .machines import Machine, machines
 def test_k_induction_matches_brute_force(machine: Machine, k: int, tmp_path_factory: pytest.TempPathFactory) -> None:
     protocol = machine.protocol(tmp_path_factory.mktemp("machine"))
     for name in ("holds", "steps"):
-        proof = prove(protocol, [name], k=k, jobs=1)
+        proof = prove(protocol, [name], k=k, jobs=1, infer=False)
         assert (proof.answer is Answer.PROVED) == machine.is_inductive(name, k)
         assert proof.answer is not Answer.PROVED or machine.is_true(name)
         for failed in proof.failures:
