@@ -69,11 +69,11 @@ def iterate_items(f: SymbolicFrame, value: Value, type_: t.Type) -> Iterator[v.G
         case v.SymListSet():
             yield from (v.GuardedItem(guard, item) for guard, item in distinct(value))
         case _:
-            items = list(set_items(value))
-            if isinstance(value, v.SymPredicateSet) and not any(each.variables for each in items):
-                yield from iterate_items(f, v.SymListSet(tuple((each.guard, each.item) for each in items)), type_)
+            found = list(set_items(value))
+            if isinstance(value, v.SymPredicateSet) and not any(each.variables for each in found):
+                yield from iterate_items(f, v.SymListSet(tuple((each.guard, each.item) for each in found)), type_)
             else:
-                yield from items
+                yield from found
 
 
 def collect_set(f: SymbolicFrame, item: t.Type, generate: Callable[[], Iterable[v.GuardedItem]]) -> v.Set:
