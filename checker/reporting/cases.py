@@ -62,7 +62,7 @@ def summarise_case(case: ReportCase) -> str:
         return found
     if case.outcome is CaseOutcome.VIOLATED:
         others = ", ".join(each.name for each in case.found.violations if each.name != case.known)
-        return f"only {case.known} should be violated; also violated: {others}"
+        return f"only {case.known} should be violated; unexpectedly violated: {others}"
     return (
         f"{found}, as expected" if case.outcome is CaseOutcome.PASSED else f"{case.known} should be violated: {found}"
     )

@@ -14,6 +14,7 @@ import pytest
 from jsonschema import Draft202012Validator
 from markdown_it import MarkdownIt
 
+from quorate.checker import Verdict
 from quorate.checker.reporting.formats import REPORTS, CaseOutcome, ReportCase, annotate
 from quorate.checker.reporting.formats.markdown import MAX_COMMENT_CHARS, render_markdown
 from quorate.checker.reporting.formats.truncation import elide_middle
@@ -232,6 +233,20 @@ def test_additional_unexpected_violation_fails() -> None:
     both = replace(violated(), violations=(first, replace(first, name="other")))
     assert case(both, known=first.name).outcome is CaseOutcome.VIOLATED
     assert annotate([case(both, known=first.name)]).count("::error ") == 1
+
+
+@pytest.mark.parametrize("known", ["later", "deadlock"])
+def test_unexpected_violation_fails_when_the_search_stops_before_the_expected_one(known: str) -> None:
+    stopped = case(replace(violated(), properties={**violated().properties, "later": Verdict.INCONCLUSIVE}), known)
+    assert stopped.outcome is CaseOutcome.VIOLATED
+    assert [len(list(parse_junit([stopped]).iter(tag))) for tag in ("failure", "error")] == [1, 0]
+
+
+def test_interrupted_check_passes_in_no_format() -> None:
+    stopped = case(replace(holds(), interrupted=True))
+    assert stopped.outcome is CaseOutcome.INCONCLUSIVE
+    assert len(list(parse_junit([stopped]).iter("error"))) == len(holds().properties)
+    assert "passed" not in REPORTS["jsonl"]([stopped])
 
 
 def test_missing_expected_violation_is_an_error() -> None:

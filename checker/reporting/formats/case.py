@@ -78,7 +78,10 @@ class ReportCase:
         if violated == {self.known}:
             return CaseOutcome.PASSED
         # A fixed trace rules out one path, so the expected violation may still be reachable.
-        is_missing = isinstance(self.found, Result) and self.known not in violated
+        if not isinstance(self.found, Result):
+            return outcome
+        # So does a search that stopped at another violation first.
+        is_missing = not violated or self.found.properties.get(self.known) is Verdict.HOLDS
         return CaseOutcome.ERROR if is_missing else outcome
 
 
@@ -92,6 +95,8 @@ def _outcome(found: CaseResult) -> CaseOutcome:
             return CaseOutcome.VIOLATED if found.shows_violation else CaseOutcome.PASSED
         case Proof():
             return _OF_PROOF[found.outcome]
+        case Result(verdict=Verdict.HOLDS, interrupted=True):  # it skipped searches that could have failed it
+            return CaseOutcome.INCONCLUSIVE
     return _OF_VERDICT[found.verdict]
 
 

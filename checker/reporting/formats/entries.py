@@ -59,6 +59,8 @@ def report_entries(case: ReportCase) -> tuple[ReportEntry, ...]:
             return (_error_entry(error),)
         case Result() as result:
             entries = tuple(_result_entries(result))
+            if result.interrupted:
+                entries = tuple(map(_withdraw_pass, entries))
             return _apply_expectation(case, entries) if case.known else entries
         case Proof() as proof:
             return tuple(_proof_entries(proof))
@@ -102,6 +104,12 @@ def _result_entries(result: Result) -> Iterator[ReportEntry]:
             yield ReportEntry(printable(each.goal), CaseOutcome.PASSED, printable(str(each)))
     if not (result.properties or result.violations):  # it looked for deadlocks only
         yield ReportEntry("deadlock", _OUTCOMES[result.verdict], f"no deadlock was found: {printable(result.reason)}")
+
+
+def _withdraw_pass(entry: ReportEntry) -> ReportEntry:
+    if entry.outcome is not CaseOutcome.PASSED:
+        return entry
+    return replace(entry, outcome=CaseOutcome.INCONCLUSIVE, message=f"interrupted; so far, {entry.message}")
 
 
 def _proof_entries(proof: Proof) -> Iterator[ReportEntry]:
@@ -150,6 +158,8 @@ def _describe_unviolated(result: Result, name: str, verdict: Verdict) -> str:
 def _apply_expectation(case: ReportCase, entries: tuple[ReportEntry, ...]) -> tuple[ReportEntry, ...]:
     """Mark the expected violation as passed, or its absence as an error."""
     known = next((each for each in entries if each.name == printable(case.known)), None)
+    if known is None and case.outcome is CaseOutcome.VIOLATED:  # the search stopped at another violation
+        return entries
     if known is None:
         name = printable(case.known)
         return (*entries, ReportEntry(name, CaseOutcome.ERROR, f"{name} should be violated, and was not checked"))

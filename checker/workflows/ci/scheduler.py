@@ -118,7 +118,7 @@ class _CheckScheduler:
             case: ReportCase = _lost_case(task) if done.payload is None else pickle.loads(done.payload)
             # a worker that was terminated from outside reports only the bounds it had finished
             is_terminated = isinstance(case.found, Result) and case.found.interrupted
-            return _lost_case(task) if is_terminated and case.outcome is CaseOutcome.PASSED else case
+            return _lost_case(task) if is_terminated and case.outcome is not CaseOutcome.VIOLATED else case
 
 
 def _run_task(number: int, task: CheckTask, share: ResourceShare) -> _TaskResult:
