@@ -17,6 +17,7 @@ from ... import models
 from ...models import language
 from ...models.language import ModelError, Place
 from ...models.language.bytecode import SourceOnlyLoader, source_imports
+from ...models.language.proofs import ProofRegistry, scoped_proofs
 from ..core.source_files import is_user_module, locate_exception
 from .suggestions import did_you_mean
 
@@ -58,6 +59,7 @@ class ModuleScope:
 
     def __init__(self) -> None:
         self._modules: dict[str, ModuleType] = {}
+        self._proofs: ProofRegistry = {}
 
     @property
     def files(self) -> list[Path]:
@@ -66,17 +68,18 @@ class ModuleScope:
 
     @contextmanager
     def activate(self) -> Iterator[None]:
-        """Install these modules in `sys.modules` for the block, and capture the user modules that it imports."""
+        """Install these modules and their proof classes for the block, and capture the user modules that it imports."""
         before = dict(sys.modules)
         sys.modules.update(self._modules)
-        try:
-            yield
-        finally:
-            found = {name: each for name, each in sys.modules.items() if each is not before.get(name)}
-            self._modules |= {name: each for name, each in found.items() if is_user_module(each)}
-            for name in self._modules:
-                sys.modules.pop(name, None)
-            sys.modules.update({name: before[name] for name in self._modules if name in before})
+        with scoped_proofs(self._proofs, self._modules):
+            try:
+                yield
+            finally:
+                found = {name: each for name, each in sys.modules.items() if each is not before.get(name)}
+                self._modules |= {name: each for name, each in found.items() if is_user_module(each)}
+                for name in self._modules:
+                    sys.modules.pop(name, None)
+                sys.modules.update({name: before[name] for name in self._modules if name in before})
 
     def install(self) -> None:
         """Install these modules in `sys.modules` permanently, skipping names that are already in use."""

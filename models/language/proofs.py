@@ -5,7 +5,8 @@ from __future__ import annotations
 import hashlib
 import textwrap
 import typing
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import reduce
 from types import FunctionType
@@ -30,8 +31,10 @@ _PROVES = "__quorate_proves__"
 _USES = "__quorate_uses__"
 _PREMISES = "__quorate_premises__"
 
-_REGISTERED: dict[type, dict[tuple[str, str], type[Protocol]]] = {}
-"""The proof classes of each model, by module and name, so that reloading a file replaces its classes."""
+ProofRegistry = dict[tuple[str, str], type[Protocol]]
+"""Proof classes by module and name, so that reloading a file replaces its classes."""
+
+_REGISTERED: ProofRegistry = {}
 
 
 @dataclass(frozen=True)
@@ -95,10 +98,24 @@ def proof_of(*invariants: str) -> Callable[[P], P]:
         if len(recovery_goals(cls)) != len(recovery_goals(model)):
             raise _changes_model(cls, "declares a recovery goal")
         setattr(cls, _PROVES, invariants)
-        _REGISTERED.setdefault(model, {})[cls.__module__, cls.__qualname__] = cls
+        _REGISTERED[cls.__module__, cls.__qualname__] = cls
         return cls
 
     return declare
+
+
+@contextmanager
+def scoped_proofs(own: ProofRegistry, modules: Collection[str]) -> Iterator[None]:
+    """Register the proof classes `own` for this block only, and add to them those that `modules` declare in it."""
+    before = dict(_REGISTERED)
+    _REGISTERED.update(own)
+    try:
+        yield
+    finally:
+        own.update((key, cls) for key, cls in _REGISTERED.items() if key[0] in modules and before.get(key) is not cls)
+        for key in own:
+            _REGISTERED.pop(key, None)
+        _REGISTERED.update((key, before[key]) for key in own if key in before)
 
 
 def follows_from(*lemma_names: str) -> Callable[[F], F]:
@@ -160,7 +177,7 @@ def proof_classes(cls: type[Protocol], names: Collection[str] | None = None) -> 
 
     With `names`, return only those for one of these invariants or lemmas, and their bases.
     """
-    known = [proof for base in reversed(cls.__mro__) for proof in _REGISTERED.get(base, {}).values()]
+    known = [proof for base in reversed(cls.__mro__) for proof in _REGISTERED.values() if _model_of(proof) is base]
     asked = [each for each in known if names is None or {*proved_by(each), *lemmas_of(each)}.intersection(names)]
     needed = dict.fromkeys(base for each in asked for base in reversed(each.__mro__) if is_proof_class(base))
     present = {source_of_members(base) for base in cls.__mro__}

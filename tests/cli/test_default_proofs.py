@@ -10,6 +10,9 @@ from xml.etree import ElementTree
 import pytest
 
 from quorate.checker.reporting.formats import REPORTS
+from quorate.checker.workflows.ci.configuration import load_configuration
+from quorate.models.language.proofs import proof_classes
+from quorate.models.two_phase_commit import TwoPhaseCommit
 
 from ..pipeline import proof_models
 from .conftest import Quorate, mentions
@@ -120,3 +123,21 @@ def test_ci_fails_unless_a_proof_succeeds(
     assert all("stores=1" in (folder / f"report.{form}").read_text() for form in ("markdown", "html", "junit"))
     assert len(list(folder.glob("traces/safe/*.json"))) == (status == 1)
     assert quorate("ci", "--only-kept").exit_code == (status == 1)
+
+
+def test_a_proof_class_reaches_only_the_check_that_imports_it(quorate: Quorate, folder: Path) -> None:
+    (folder / "extra.py").write_text(
+        "from quorate.models.language import lemma, proof_of\n"
+        "from quorate.models.two_phase_commit import TwoPhaseCommit\n\n"
+        '@proof_of("consistent")\n'
+        "class Extra(TwoPhaseCommit):\n"
+        "    @lemma\n"
+        "    def marker(self) -> bool:\n"
+        "        return True\n"
+    )
+    configure(folder, 'model = "extra.py"', "prove = true")
+    (entry,) = load_configuration(folder).entries
+    entry.protocol()
+    assert proof_classes(TwoPhaseCommit) == ()
+    with entry.imported.activate():
+        assert [each.__name__ for each in proof_classes(TwoPhaseCommit)] == ["Extra"]
