@@ -154,7 +154,7 @@ def _flatten(attributes: dict[str, Json]) -> dict[str, Any]:
     }
 
 
-_ILLEGAL = re.compile("[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
+_ILLEGAL = re.compile("[\x00-\x08\x0b\x0c\x0e-\x1f\ud800-\udfff\ufffe\uffff]")
 
 
 def _sanitise(value: Json) -> Json:
