@@ -69,6 +69,8 @@ def test_engines_agree_on_first_states_of_deep_mutants(name: str) -> None:
     check(model(name), limits=FEW)
 
 
+# CI explores the other Raft extensions in test_sizes.py, where the native engine cross-checks each branch.
+@pytest.mark.long_except("[!r]*", "raft", "raft.etcd", "raft.snapshots")
 @pytest.mark.represented_by("peterson")
 @pytest.mark.parametrize("name", MODELS)
 def test_engines_agree_at_depth_limit(name: str) -> None:

@@ -99,9 +99,7 @@ def python(model, change, parameters):
 
 
 @pytest.mark.represented_by("crash-*", "duplicate-ci", "assert-cli", "assert-ci", "assert-compare")
-@pytest.mark.long_except(
-    "assert-*", "crash-*", "duplicate-*", "raft_crash-*", "raft_old_votes-ci", "raft_old_votes-assertion"
-)
+@pytest.mark.long_except("assert-*", "crash-*", "duplicate-*", "raft_crash-cli", "raft_*-ci", "raft_*-assertion")
 @pytest.mark.parametrize("entry_point", [cli, deadlock, compare, ci, plugin, assertion, python])
 @pytest.mark.parametrize("bug", BUGS)
 def test_every_entry_point_finds_the_bug_and_its_command_reproduces_it(bug, entry_point):
