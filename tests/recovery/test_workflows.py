@@ -3,6 +3,7 @@
 import json
 import re
 import shutil
+import signal
 from pathlib import Path
 
 import networkx
@@ -13,7 +14,7 @@ from quorate.checker.frontend import compile_model
 from quorate.checker.frontend.overrides import specification_warnings
 from quorate.checker.loading.bundled import everything
 from quorate.checker.pipeline import execute, rules
-from quorate.checker.strategies.recovery import search
+from quorate.checker.strategies.recovery import sampling, search
 from quorate.checker.workflows.compare.definitions import Definitions
 from quorate.models.language.recovery import recovery_goals
 from quorate.models.mutants import STUCK_MUTANTS
@@ -160,3 +161,33 @@ def test_broken_design_rule_does_not_hide_a_stuck_state(with_recovery, monkeypat
         ("catches_up", "stuck"),
         ("is_unwritten", "invariant"),
     ]
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("process", [mirror.Resuming, mirror.PausesAtTwo])
+def test_result_does_not_depend_on_the_number_of_threads(process):
+    model = Mirroring.with_process(process)()
+    alone, beside = (check_for(model, properties=["catches_up"], threads=threads) for threads in (1, 2))
+    assert (alone.verdict, alone.recovery) == (beside.verdict, beside.recovery)
+    assert alone.recovery[0].sampled > 0
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("number", [signal.SIGKILL, signal.SIGTERM])
+def test_lost_sampling_worker_is_inconclusive(number, monkeypatch):
+    monkeypatch.setattr(sampling, "take_walk", lambda *arguments: signal.raise_signal(number))
+    result = check_for(Mirroring(), properties=["catches_up"])
+    assert (result.verdict, result.stop_reason, result.interrupted) == ("inconclusive", "worker_lost", False)
+
+
+@pytest.mark.exhaustive
+def test_goal_that_raises_only_at_wider_bounds_is_an_error_at_its_line():
+    Path("wider.py").write_text(
+        "from mirror import Mirroring, recovery_goal\n\n"
+        "class Wider(Mirroring):\n"
+        "    @recovery_goal()\n"
+        "    def divides(self) -> bool:\n"
+        "        return all(1 // (2 - writer.version) >= 0 for writer in self.writers)\n"
+    )
+    result = quorate("check wider.py --property divides")
+    assert (result.exit_code, "wider.py:6" in result.stderr, "ZeroDivisionError" in result.stderr) == (2, True, True)

@@ -6,12 +6,12 @@ from collections.abc import Collection, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field
 from itertools import combinations, islice
-from typing import Any
 
-from ...language import ModelError, Protocol, Ref
+from ...language import ModelError, Protocol
 from ...language.recovery import RecoveryGoal
 from ..state import State
 from ..system import System
+from .predicates import Down
 from .search import Point, RecoverySearch, Undecided
 from .system import RecoverySystem
 
@@ -23,8 +23,6 @@ BUDGETS = (1_500, 20_000)
 
 LATER_STATES = 30
 """The number of later states that are tried in order to rule out a bound as the cause."""
-
-Down = tuple[Ref[Any], ...]
 
 
 @dataclass(frozen=True)
@@ -65,7 +63,7 @@ class RecoveryChecker:
         near = self._search_with(HEADROOM)
         key = state.shared, state.processes, state.faults, state.network if near.system.keeps_messages else None
         if key not in self._known:
-            starts = {down: start for down in self._choices_of_down(state) if (start := near.system.start(state, down))}
+            starts = near.system.starts(state, self._choices_of_down(state))
             self.applied += bool(starts)
             suspects = [down for down, start in starts.items() if not near.finds_goal_quickly(start)]
             self._known[key] = self._examine(state, suspects)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Iterable, Iterator
 from typing import Any, NoReturn
 
 from ...language import ModelError, Protocol, Ref
@@ -13,6 +13,9 @@ from ..properties import evaluate_predicate
 from ..state import State
 from ..system import System
 from ..views import View
+
+Down = tuple[Ref[Any], ...]
+"""The processes that stay down."""
 
 
 class GoalPredicates:
@@ -36,9 +39,13 @@ class GoalPredicates:
         """Evaluate the goal."""
         return self._evaluate(self._goal.method, self.load(state, down).protocol)
 
-    def applies(self, state: State, down: Collection[Ref[Any]]) -> bool:
-        """Evaluate the precondition."""
-        return self._goal.when is None or self._evaluate(self._goal.when, self.load(state, down).protocol)
+    def select_applicable(self, state: State, choices: Iterable[Down]) -> Iterator[Down]:
+        """Yield the choices of processes that stay down for which the precondition holds."""
+        protocol = self.load(state, ()).protocol
+        for down in choices:
+            self._down = down
+            if self._goal.when is None or self._evaluate(self._goal.when, protocol):
+                yield down
 
     def resets_timer(self, state: State, down: Collection[Ref[Any]], number: int, senders: frozenset[Ref[Any]]) -> bool:
         """Evaluate the timer rule for a process."""

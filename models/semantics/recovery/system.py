@@ -6,7 +6,7 @@ cluster is then a few table lookups, and the model's code runs once for each dis
 
 from __future__ import annotations
 
-from collections.abc import Collection, Hashable, Iterator
+from collections.abc import Hashable, Iterable, Iterator
 from enum import Enum, auto
 from functools import cache
 from typing import Any, Generic, NamedTuple, TypeVar
@@ -18,7 +18,7 @@ from ..local_transitions import Effect
 from ..state import Envelope, Locals, State
 from ..steps import Cut, Outcome, Step, StepFailed
 from ..system import System
-from .predicates import GoalPredicates
+from .predicates import Down, GoalPredicates
 from .steps import RecoveryStep, list_recovery_steps
 
 T = TypeVar("T", bound=Hashable)
@@ -96,20 +96,27 @@ class RecoverySystem:
         self._initial = [self.system.shape.shapes[ref.cluster].initial for ref in self.system.refs]
         self._ends = cache(self._find_ends)
         self._lift = cache(self._lift_fields)
+        self._blank = cache(lambda number: self._lift(number, self._initial[number], Status.DOWN))
         self._own_actions = cache(self._run_actions)
         self._own_receipt = cache(self._run_handler)
         self._receivers = cache(self._find_receivers)
         self.is_goal = cache(self._evaluate_goal)
 
-    def start(self, state: State, down: Collection[Ref[Any]]) -> tuple[Node, Queue] | None:
-        """Return the point at which recovery starts, or None if the goal's precondition is false."""
+    def starts(self, state: State, choices: Iterable[Down]) -> dict[Down, tuple[Node, Queue]]:
+        """Return the point at which recovery starts, for each choice that meets the goal's precondition."""
         lifted = [self._lift(number, fields, Status.FRESH) for number, fields in enumerate(state.processes)]
         node = (*lifted, self._intern_shared(state.shared, Status.FRESH))
-        if not self.predicates.applies(self.decode(node), down):
-            return None
+        allowed = self.predicates.select_applicable(self.decode(node), choices)
+        return {down: self._start(state, node, down) for down in allowed}
+
+    def start(self, state: State, down: Down) -> tuple[Node, Queue] | None:
+        """Return the point at which recovery starts, or None if the goal's precondition is false."""
+        return self.starts(state, [down]).get(down)
+
+    def _start(self, state: State, node: Node, down: Down) -> tuple[Node, Queue]:
         # Nothing depends on the fields of a process that is down, so resetting them merges many start states.
         blank = {self.system.number(ref) for ref in down}
-        node = tuple(self._lift(i, self._initial[i], Status.DOWN) if i in blank else n for i, n in enumerate(node))
+        node = tuple(self._blank(i) if i in blank else n for i, n in enumerate(node))
         held = self.system.carrier.contents(state.network) if self.keeps_messages else ()
         return node, self.normalise(tuple(self.messages[each] for each in held if each.target not in down))
 

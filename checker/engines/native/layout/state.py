@@ -19,6 +19,9 @@ from .limits import MAX_CELLS, check_size_limits
 from .network import BitStore, SlotStore, choose_store, network_layout
 from .reps import CellRange, Rep
 
+MAX_DECODED = 4096
+"""The number of decoded records to keep. Far more states than records are distinct."""
+
 
 class RecordLayout:
     """Layout of the fields of one process, or of the protocol's shared fields.
@@ -33,6 +36,7 @@ class RecordLayout:
             field.name: (offset, rep) for field, offset, rep in zip(fields, offsets, kept, strict=False)
         }
         self.cells = offsets[-1]
+        self._decoded: dict[tuple[int, ...], tuple[Any, ...]] = {}
 
     def cell_ranges(self) -> list[CellRange]:
         """Return the range of each cell."""
@@ -45,7 +49,14 @@ class RecordLayout:
 
     def unflatten(self, cells: Sequence[int]) -> tuple[Any, ...]:
         """Rebuild field values from cells."""
-        return tuple([rep.unflatten(cells[at : at + rep.cells]) for at, rep in self.fields.values()])
+        key = tuple(cells)
+        values = self._decoded.get(key)
+        if values is None:
+            if len(self._decoded) >= MAX_DECODED:
+                self._decoded.clear()
+            values = tuple([rep.unflatten(cells[at : at + rep.cells]) for at, rep in self.fields.values()])
+            self._decoded[key] = values
+        return values
 
 
 def _field_rep(owner: str, field: NamedDomain, reps: RepCache, place: Place) -> Rep:

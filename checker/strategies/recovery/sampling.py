@@ -1,0 +1,83 @@
+"""The search for a stuck state on random walks at wider bounds."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from itertools import cycle, islice
+from random import Random
+from typing import NamedTuple
+
+from ....models.language import Protocol
+from ....models.language.recovery import RecoveryGoal
+from ....models.semantics import Outcome, System
+from ....models.semantics.recovery import RecoveryChecker
+from ....traces import Moment, Trace
+from ...core import COMPLETED, Limits, ModelFailed, Statistics, Stop, run_until_stopped
+from .detector import Effort, StuckDetector
+from .walks import take_walk
+
+SLICE_WORK = 2_500
+"""Steps at one set of wider bounds before the next has its turn."""
+
+CHECK_EVERY = 8
+"""The distance between the states of a walk that are checked."""
+
+MAX_INITIAL_STATES = 1000
+
+
+class Sample(NamedTuple):
+    """The trace to a stuck state if one was `found`, and the numbers of checked and undecided start states."""
+
+    found: Trace | None = None
+    states: int = 0
+    undecided: int = 0
+    is_short: bool = False
+    stop: Stop = COMPLETED
+
+
+class Sampler:
+    """Seeded walks on each of the `wider` protocols in turn."""
+
+    def __init__(
+        self, wider: Sequence[Protocol], goal: RecoveryGoal, effort: Effort, limits: Limits, seed: int
+    ) -> None:
+        self._checkers = [RecoveryChecker(System(each), goal) for each in wider]
+        self._name, self._effort, self._limits, self._random = goal.name, effort, limits, Random(seed)
+        self._detector = StuckDetector()
+        self._found: Trace | None = None
+        self._is_short = False
+
+    def run(self) -> Sample:
+        """Walk until a state is stuck or the effort is spent. Raises: `ModelFailed` if the goal raises an error."""
+        stop = run_until_stopped(self._sample)
+        if self._detector.failure is not None:
+            raise ModelFailed(self._found, self._detector.failure.cause, self._name)
+        states = sum(each.applied for each in self._checkers)
+        return Sample(self._found, states, len(self._detector.undecided), self._is_short, stop)
+
+    def _sample(self) -> None:
+        work = idle = 0
+        for checker in cycle(self._checkers):
+            if self._found or idle >= len(self._checkers):
+                return
+            if self._effort.is_spent(work):
+                self._is_short = work < self._effort.minimum
+                return
+            applied = checker.applied
+            work += self._walk(checker)
+            idle = idle + 1 if checker.applied == applied else 0
+
+    def _walk(self, checker: RecoveryChecker) -> int:
+        """Take walks for one slice of work, and return the work done."""
+        system, is_stuck, first, steps = checker.system, self._detector.is_stuck, checker.work, 0
+        attempts = islice(system.attempts(None), MAX_INITIAL_STATES)
+        initial = [Moment(step, (), tried.state) for step, tried in attempts if isinstance(tried, Outcome)]
+        while initial and not self._found and checker.work - first + steps < SLICE_WORK:
+            self._limits.time.check(Statistics())
+            walk = take_walk(system, self._random.choice(initial), self._random)
+            steps += len(walk)
+            states = [moment.state for moment in walk if moment.state]
+            if any(is_stuck(checker, state) for state in states[::-CHECK_EVERY]):
+                length = next(number for number, state in enumerate(states) if is_stuck(checker, state))
+                self._found = Trace(system, tuple(walk[: length + 1]))
+        return checker.work - first + steps if initial else SLICE_WORK
