@@ -1,0 +1,228 @@
+"""The uses of each parameter: what it limits, and whether a search can notice that it did."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator
+from enum import Enum
+from typing import NamedTuple
+
+from ...models.language import Bag, Crash, Fifo, Partition
+from ...models.language.arithmetic import names_in
+from ...models.language.parameters import Derived
+from .expressions import Call, Conditional, Domain, Every, Generator, Literal, Parameter
+from .fits import parts
+from .frozen import Node
+from .program import Program
+from .statements import Assert, Broadcast, For, If, Require, Send
+from .types import Bound, DictT, Int, MapT, SeqT, SymbolT, Type
+from .walk import children
+
+
+class Use(Enum):
+    """The thing that a parameter limits or determines."""
+
+    FIELD = "the range or length of a field"
+    MESSAGE = "the range or length of a message field"
+    CAPACITY = "the capacity of the network"
+    CONSTRAINT = "a constraint"
+    ARGUMENT = "the range or length of an argument"
+    GUARD = "a guard or branch"
+    LOOP = "a loop"
+    VALUE = "a value that a step or a default computes"
+    MAP_KEY = "the keys of a map"
+    LOWER_END = "the lower end of a range"
+    ASSUMPTION = "an assumption"
+    PROPERTY = "a property or assertion"
+    SIZE = "the number of processes or symbols"
+    FAULTS = "a number of faults, duplicates or copies"
+    DERIVED = "a derived parameter"
+    FITS = "a parameter constraint"
+
+
+PRUNING = frozenset({Use.FIELD, Use.MESSAGE, Use.CAPACITY, Use.CONSTRAINT})
+"""The uses that remove behaviours only by pruning, which a search counts."""
+
+IN_STEPS = frozenset({Use.ARGUMENT, Use.GUARD, Use.LOOP, Use.VALUE, Use.MAP_KEY, Use.LOWER_END})
+"""The uses that can disable a step or change its effect, and leave no pruned step."""
+
+SILENT = frozenset(Use) - PRUNING - {Use.DERIVED, Use.FITS}
+"""The uses by which another value can change a verdict although nothing was pruned."""
+
+
+class ParameterUse(NamedTuple):
+    """One use of a parameter.
+
+    `subject` names the field, the derived parameter, or the function of the step or property. Pruned steps are
+    `counted_as` the first parameter of the bound, which need not be this one.
+    """
+
+    parameter: str
+    use: Use
+    subject: str
+    counted_as: str = ""
+
+
+class ParameterUses:
+    """All uses of the parameters and cluster sizes of a program. A parameter also has those of its derived parameters.
+
+    The analysis over-approximates: it includes code that never runs. Recovery goals are not compiled, so not included.
+    """
+
+    def __init__(self, program: Program) -> None:
+        self._names = {each.name for each in program.parameters} | {each.name for each in program.clusters}
+        rules = {p.name: names_in(p.default.rule) for p in program.parameters if isinstance(p.default, Derived)}
+        self.direct = frozenset([*_declared_uses(program), *_CodeUses(program).find(), *_derivations(rules)])
+        found, new = set(self.direct), set(self.direct)
+        while new := {each._replace(parameter=name) for each in new for name in rules.get(each.parameter, ())} - found:
+            found |= new
+        self.all = frozenset(found)
+
+    def of(self, name: str) -> frozenset[Use]:
+        """Return the kinds of use of one parameter."""
+        return frozenset(each.use for each in self.all if each.parameter == name)
+
+    def used_as(self, uses: Collection[Use], subjects: Collection[str] | None = None) -> frozenset[str]:
+        """Return the parameters with one of these uses, in any subject or in the given ones."""
+        matching = (each for each in self.all if each.use in uses)
+        return frozenset(each.parameter for each in matching if subjects is None or each.subject in subjects)
+
+    def limiting_steps(self, functions: Collection[str] | None = None) -> frozenset[str]:
+        """Return the parameters that can disable or change any step, or the given ones, without pruning it."""
+        # The keys of a map and the lower end of a range belong to a field, which any step may read.
+        return self.used_as(IN_STEPS, functions) | self.used_as((Use.MAP_KEY, Use.LOWER_END))
+
+    def behind(self, pruned: Collection[str]) -> frozenset[str]:
+        """Return the parameters of the bounds and constraints that pruned a search, given the keys of its counts."""
+        constraints = self.used_as([Use.CONSTRAINT]) if set(pruned) - self._names else ()
+        sharing = (each.parameter for each in self.all if each.counted_as and each.counted_as in pruned)
+        return frozenset([*self._names.intersection(pruned), *sharing, *constraints])
+
+    def limiting(self, pruned: Collection[str]) -> frozenset[str]:
+        """Return the parameters that may have limited an exhaustive search. No value of any other changes it."""
+        return self.used_as(SILENT) | self.behind(pruned)
+
+
+def _derivations(rules: dict[str, list[str]]) -> Iterator[ParameterUse]:
+    return (ParameterUse(source, Use.DERIVED, name) for name, sources in rules.items() for source in sources)
+
+
+def _declared_uses(program: Program) -> Iterator[ParameterUse]:
+    """Yield the uses in clusters, fields, the network and faults."""
+    yield from (ParameterUse(cluster.name, Use.SIZE, cluster.name) for cluster in program.clusters)
+    for field in (*program.shared, *(field for process in program.processes for field in process.fields)):
+        yield from _in_type(field.type, Use.FIELD, field.name)
+    if isinstance(program.network, Bag | Fifo):
+        yield from _in_bound(program.network.capacity, Use.CAPACITY, "network")
+    counts: list[Bound] = [fault.times for fault in program.faults if isinstance(fault, Crash | Partition)]
+    counts += [program.network.duplicates, program.network.copies] if isinstance(program.network, Bag) else []
+    for count in counts:
+        yield from _in_bound(count, Use.FAULTS, "faults")
+
+
+def _in_bound(bound: Bound, use: Use, subject: str) -> Iterator[ParameterUse]:
+    names = [] if bound is None else names_in(bound)
+    return (ParameterUse(name, use, subject, names[0] if use in PRUNING else "") for name in names)
+
+
+def _in_type(type_: Type, use: Use, subject: str) -> Iterator[ParameterUse]:
+    match type_:
+        case Int(lo=lo, hi=hi):
+            yield from _in_bound(lo, Use.LOWER_END if use in PRUNING else use, subject)
+            yield from _in_bound(hi, use, subject)
+        case SeqT(most=most):
+            yield from _in_bound(most, use, subject)
+        case SymbolT(cls=cls):
+            yield from _in_bound(cls.size, Use.SIZE, cls.__name__)
+        case MapT(key=key) if not isinstance(type_, DictT):  # it has every key, whereas a dict prunes a key too many
+            yield from _in_type(key, Use.MAP_KEY, subject)
+    for part in parts(type_):
+        yield from _in_type(part, use, subject)
+
+
+class _Summary(NamedTuple):
+    """The parameters and the callees of a function, each with the use that its position gives it."""
+
+    uses: set[ParameterUse]
+    calls: set[tuple[str, Use]]
+
+
+class _CodeUses:
+    """The uses in functions, attributed to the step or property that calls them."""
+
+    def __init__(self, program: Program) -> None:
+        self._program = program
+        self._summaries: dict[str, _Summary] = {}
+
+    def find(self) -> Iterator[ParameterUse]:
+        """Yield the uses in all code. A function in no known role counts as a step, which assumes the most."""
+        program = self._program
+        for field in (*program.shared, *(field for process in program.processes for field in process.fields)):
+            yield from self._with_callees(_summarise([field.default]), field.name, Use.VALUE)
+        properties = (*program.properties, *program.temporal)
+        roles = {
+            Use.VALUE: [*program.steps, *program.histories],
+            Use.CONSTRAINT: program.constraints,
+            Use.ASSUMPTION: [each.function for each in program.assumptions],
+            Use.PROPERTY: [name for each in properties for name in (each.function, each.witness) if name],
+            Use.FITS: program.rules,
+        }
+        for role, names in roles.items():
+            for name in names:
+                yield from self._of_root(name, role)
+        for name in [name for name in program.functions if name not in self._summaries]:
+            yield from self._of_root(name, Use.VALUE)
+
+    def _of_root(self, name: str, role: Use) -> Iterator[ParameterUse]:
+        is_handler = any(each.function == name for process in self._program.processes for each in process.handlers)
+        use = Use.MESSAGE if is_handler else Use.ARGUMENT if role is Use.VALUE else role
+        for variable in self._program.functions[name].parameters:
+            yield from _in_type(variable.type, use, name)
+        yield from self._with_callees(self._summary(name), name, role)
+
+    def _with_callees(self, root: _Summary, subject: str, role: Use) -> Iterator[ParameterUse]:
+        seen: set[tuple[str, Use]] = set()
+        todo = [(root, Use.VALUE)]
+        while todo:
+            summary, position = todo.pop()
+            for each in summary.uses:
+                use = role if role is not Use.VALUE else position if each.use is Use.VALUE else each.use
+                yield each._replace(use=Use.SIZE if each.use is Use.SIZE else use, subject=subject)
+            calls = {(name, position if use is Use.VALUE else use) for name, use in summary.calls} - seen
+            seen |= calls
+            todo += [(self._summary(name), use) for name, use in calls]
+
+    def _summary(self, name: str) -> _Summary:
+        if name not in self._summaries:
+            self._summaries[name] = _summarise(self._program.functions[name].body)
+        return self._summaries[name]
+
+
+def _summarise(nodes: Iterable[Node]) -> _Summary:
+    summary = _Summary(set(), set())
+    todo = [(node, Use.VALUE) for node in nodes]
+    while todo:
+        node, position = todo.pop()
+        special: dict[int, Use] = {}
+        match node:
+            case Parameter(name=name):
+                summary.uses.add(ParameterUse(name, position, ""))
+            case Call(functions=functions):
+                summary.calls.update((name, position) for name in functions)
+            case Domain(type=type_):
+                summary.uses.update(_in_type(type_, Use.LOOP, ""))
+            case Every(type=DictT(), value=Literal(value=None)):
+                pass  # an empty dict
+            case Every(type=MapT(key=key)):
+                summary.uses.update(_in_type(key, Use.MAP_KEY, ""))
+            case Send(message=message) | Broadcast(message=message):
+                summary.uses.update(_in_type(message.type, Use.MESSAGE, ""))
+            case Require(condition=test) | If(test=test) | Conditional(test=test):
+                special = {id(test): Use.GUARD}
+            case Assert(condition=test):
+                special = {id(test): Use.PROPERTY}
+            case For(iterable=iterable):
+                special = {id(iterable): Use.LOOP}
+            case Generator(iterable=iterable, conditions=conditions):
+                special = {id(iterable): Use.LOOP, **dict.fromkeys(map(id, conditions), Use.GUARD)}
+        todo += [(child, special.get(id(child), position)) for child in children(node)]
+    return summary
