@@ -12,6 +12,7 @@ from ...models.language.parameters import without_derived
 from ...models.language.protocol import explicit_parameters
 from .. import ir
 from ..core import Parameters
+from ..ir.parameter_uses import ParameterUses
 from ..ir.quorums import majority_groups
 from ..ir.roles import ParameterRole, classify_parameters, length_bounds, message_only_bounds, round_bound
 
@@ -27,6 +28,7 @@ class Bounds:
 
     protocol: Protocol
     roles: Mapping[str, ParameterRole]
+    uses: ParameterUses
     on_messages: tuple[str, ...]
     any_messages: bool = False
     grows: bool = True
@@ -44,8 +46,8 @@ class Bounds:
         # a model without processes represents its servers as symbols
         roles |= {name: ParameterRole.CLUSTER for name in majorities if roles.get(name) is ParameterRole.SYMBOLS}
         rounds = round_bound(program, [name for name, role in roles.items() if role is ParameterRole.BOUND])
-        lengths = length_bounds(program)
-        return cls(protocol, roles, message_only_bounds(program), False, grows, majorities, lengths, rounds)
+        lengths, uses = length_bounds(program), ParameterUses(program)
+        return cls(protocol, roles, uses, message_only_bounds(program), False, grows, majorities, lengths, rounds)
 
     @property
     def given(self) -> Parameters:
@@ -88,9 +90,13 @@ class Bounds:
     def can_be_raised(self, name: str, cut: Collection[str]) -> bool:
         """Return whether a higher value could add states, given the bounds in `cut` that pruned a search.
 
-        A range or capacity that pruned no step is large enough. More faults, values or processes always add states.
+        A bound that pruned no step is large enough, unless it also limits something else, such as an argument.
         """
-        return name in cut or self.roles[name] not in (ParameterRole.BOUND, ParameterRole.CAPACITY)
+        return name in self.uses.limiting(cut)
+
+    def is_size(self, name: str) -> bool:
+        """Return whether a parameter counts faults, values or processes, and is no range or capacity."""
+        return self.roles[name] not in (ParameterRole.BOUND, ParameterRole.CAPACITY)
 
     def increase(self, current: Parameters, name: str) -> Parameters:
         """Return `current` with the next value of one parameter, or unchanged if that is invalid."""

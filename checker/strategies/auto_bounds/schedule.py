@@ -81,7 +81,7 @@ class BoundSchedule:
 
     def _cost(self, name: str) -> int:
         # an extra fault, value or process grows the state space more than a longer range does
-        return self._raise_counts[name] * (3 if self.bounds.can_be_raised(name, ()) else 1)
+        return self._raise_counts[name] * (3 if self.bounds.is_size(name) else 1)
 
     def raisable(self) -> list[str]:
         """Return the parameters for which a higher value could add states."""
