@@ -140,13 +140,40 @@ def test_oversized_entry_is_evicted(tmp_path: Path) -> None:
     assert cache.get("a") is None
 
 
-def test_stale_temporary_files_are_deleted(tmp_path: Path) -> None:
+def test_stale_temporary_files_are_deleted(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     cache = Cache(tmp_path)
-    (tmp_path / "tmpold").write_bytes(b"half")
-    (tmp_path / "tmpnew").write_bytes(b"half")
-    os.utime(tmp_path / "tmpold", (0, 0))
+    with monkeypatch.context() as killed:
+        killed.setattr(os, "replace", lambda *_: None)
+        cache.put("old", b"code")
+        old = only_file(tmp_path)
+        cache.put("new", b"code")
+    (new,) = set(tmp_path.iterdir()) - {old}
+    os.utime(old, (0, 0))
     cache.put("k", b"code")
-    assert {p.name for p in tmp_path.iterdir()} == {"k.native", "tmpnew"}
+    assert set(tmp_path.iterdir()) == {tmp_path / "k.native", new}
+
+
+@pytest.mark.parametrize("size", [10, 5000])
+@pytest.mark.parametrize(
+    "name", ["model.py", "tmpab12cd34", "notes.native", f"{'a' * 40}.native", ".quorate-x.partial"]
+)
+def test_other_files_are_kept_and_do_not_count(tmp_path: Path, name: str, size: int) -> None:
+    cache = Cache(tmp_path, most=2500)
+    cache.put("a", bytes(1000))
+    os.utime(only_file(tmp_path), (0, 0))
+    (tmp_path / name).write_bytes(b"x" * size)
+    os.utime(tmp_path / name, (1, 1))
+    cache.put("b", bytes(1000))
+    assert {p.name for p in tmp_path.iterdir()} == {name, "a.native", "b.native"}
+
+
+def test_a_users_copy_of_an_entry_is_kept(tmp_path: Path) -> None:
+    cache = Cache(tmp_path, most=1500)
+    cache.put("a", bytes(1000))
+    copy = only_file(tmp_path).rename(tmp_path / "backup.native")
+    os.utime(copy, (0, 0))
+    cache.put("b", bytes(1000))
+    assert copy.exists()
 
 
 SHARED = """

@@ -8,16 +8,18 @@ import os
 import platform
 import stat
 import sys
+import time
 from collections.abc import Iterator
 from functools import cache as once
 from importlib.util import find_spec
-from itertools import takewhile
+from itertools import accumulate, takewhile
 from pathlib import Path
 from typing import NamedTuple
 
 MAX_BYTES = 256 << 20
 SUFFIX = ".native"
 STALE_SECONDS = 3600  # age at which a temporary file counts as abandoned
+_TEMPORARY_PREFIX, _TEMPORARY_SUFFIX = ".quorate-", ".partial"
 _MAGIC = b"quorate native 2\n"
 _DIGEST = 32
 
@@ -26,7 +28,7 @@ class Cache:
     """LRU cache of at most `most` bytes. It is always empty without a usable folder.
 
     Processes may share the folder. Entries are executed, so a file is trusted only if the current user owns it and no
-    other user can write it.
+    other user can write it. The folder may hold other files too: they are never deleted and do not count.
     """
 
     def __init__(self, folder: Path | None, most: int = MAX_BYTES) -> None:
@@ -61,7 +63,7 @@ class Cache:
     def _replace(self, folder: Path, key: str, data: bytes) -> None:
         import tempfile  # slow to import
 
-        handle, name = tempfile.mkstemp(dir=folder)  # readable and writable by this user only
+        handle, name = tempfile.mkstemp(_TEMPORARY_SUFFIX, _TEMPORARY_PREFIX, folder)  # private to this user
         try:
             with os.fdopen(handle, "wb") as file:
                 file.write(data)
@@ -72,12 +74,15 @@ class Cache:
 
     def _shrink(self, folder: Path) -> None:
         files = sorted(_files(folder), key=lambda f: f.used, reverse=True)
-        total = 0
-        for file in files:
-            total += file.size
-            if total > self.most or (file.path.suffix != SUFFIX and file.used < files[0].used - STALE_SECONDS):
-                with contextlib.suppress(OSError):
-                    file.path.unlink()
+        entries = [file for file in files if file.path.suffix == SUFFIX]
+        doomed = [file for file in files if _is_abandoned(file)]
+        if sum(file.size for file in entries) > self.most:  # only then is it worth opening every file
+            entries = [file for file in entries if _is_entry(file.path)]
+            totals = accumulate(file.size for file in entries)
+            doomed += [file for file, total in zip(entries, totals, strict=True) if total > self.most]
+        for file in doomed:
+            with contextlib.suppress(OSError):
+                file.path.unlink()
 
 
 class _File(NamedTuple):
@@ -95,11 +100,27 @@ def _files(folder: Path) -> Iterator[_File]:
                     yield _File(Path(entry.path), status.st_size, status.st_mtime)
 
 
-def _read_trusted(path: Path) -> bytes | None:
-    """Read a file if only the current user can have written it."""
+def _is_entry(path: Path) -> bool:
+    """Return whether a file has the header that `Cache.put` writes under its name."""
+    key = os.fsencode(path.stem) + b"\n"
+    header = _read_trusted(path, len(_MAGIC) + _DIGEST + len(key)) or b""
+    return header.startswith(_MAGIC) and header.endswith(key)
+
+
+def _is_abandoned(file: _File) -> bool:
+    """Return whether a file is the start of an entry that a killed process left behind."""
+    is_temporary = file.path.name.startswith(_TEMPORARY_PREFIX) and file.path.suffix == _TEMPORARY_SUFFIX
+    if not is_temporary or file.used > time.time() - STALE_SECONDS:
+        return False
+    header = _read_trusted(file.path, len(_MAGIC))
+    return header is not None and _MAGIC.startswith(header)
+
+
+def _read_trusted(path: Path, size: int = -1) -> bytes | None:
+    """Read a file, or its first `size` bytes, if only the current user can have written it."""
     try:
         with open(os.open(path, os.O_RDONLY | getattr(os, "O_NOFOLLOW", 0) | getattr(os, "O_BINARY", 0)), "rb") as file:
-            return file.read() if _is_own(os.fstat(file.fileno())) else None
+            return file.read(size) if _is_own(os.fstat(file.fileno())) else None
     except OSError:
         return None
 
