@@ -68,7 +68,7 @@ def source_imports() -> Iterator[None]:
 
 
 def reject_stale_modules() -> None:
-    """Raise `ModelError` if a loaded module runs stale bytecode, and delete that bytecode.
+    """Raise `ModelError` if a loaded module runs stale bytecode.
 
     All of the user's modules count, because a constant keeps no record of the module that it came from.
     """
@@ -82,13 +82,8 @@ def reject_stale_modules() -> None:
                 _verified[name] = spec, _stale_cache(spec)
             if cache := _verified[name][1]:
                 stale[str(spec.origin)] = cache
-    advice = "run again: the stale bytecode has been deleted"
-    for cache in stale.values():
-        try:
-            cache.unlink(missing_ok=True)
-        except OSError:
-            advice = f"delete {cache} and run again"
     if stale:
+        advice = f"delete {' and '.join(map(str, stale.values()))}, and run again"
         because = "Python reuses cached bytecode when an edit keeps a file's size and whole-second modification time"
         what = f"Python loaded an outdated version of {', '.join(stale)}"
         raise ModelError("stale-bytecode", what, because=because, instead=advice)
@@ -127,4 +122,22 @@ def _stale_cache(spec: ModuleSpec) -> Path | None:
             pytest.rewrite_asserts(tree, content, str(source), loader.config)
         if compile(tree or content, source, "exec", dont_inherit=True) == cached:
             return None
-    return cache
+    return None if _is_installed(spec, content) else cache
+
+
+def _is_installed(spec: ModuleSpec, content: bytes) -> bool:
+    """Return whether the source is just as an installer wrote it, as with `pip install --target`.
+
+    Its bytecode then comes from the same source, but perhaps from a patch release of Python that compiles differently.
+    """
+    import hashlib  # slow to import
+    from base64 import urlsafe_b64encode
+
+    source = Path(spec.origin or "")
+    depth = spec.name.count(".") + (source.name == "__init__.py")
+    root = source.parents[min(depth, len(source.parents) - 1)]
+    digest = urlsafe_b64encode(hashlib.sha256(content).digest()).decode().rstrip("=")
+    line = os.fsencode(f"{source.relative_to(root).as_posix()},sha256={digest},")
+    with suppress(OSError):
+        return any(line in record.read_bytes() for record in root.glob("*.dist-info/RECORD"))
+    return False

@@ -1,8 +1,11 @@
 """An edit that keeps a file's size and modification second never gets the old verdict."""
 
+import base64
+import hashlib
 import importlib
 import os
 import py_compile
+import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -53,13 +56,15 @@ def test_the_command_line_runs_the_source(quorate, stale):
 
 
 @pytest.mark.parametrize("mode", MODES)
-def test_a_stale_python_import_is_rejected_until_it_is_repeated(stale, monkeypatch):
+def test_a_stale_python_import_is_rejected_until_the_user_deletes_the_bytecode(stale, monkeypatch):
     monkeypatch.syspath_prepend(Path.cwd())
     with ModuleScope().activate():
         for _ in range(2):
             with pytest.raises(ModelError) as raised:
                 check(importlib.import_module(module_name(stale)).Relay())
             assert raised.value.code == "stale-bytecode"
+    (cache,) = (each for each in Path.cwd().rglob("*.pyc") if str(each) in raised.value.instead)
+    cache.unlink()
     with ModuleScope().activate():
         assert check(importlib.import_module(module_name(stale)).Relay(), engine="reference").violation
 
@@ -71,6 +76,28 @@ def test_current_bytecode_is_accepted(model, mode, monkeypatch):
     with ModuleScope().activate():
         assert importlib.import_module("relay").Relay().top == 3
     assert Path(cache).exists()
+
+
+@pytest.mark.parametrize("is_edited", [False, True])
+def test_an_installed_dependency_may_have_other_bytecode_unless_it_was_edited(model, monkeypatch, is_edited):
+    monkeypatch.syspath_prepend(Path.cwd())
+    dependency = Path("relay_tools.py")
+    dependency.write_text("SIZE = 1\n")
+    cache = Path(py_compile.compile(str(dependency)))
+    edit(dependency, "1", "2")  # the bytecode now differs, as if another compiler had produced it
+    digest = base64.urlsafe_b64encode(hashlib.sha256(dependency.read_bytes()).digest()).decode().rstrip("=")
+    Path("relay_tools-1.dist-info").mkdir()
+    Path("relay_tools-1.dist-info/RECORD").write_text(f"relay_tools.py,sha256={digest},9\n")
+    if is_edited:
+        edit(dependency, "2", "3")
+    with ModuleScope().activate():
+        importlib.import_module("relay_tools")
+        if is_edited:
+            with pytest.raises(ModelError, match="stale-bytecode"):
+                importlib.import_module("relay").Relay()
+        else:
+            assert importlib.import_module("relay").Relay().top == 3
+    assert cache.exists()
 
 
 @pytest.mark.exhaustive
@@ -89,4 +116,5 @@ def test_a_model_that_pytest_rewrote_is_verified(model):
     assert run() == (0, False)
     edit(test, "LIMIT = 1", "LIMIT = 2")
     assert run()[0] == 1  # rejected as stale, or violated if this pytest validates its cache by hash
+    shutil.rmtree("__pycache__")
     assert run() == (1, False)
