@@ -18,6 +18,7 @@ from . import journal, manifest
 from .files import translate_io_errors
 from .history import SearchHistory
 from .manifest import Manifest
+from .ownership import LOCK, MIGRATION, RESERVE, RESERVED_BYTES, list_journals, list_own_manifests, require_own_files
 from .rows import Rows
 
 INTERVAL_SECONDS = 5.0
@@ -26,12 +27,7 @@ INTERVAL_SECONDS = 5.0
 Upgrade = Callable[[Mapping[str, str]], tuple[Mapping[str, str], bool]]
 """Translate the identity in a format 1 manifest, and return with it whether the stored states can be trusted."""
 
-_MIGRATION = "checkpoint.migration"
 _SAMPLES = 16
-_LOCK = "checkpoint.lock"
-_RESERVE = "checkpoint.reserve"
-_RESERVED = 2**20
-"""Bytes reserved so that the final manifest can be written on a full disk."""
 
 
 class Checkpoints:
@@ -73,7 +69,7 @@ class Checkpoints:
                 yield checkpoints
             finally:
                 with suppress(OSError):
-                    (folder / _RESERVE).unlink()
+                    (folder / RESERVE).unlink()
 
     def _load(self, stored: Manifest, upgrade: Upgrade) -> None:
         identity, trusted = upgrade(stored.asked) if stored.schema == manifest.SCHEMA_1 else (stored.asked, True)
@@ -83,8 +79,8 @@ class Checkpoints:
             self._stored = stored
             return
         self.unverified = stored
-        if (self.folder / _MIGRATION).exists():
-            migration = manifest.read(self.folder / _MIGRATION)
+        if (self.folder / MIGRATION).exists():
+            migration = manifest.read(self.folder / MIGRATION)
             self._stored = migration if migration.asked == self._identity else None
 
     def begin(self, fresh: SearchHistory, initial: Rows) -> SearchHistory:
@@ -103,7 +99,7 @@ class Checkpoints:
             self.unverified = None  # This search replaces one that turned out to need a bound on messages.
         with translate_io_errors(self.folder):
             self._tidy(ledger)
-            (self.folder / _RESERVE).write_bytes(bytes(_RESERVED))
+            (self.folder / RESERVE).write_bytes(bytes(RESERVED_BYTES))
         self._stored, self.depth = None, ledger.depth
         return ledger
 
@@ -126,10 +122,10 @@ class Checkpoints:
         old = {segment.file for segment in self.unverified.ledger.segments} if self.unverified else set()
         ends = {segment.file: segment.end for segment in ledger.segments}
         if not (self.unverified and ledger.levels):
-            (self.folder / _MIGRATION).unlink(missing_ok=True)
-        for path in () if ledger.levels or self.unverified else manifest.list_manifests(self.folder):
+            (self.folder / MIGRATION).unlink(missing_ok=True)
+        for path in () if ledger.levels or self.unverified else list_own_manifests(self.folder):
             path.unlink()
-        for path in self.folder.glob(journal.NAMES.replace("*", "[0-9a-f]" * 16)):
+        for path in list_journals(self.folder):
             if path.name in old:
                 continue
             if path.name not in ends:
@@ -142,13 +138,13 @@ class Checkpoints:
         current = Manifest(self._identity, self.bounded, ledger)
         with translate_io_errors(self.folder):
             if last:
-                (self.folder / _RESERVE).unlink(missing_ok=True)
+                (self.folder / RESERVE).unlink(missing_ok=True)
             if self.unverified and ledger.levels:
                 self._verify(self.unverified.ledger, current)
             if ledger.levels and (last or time.monotonic() >= self._due):
-                manifest.write(self.folder, current, _MIGRATION if self.unverified else "")
+                manifest.write(self.folder, current, MIGRATION if self.unverified else "")
                 self.depth, self._due = ledger.depth, time.monotonic() + INTERVAL_SECONDS
-                for path in manifest.list_manifests(self.folder)[:-2]:
+                for path in list_own_manifests(self.folder)[:-2]:
                     path.unlink()
 
     def _verify(self, old: SearchHistory, current: Manifest) -> None:
@@ -163,15 +159,15 @@ class Checkpoints:
         if depth == len(old.levels):
             manifest.write(self.folder, current)
             self.unverified, self.verified_depth = None, old.depth
-            journals = {self.folder / each.file for each in old.segments} & set(self.folder.glob(journal.NAMES))
-            for path in (*manifest.list_manifests(self.folder)[:-1], *journals, self.folder / _MIGRATION):
+            journals = {self.folder / each.file for each in old.segments} & set(list_journals(self.folder))
+            for path in (*list_own_manifests(self.folder)[:-1], *journals, self.folder / MIGRATION):
                 path.unlink(missing_ok=True)
 
 
 def lock_holder(folder: Path) -> str:
     """Return the unique identifier of the run that locked `folder`, or "" if it is unreadable."""
     with suppress(OSError, ValueError):
-        return (folder / _LOCK).read_text()
+        return (folder / LOCK).read_text()
     return ""
 
 
@@ -180,7 +176,8 @@ def _locked(folder: Path) -> ExitStack:
     try:
         with ExitStack() as held:
             folder.mkdir(parents=True, exist_ok=True)
-            lock = held.enter_context((folder / _LOCK).open("ab", buffering=0))
+            require_own_files(folder)
+            lock = held.enter_context((folder / LOCK).open("ab", buffering=0))
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
             lock.truncate(0)
             lock.write(f"process {os.getpid()} on {socket.gethostname()}\n{secrets.token_hex(8)}\n".encode())

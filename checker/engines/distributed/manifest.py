@@ -17,6 +17,7 @@ from .journal import damage_error
 SCHEMA = "quorate.checkpoint/2"
 SCHEMA_1 = "quorate.checkpoint/1"
 NAMES = "checkpoint-*.json"
+PARTIAL = "checkpoint.part"
 
 
 class Manifest(NamedTuple):
@@ -39,7 +40,7 @@ def digest(data: object) -> str:
 def write(folder: Path, manifest: Manifest, name: str = "") -> None:
     """Write a manifest atomically. Raises: `OSError`."""
     data = {**manifest._asdict(), "ledger": manifest.ledger.as_data()}
-    temporary = folder / "checkpoint.part"
+    temporary = folder / PARTIAL
     with temporary.open("w") as file:
         file.write(json.dumps({"sha256": digest(data), **data}))
         file.flush()
