@@ -11,7 +11,8 @@ from ...traces import write as as_json
 from ...traces.naming import slugify
 from ..loading.bundled import with_processes
 from ..loading.model import ModelSpec
-from ..reporting.output import require_folder, require_writable, write, write_into, write_output
+from ..reporting.output import require_folder, require_writable, write, write_output
+from ..reporting.trace_files import save_as
 from ..workflows.cost.analysis import Cost, find_scaled_cluster, measure_cost
 from ..workflows.cost.plot import plot_costs
 from . import options
@@ -89,4 +90,4 @@ def _save_traces(folder: Path, found: Iterable[Cost]) -> None:
         if each.tolerance.blocked:
             traces["blocked"] = each.tolerance.blocked.trace
         for name, trace in traces.items():
-            write_into(folder, f"{slugify(each.model)}-{each.processes}-{name}.json", as_json(trace))
+            save_as(folder, f"{slugify(each.model)}-{each.processes}-{name}.json", as_json(trace))

@@ -9,7 +9,7 @@ import click
 
 from ...models.language import ModelError
 from ...traces import EXPORTERS, Recording, Replay, Trace, read
-from ..reporting.output import require_writable, write_output
+from ..reporting.output import require_not_input, require_writable, write_output
 from ..reporting.trace_files import format_of
 from ..workflows.saved_traces import ModelResolver, read_saved_trace
 from . import options
@@ -45,6 +45,8 @@ def command(
             raise click.UsageError("missing format: pass, for example, --format html or --output FILE.html")
         form = format_of(output)
     require_writable(output)
+    if form != "json":  # no other format can be read back
+        require_not_input([trace], output)
     found = _load(read_saved_trace(trace), ModelResolver(model, candidates, {}))
     write_output(EXPORTERS[form](replace(found, watched=watched)), output)
 

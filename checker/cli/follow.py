@@ -13,6 +13,7 @@ from ...models.language.protocol import cluster_classes
 from ..core import LimitExceeded
 from ..loading.importing import import_with_siblings
 from ..loading.model import ModelSpec
+from ..reporting.output import require_not_input
 from . import options
 from .command import Subcommand
 from .driver import OutputOptions, run_and_report
@@ -64,6 +65,7 @@ def command(
     """
     if every_state and no_properties:
         raise click.UsageError("--every-state and --no-properties contradict each other; use one of them")
+    require_not_input(map(Path, logs), report["output"], report["trace"])
 
     def validate(protocol: Protocol, progress: ProgressMeter) -> Followed:
         return follow(

@@ -15,6 +15,7 @@ from ..loading.trace_matching import with_recorded_proofs
 from ..reporting.console import print_stderr, print_stdout
 from ..reporting.output import write_into
 from ..reporting.text import pluralise
+from ..reporting.trace_files import save_as
 from ..runtime.exit_status import ExitStatus
 from ..workflows.saved_traces import ModelResolver, TracePath, UnrelatedTrace, find_trace_files, read_saved_trace
 from . import options
@@ -75,10 +76,11 @@ def _migrate(file: TracePath, models: ModelResolver) -> tuple[ExitStatus, str]:
 
 def _replace(path: Path, recording: Recording, text: str) -> Path:
     """Replace a trace file. If its name was derived from its content, derive a new one."""
-    name = name_of(open_recording(text)) if path.name == name_of(recording) else path.name
-    saved = write_into(path.parent, name, text)
-    if saved != path:
-        path.unlink()
+    name = name_of(open_recording(text))
+    if path.name != name_of(recording) or path.name == name:
+        return write_into(path.parent, path.name, text)
+    saved = save_as(path.parent, name, text)
+    path.unlink()
     return saved
 
 

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Iterable
 from contextlib import suppress
+from itertools import product
 from pathlib import Path
 
 from ...models.language import ModelError
@@ -11,15 +13,28 @@ from .console import print_stdout
 
 
 def require_writable(*paths: Path | None) -> None:
-    """Check output paths before a run. Raises: `ModelError` if one is unwritable or given twice."""
+    """Check output paths before a run. Raises: `ModelError` if one is unwritable, source code or given twice."""
     named = [path.resolve() for path in paths if path is not None]
     for path in named:
         if named.count(path) > 1:
             raise ModelError("unwritable", f"{path} cannot hold two outputs of one run")
+        if path.suffix == ".py" and path.is_file():
+            raise _overwrite_error(path, "it is Python source, and no output is")
         try:
             _probe(path)
         except OSError as error:
             raise _unwritable(path, error) from error
+
+
+def require_not_input(inputs: Iterable[Path], *outputs: Path | None) -> None:
+    """Raise `ModelError` if an output would replace one of the run's input files."""
+    for path, output in product(inputs, filter(None, outputs)):
+        if path.is_file() and output.is_file() and path.samefile(output):
+            raise _overwrite_error(output, "it is an input of this command")
+
+
+def _overwrite_error(path: Path, because: str) -> ModelError:
+    return ModelError("unwritable", f"refusing to overwrite {path}", because=because, instead="choose another name")
 
 
 def require_folder(folder: Path | None) -> None:

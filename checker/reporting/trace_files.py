@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+import os
+import re
 import shlex
 from collections.abc import Sequence
+from contextlib import suppress
+from itertools import chain, count
 from pathlib import Path
 
 from ...traces import EXPORTERS, Trace, name_of, open_recording
@@ -28,6 +32,19 @@ FORMATS_BY_SUFFIX = {
     ".jsonl": "script",
 }
 """Trace format by file suffix. The default is JSON."""
+
+_SIGNATURES = {
+    "json": rb'\A\{\s*"schema": "quorate\.trace/',
+    "script": rb'\A\{"schema": "quorate\.script/',
+    "itf": rb'\A\{\s*"#meta": \{\s*"format": "ITF",[^{]*"parameters": ',
+    "graphml": rb'attr\.name="\w+_json"',
+    "dot": rb"\Adigraph trace \{\n  graph \[rankdir=TB, newrank=true",
+    "mermaid": rb"\AsequenceDiagram\n    participant p0 as ",
+    "text": rb"(?m)^ +0  initial|\Acounterexample to induction: the first state",
+    "html": rb'<html lang="en" class="quorate"',
+    "svg": rb'\A<svg [^>]*class="quorate"',
+}
+"""Patterns that tell, from the start of a file, that the exporter of its format wrote it."""
 
 _FILE = Path("FILE.json")
 
@@ -55,7 +72,7 @@ def save_counterexamples(
     if path is None and folder is None:
         return ["to save it, add --trace FILE.json, then to replay it: " + _command(found[0][1], _FILE)]
     named = [
-        _save_to_file(trace, path if i == 0 else _sibling_path(path, name))
+        _save_to_file(trace, path if i == 0 else _free_path(_sibling_path(path, name)))
         for i, (name, trace) in enumerate(found)
         if path
     ]
@@ -73,7 +90,26 @@ def save_error_trace(trace: Trace, path: Path | None, folder: Path | None = None
 def save_in_folder(folder: Path, trace: Trace) -> Path:
     """Save a trace in a folder under a name derived from its content, and return the path."""
     text = as_json(trace)
-    return write_into(folder, name_of(open_recording(text)), text)
+    return save_as(folder, name_of(open_recording(text)), text)
+
+
+def save_as(folder: Path, name: str, text: str) -> Path:
+    """Save a trace under a name that quorate chose, or a numbered one if a file of the user's has it."""
+    return write_into(folder, _free_path(folder / name).name, text)
+
+
+def _free_path(path: Path) -> Path:
+    """Return `path` or its first numbered sibling that holds nothing, or only a saved trace."""
+    paths = chain([path], (_sibling_path(path, str(number)) for number in count(2)))
+    return next(each for each in paths if not os.path.lexists(each) or _is_saved_trace(each))
+
+
+def _is_saved_trace(path: Path) -> bool:
+    with suppress(OSError):
+        if path.is_file() and not path.is_symlink():
+            with path.open("rb") as file:
+                return re.search(_SIGNATURES[format_of(path)], file.read(4096)) is not None
+    return False
 
 
 def _save_to_folder(folder: Path, trace: Trace) -> str:
