@@ -115,7 +115,12 @@ def _make_renderer(display_paths: Callable[[str], str]) -> ResultRenderer[Compar
         "inconclusive",
         lambda result: [display_paths(warning) for warning in result.warnings],
         _unfinished,
+        has_begun=_has_begun,
     )
+
+
+def _has_begun(result: Comparison) -> bool:
+    return result.shared > 0 if result.undecided is None else CHECK_RENDERER.has_begun(result.undecided)
 
 
 def _unfinished(result: Comparison) -> bool:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import typing
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Generic, Literal, TypeVar
 
@@ -80,6 +80,8 @@ class ResultRenderer(Generic[R]):
     """Return whether more time or memory might have decided the result."""
     deliver: Callable[[R, Sequence[ReportTarget]], bool] = lambda found, reports: True
     """Write the requested reports and return whether all were written."""
+    has_begun: Callable[[R], bool] = field(kw_only=True)
+    """Return whether the run checked anything before it was stopped."""
 
 
 def run(
@@ -158,8 +160,11 @@ def _format(result: R, style: str, renderer: ResultRenderer[R]) -> str:
 def _status(result: R, report: OutputOptions, renderer: ResultRenderer[R]) -> ExitStatus:
     status = renderer.status(result)
     if status is ExitStatus.INCONCLUSIVE and report.allow_inconclusive and renderer.unfinished(result):
-        print_stderr(f"{renderer.undecided}: exiting with 0 because of --allow-inconclusive")
-        status = ExitStatus.HOLDS
+        if renderer.has_begun(result):
+            print_stderr(f"{renderer.undecided}: exiting with 0 because of --allow-inconclusive")
+            status = ExitStatus.HOLDS
+        else:
+            print_stderr(f"{renderer.undecided}: nothing was checked, so --allow-inconclusive does not apply")
     warnings = len(renderer.warnings(result))
     if status is ExitStatus.HOLDS and report.strict and warnings:
         print_stderr(f"{text.pluralise(warnings, 'warning')}: exiting with 2 because of --strict")
@@ -185,6 +190,12 @@ def _unfinished(result: Result) -> bool:
     return not result.exhaustive and result.stop_reason is not StopReason.WORKER_LOST
 
 
+def _has_begun(result: Result) -> bool:
+    """Return whether a search took a step, or checked the initial states where the user asked for no more."""
+    is_counted = result.stop_reason in (StopReason.STATES, StopReason.DEPTH, StopReason.WALKS)
+    return any(result.actions.values()) or result.depth > (0 if is_counted else 1)
+
+
 CHECK_RENDERER = ResultRenderer(
     _with_model_name,
     text.report,
@@ -196,4 +207,5 @@ CHECK_RENDERER = ResultRenderer(
     _warnings,
     _unfinished,
     report_result,
+    has_begun=_has_begun,
 )

@@ -109,5 +109,11 @@ def _warning_texts(result: Followed) -> Sequence[str]:
     return result.warnings
 
 
-RENDERER = ResultRenderer(_with_model_name, report, summary, as_json, _traces, _status, "inconclusive", _warning_texts)
+def _has_begun(result: Followed) -> bool:
+    return result.observations > 0
+
+
+RENDERER = ResultRenderer(
+    _with_model_name, report, summary, as_json, _traces, _status, "inconclusive", _warning_texts, has_begun=_has_begun
+)
 """Output formats and exit status of `quorate follow`."""

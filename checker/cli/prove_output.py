@@ -53,6 +53,12 @@ def _with_model_name(account: ProofReport, model: str) -> ProofReport:
     )
 
 
+def _has_begun(account: ProofReport) -> bool:
+    """Return whether a state was searched or an obligation reached the solver."""
+    proof = account.proof
+    return proof.checked_states > 0 or any(outcome.seconds > 0 for outcome in proof.outcomes)
+
+
 PROOF_RENDERER = ResultRenderer[ProofReport](
     _with_model_name,
     report,
@@ -63,4 +69,5 @@ PROOF_RENDERER = ResultRenderer[ProofReport](
     "unknown",
     warnings=lambda account: account.proof.warnings,
     unfinished=lambda account: not account.proof.failures,
+    has_begun=_has_begun,
 )
