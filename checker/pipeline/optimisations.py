@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-import inspect
 import re
 from collections.abc import Iterable, Iterator
-from contextlib import suppress
 
 from ...models.language import Fifo, Place, Protocol
+from ...models.language.errors import place_of_attribute
 from ...models.language.protocol import source_class
 from ...models.semantics import Outcome
 from .. import ir
@@ -87,14 +86,7 @@ def _locate_read(program: ir.Program, functions: Iterable[str]) -> Place | None:
 def _locate_network(model: type[Protocol]) -> Place | None:
     """Return the line that assigns `network`. A class made by `with_network` has none."""
     owner = next(cls for cls in model.__mro__ if "network" in vars(cls))
-    if owner is not source_class(owner):
-        return None
-    with suppress(OSError, TypeError):
-        lines, first = inspect.getsourcelines(owner)
-        for number, line in enumerate(lines, first):
-            if re.match(r"\s+network\s*(:[^=]+)?=", line):
-                return Place(inspect.getsourcefile(owner) or "", number)
-    return None
+    return place_of_attribute(owner, "network") if owner is source_class(owner) else None
 
 
 def _native_engine(plan: Plan, result: Result) -> Iterator[DisabledOptimisation]:

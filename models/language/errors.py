@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import inspect
 import linecache
+import re
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
@@ -33,6 +35,17 @@ def place_of(thing: Any) -> Place | None:
         return Place(file, inspect.getsourcelines(thing)[1]) if file else None
     except (OSError, TypeError):
         return None
+
+
+def place_of_attribute(cls: type, name: str) -> Place | None:
+    """Return the line that assigns an attribute in a class or its bases, or None if there is no such source."""
+    owner = next(base for base in cls.__mro__ if name in vars(base))
+    with suppress(OSError, TypeError):
+        lines, first = inspect.getsourcelines(owner)
+        for number, line in enumerate(lines, first):
+            if re.match(rf"\s+{name}\s*[:=]", line):
+                return Place(inspect.getsourcefile(owner) or "", number)
+    return None
 
 
 def suggest_names(name: str, known: list[str]) -> str:

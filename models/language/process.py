@@ -6,8 +6,8 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any, ClassVar, Self, TypeVar
 
-from .errors import ModelError
-from .fields import FieldDeclaration, ParameterDescriptor, reject_reserved_names
+from .errors import ModelError, place_of_attribute
+from .fields import FieldDeclaration, ParameterDescriptor, StorageClass, reject_reserved_names
 from .values import Ref
 
 P = TypeVar("P", bound="Process")
@@ -46,6 +46,15 @@ class Process:
         }
         # A subclass may redeclare a field as a parameter.
         cls._declared = {k: v for k, v in fields.items() if not isinstance(getattr(cls, k), ParameterDescriptor)}
+        for name, declared in cls._declared.items():
+            if declared.keeping is StorageClass.SHARED:
+                raise ModelError(
+                    "storage-class",
+                    f"{cls.__name__}.{name} is declared with shared(...) in a process",
+                    place=place_of_attribute(cls, name),
+                    because="each process has its own fields, which no other process can read",
+                    instead="declare it with durable(...) or volatile(...), or move it to the protocol",
+                )
 
     @property
     def id(self) -> Ref[Self]:

@@ -12,9 +12,9 @@ from typing import Any, ClassVar, Generic, Self, TypeVar, cast
 
 from .aliases import adapt_properties
 from .bytecode import reject_stale_modules
-from .errors import ModelError, place_of, suggest_names
-from .faults import Fault
-from .fields import FieldDeclaration, ParameterDescriptor, reject_reserved_names
+from .errors import ModelError, place_of, place_of_attribute, suggest_names
+from .faults import Crash, Fault
+from .fields import FieldDeclaration, ParameterDescriptor, StorageClass, reject_reserved_names
 from .hints import annotated_names, type_hints
 from .inheritance import merge_property_lists
 from .networks import Bag, Fifo, Network
@@ -154,6 +154,7 @@ class Protocol:
         cls._clusters = {k: v.default for base in lineage for k, v in vars(base).items() if isinstance(v, ClusterSize)}
         named = dict.fromkeys(name for base in lineage for name in _own_parameters(base))
         cls._defaults = {name: getattr(cls, name) for name in named}
+        _reject_volatile_fields(cls)
         adapt_properties(cls)
 
     def __init__(self, /, **parameters: object) -> None:
@@ -401,6 +402,21 @@ def _reject_parameter_descriptors(cls: type[Protocol]) -> None:
                 "parameter-in-protocol",
                 f"{cls.__name__}.{name} is declared with parameter(...), which is only for processes",
                 instead=f"declare it with a default value: {name}: int = 2",
+            )
+
+
+def _reject_volatile_fields(cls: type[Protocol]) -> None:
+    """Reject a field of the protocol that promises to be reset by a crash, since no crash would reset it."""
+    if not (isinstance(cls.faults, tuple | list) and any(isinstance(fault, Crash) for fault in cls.faults)):
+        return
+    for name, declared in cls._declared.items():
+        if declared.keeping is StorageClass.VOLATILE:
+            raise ModelError(
+                "storage-class",
+                f"{cls.__name__}.{name} is declared with volatile(...) in a protocol",
+                place=place_of_attribute(cls, name),
+                because="a crash resets only the fields of the process that crashes",
+                instead="move it to a process, or declare it with shared(...) if it survives crashes",
             )
 
 
