@@ -79,8 +79,19 @@ def freezing(domain: d.Domain) -> Conversion:
     return _lift(domain, parts)
 
 
+class _MisplacedNone:
+    """A None in a dict whose values exclude it. No domain has it, whereas a stored None would mean "no such key"."""
+
+    def __repr__(self) -> str:
+        return "None"
+
+
+_MISPLACED_NONE = _MisplacedNone()
+
+
 def _freeze_dict(domain: d.DictDomain, parts: Sequence[Conversion], value: dict[Any, Any]) -> Map[Any, Any]:
-    return Map(dict.fromkeys(domain.keys) | {parts[0](k): parts[1](domain.box(v)) for k, v in value.items()})
+    stored = {parts[0](key): parts[1](domain.box(item)) for key, item in value.items()}
+    return Map(dict.fromkeys(domain.keys) | {k: _MISPLACED_NONE if v is None else v for k, v in stored.items()})
 
 
 def _lift(domain: d.Domain, parts: Sequence[Conversion]) -> Conversion:
