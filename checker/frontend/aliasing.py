@@ -298,6 +298,8 @@ class AliasAnalysis:
         match node:
             case _ if isinstance(meaning := self._origins.meaning(node), Operation):
                 value = self._attempt(op.derived, meaning.name, self._evaluate(frame, meaning.operands))
+            case ir.Literal() if origin == "an Enum class":
+                value = ob.create(origin, PLAIN)
             case ir.Literal():
                 value = NOTHING if node.value is None else PLAIN
             case ir.Local():

@@ -107,6 +107,8 @@ def _lower_membership(scope: LocalScope, node: ast.Compare, left: ast.expr, righ
     collection = scope.non_optional(right, ir.SeqT(item.type) if isinstance(right, ast.Tuple) else None)
     if isinstance(collection.type, ir.DictT):
         return dicts.contains(scope, collection, as_key(scope, item, collection))
+    if isinstance(collection, ir.Literal) and scope.compiler.origins.get(collection) == "an Enum class":
+        collection = ir.Domain(collection.place, collection.type)  # `in` also finds the flags that iteration omits
     collection = as_tuple(collection)
     inside = ir.item_of(collection.type)
     if isinstance(collection.type, ir.TupleT):

@@ -8,6 +8,7 @@ import itertools
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 
+from ...models.language.enums import enum_members
 from ...models.language.records import is_named_tuple, is_record_like
 from .. import ir
 from . import build
@@ -126,7 +127,7 @@ def _possible_values(type_: ir.Type) -> set[object] | None:
         case ir.Bool():
             return {False, True}
         case ir.EnumT(cls=cls):
-            return set(cls)
+            return set(enum_members(cls))
         case ir.TupleT(items=items) if len(items) <= _MAX_COMBINED:
             return set(itertools.product(*(_possible_values(item) or {MISSING} for item in items)))
         case ir.OptionalT(item=item):

@@ -14,6 +14,7 @@ from collections.abc import Collection, Iterable, Mapping
 from enum import Enum
 
 from ...models.language import Process, Protocol, Symbol
+from ...models.language.enums import enum_members
 from .expressions import Call, Local, Pattern
 from .frozen import Frozen
 from .program import Program, Property, Variable
@@ -131,7 +132,7 @@ class _Encoder:
         # Numbers keep two classes of the same name apart.
         identity = cls.__name__, self._classes.setdefault(cls, len(self._classes))
         if issubclass(cls, Enum):
-            return identity, [(member.name, repr(member.value)) for member in cls]
+            return identity, [(member.name, repr(member.value)) for member in enum_members(cls)]
         if issubclass(cls, Symbol):
             return identity, cls.size
         return identity, [self._class(base) for base in cls.__bases__ if dataclasses.is_dataclass(base)]

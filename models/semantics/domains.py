@@ -11,6 +11,7 @@ from functools import cached_property
 from typing import Any
 
 from ..language import Map, Ref, Symbol
+from ..language.enums import enum_members
 from ..language.records import record_fields
 from ..language.values import MapDefault
 
@@ -146,21 +147,21 @@ class IntDomain(Domain):
 
 @dataclass(frozen=True)
 class EnumDomain(Domain):
-    """The members of an `Enum`, in the order of their definition."""
+    """The named members of an `Enum`, in the order of `enum_members`."""
 
     cls: type[Enum]
 
     @cached_property
     def _order(self) -> dict[Enum, int]:
-        return {member: i for i, member in enumerate(self.cls)}
+        return {member: i for i, member in enumerate(enum_members(self.cls))}
 
     def check(self, value: Any) -> str | None:
-        if type(value) is self.cls:
+        if type(value) is self.cls and value in self._order:
             return None
         raise OutOfDomainError(value, self)
 
     def values(self) -> Iterator[Any]:
-        yield from self.cls
+        yield from self._order
 
     def key(self, value: Any) -> Any:
         return self._order[value]

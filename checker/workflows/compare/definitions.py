@@ -11,6 +11,7 @@ from types import CodeType
 from typing import Literal, NamedTuple
 
 from ....models.language import Process, Protocol
+from ....models.language.enums import enum_members
 from ....models.language.recovery import goal_functions, recovery_goals
 from ... import ir
 from ...ir.callgraph import reachable_functions
@@ -112,7 +113,7 @@ class Definitions:
             case ir.Domain():
                 return "domain", self._normalise(value.type, locals_)
             case ir.EnumT():
-                return tuple(member.name for member in value.cls)
+                return tuple(member.name for member in enum_members(value.cls))
             case Frozen():
                 parts = [vars(value)[name] for name in value.__match_args__ if name not in ("place", "type")]
                 if isinstance(value, _DEFINED_BY_TYPE):

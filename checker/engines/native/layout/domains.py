@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from .....models.language import Ref
+from .....models.language.enums import enum_members
 from .....models.semantics import domains as d
 from .... import ir
 from ....ir.instance import UNBOUNDED_INTEGERS, Instance
@@ -28,7 +29,7 @@ def rep_for_domain(domain: d.Domain, refs: tuple[Ref[Any], ...]) -> Rep:
         case d.IntDomain(lo, hi):
             return Scalar(None, None) if domain == UNBOUNDED_INTEGERS else Scalar(lo, hi)
         case d.EnumDomain(cls):
-            return Scalar(0, len(cls) - 1, "enum", cls)
+            return Scalar(0, len(enum_members(cls)) - 1, "enum", cls)
         case d.IdentityDomain(members):
             return _ref_rep([refs.index(ref) for ref in members], refs)
         case d.SymbolDomain(cls, size):

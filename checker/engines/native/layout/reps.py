@@ -13,6 +13,7 @@ from functools import cached_property, lru_cache
 from typing import Any, Literal
 
 from .....models.language import Map
+from .....models.language.enums import enum_members
 
 CELL_BITS = 63
 """Bits of a bit set per cell. The sign bit is unused."""
@@ -114,7 +115,7 @@ class Scalar(Rep):
 
     @cached_property
     def _members(self) -> tuple[Any, ...]:
-        return tuple(self.of)
+        return enum_members(self.of) if self.kind == "enum" else tuple(self.of)
 
     @cached_property
     def _numbers(self) -> dict[Any, int]:
