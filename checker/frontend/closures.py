@@ -29,7 +29,7 @@ def define_function(scope: LocalScope, node: ast.FunctionDef) -> tuple[ir.Stmt, 
         raise scope.error(
             "not-assignable", node, target=node.name if node.name in scope.locals else str(scope.self_name)
         )
-    scope.locals[node.name] = Closure(node)
+    scope.locals[node.name] = Closure(node, _outer_names(node))
     return ()
 
 
@@ -102,7 +102,7 @@ def _captured(
     if definition in active:
         raise scope.error("recursion", node, function=definition.name, through="")
     found: dict[str, ir.Type] = {}
-    for name in sorted(_free_names(definition.body) - bound_names(definition) - {scope.self_name}):
+    for name in sorted(_outer_names(definition) - {scope.self_name}):
         if name in scope.locals:
             found[name] = type_ = scope.locals[name]
             found |= (
@@ -111,6 +111,10 @@ def _captured(
         elif name in bound_names(scope.unit.definition):
             raise scope.error("unknown-name", node, name=name, near=f"assign it before {definition.name} is called")
     return found
+
+
+def _outer_names(definition: ast.FunctionDef) -> frozenset[str]:
+    return frozenset(_free_names(definition.body)) - bound_names(definition)
 
 
 def _free_names(nodes: list[ast.stmt] | list[ast.AST]) -> set[str]:

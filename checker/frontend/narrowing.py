@@ -3,16 +3,23 @@
 from __future__ import annotations
 
 import ast
-from collections.abc import Set
+from collections.abc import Mapping, Set
 from functools import cache
+from types import MappingProxyType
 
 from ...models.language.aliases import field_name
+from .. import ir
 from .symbols import SymbolTable, is_builtin, is_property
 
 
-def reads_local(text: str, name: str) -> bool:
-    """Return whether an expression reads a local variable."""
-    return any(isinstance(node, ast.Name) and node.id == name for node in _nodes(text))
+def reads_local(text: str, name: str, variables: Mapping[str, ir.Type] = MappingProxyType({})) -> bool:
+    """Return whether an expression reads a local variable, itself or through the nested functions in `variables`."""
+    found: set[str] = set()
+    new = {node.id for node in _nodes(text) if isinstance(node, ast.Name)}
+    while new:
+        found |= new
+        new = {used for each in new for used in getattr(variables.get(each), "uses", ())} - found
+    return name in found
 
 
 def reads_fields(text: str, fields: Set[str], symbols: SymbolTable) -> bool:

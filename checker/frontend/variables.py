@@ -19,9 +19,10 @@ class Ambiguous(ir.Type):
 
 
 class Closure(ir.Type):
-    """The type of a variable that holds a nested function."""
+    """The type of a variable that holds a nested function. `uses` has the names that it takes from outside."""
 
     definition: ast.FunctionDef
+    uses: frozenset[str]
 
 
 class Invalid(ir.Type):
