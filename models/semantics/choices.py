@@ -73,7 +73,7 @@ def _is_always_disabled(stateless: Protocol, name: str, arguments: tuple[Any, ..
 
 def _make_stateless(protocol: Protocol, shape: Shape) -> Protocol:
     """Return a copy of the protocol that raises `_StateAccessed` when its state is read."""
-    hidden = {f.name for f in shape.fields} | set(shape.classes) | {"_sent", "members"}
+    hidden = {f.name for f in shape.fields} | set(shape.classes) | {"_sent", "_held", "members"}
 
     def get_attribute(self: Protocol, name: str) -> Any:
         if name in hidden:

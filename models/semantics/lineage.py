@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ..language import Protocol
+from ..language import Network, Protocol
 from ..language.inheritance import most_derived
 from ..language.protocol import source_class, substituted_processes
 
@@ -17,6 +17,17 @@ def is_bundled_class(cls: type) -> bool:
 def is_bundled_protocol(model: type[Protocol]) -> bool:
     """Return whether a protocol and all processes substituted into it ship with quorate."""
     return all(map(is_bundled_class, (source_class(model), *substituted_processes(model))))
+
+
+def has_only_bundled_code(model: type[Protocol]) -> bool:
+    """Return whether a protocol is bundled, and nothing was added to it, such as a `--never` expression or a proof."""
+    changes = (vars(base)["_change"] for base in model.__mro__ if "_change" in vars(base))
+    return is_bundled_protocol(model) and all(isinstance(change, type | Network) for change in changes)
+
+
+def before_network_change(model: type[Protocol]) -> type[Protocol]:
+    """Return the protocol that `with_network` derived this one from, which has the same code, or else itself."""
+    return next(base for base in model.__mro__ if not isinstance(vars(base).get("_change"), Network))
 
 
 def baselines(model: type[Protocol]) -> list[type[Protocol]]:

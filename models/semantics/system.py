@@ -4,20 +4,25 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
+from functools import cached_property
 from typing import Any
 
+from ..._facts import ModelFacts, facts_of
 from ..language import MessageSet, ModelError, Protocol, Ref
 from .choices import choices
 from .envelopes import EnvelopeIndex
 from .faults import FaultEffect, build_fault_semantics
+from .lineage import before_network_change, has_only_bundled_code
 from .local_transitions import Effect, LocalTransition, LocalTransitions, check_changed_fields, run_guarded
 from .network import NetworkFull, build_network_semantics
 from .properties import PropertyFailed, evaluate_predicate
-from .sent_usage import uses_sent
 from .shape import MethodShape, Shape
 from .state import Envelope, State, freeze_value
 from .steps import DUPLICATE, Cut, Kind, Outcome, Step, StepFailed, Tried
 from .views import View
+
+BUNDLED_FACTS = ModelFacts(calls_sent=False)
+"""The facts of every bundled protocol, so that replay need not translate one. A test compares them with the IR."""
 
 
 class System:
@@ -28,7 +33,7 @@ class System:
     assumption are omitted. A step that exceeds a bound gives `Cut`.
 
     Steps whose titles are in `without` are never taken, which leaves a subset of the state space. If `first` is given,
-    it is the only initial state. `keeps_sent` is true if states record the message history.
+    it is the only initial state.
     """
 
     def __init__(self, protocol: Protocol, without: Iterable[str] = (), first: State | None = None) -> None:
@@ -46,12 +51,20 @@ class System:
         count = self.shape.resolver.count
         self.carrier = build_network_semantics(type(protocol).network, self.key, count)
         self.breakages = tuple(build_fault_semantics(f, self.shape.members, count) for f in type(protocol).faults)
-        self._asks_for_sent = uses_sent(type(protocol), tuple(self.shape.classes.values()))
-        self.keeps_sent = self._asks_for_sent and not isinstance(type(protocol).network, MessageSet)
         self._running, self._before, self._after = self.new_view(), self.new_view(), self.new_view()
         self.protocol_steps = [step for m in self.shape.actions for step in self._choices(Kind.ACTION, m)]
         self.moves = LocalTransitions(self.shape, self._running, self._mail)
         self.same = self.moves.same
+
+    @cached_property
+    def keeps_sent(self) -> bool:
+        """Whether states record the message history. On a `MessageSet`, the network is that history."""
+        return not isinstance(type(self.protocol).network, MessageSet) and self._facts.calls_sent
+
+    @property
+    def _facts(self) -> ModelFacts:
+        model = before_network_change(type(self.protocol))
+        return facts_of(model, BUNDLED_FACTS if has_only_bundled_code(model) else None)
 
     def initial(self) -> Iterator[tuple[Step, Tried]]:
         """Yield the initial states with the steps that produce them. Raise `StepFailed` if one fails."""
@@ -279,10 +292,12 @@ class System:
         return view
 
     def sent(self, state: State) -> frozenset[Envelope]:
-        """Return every envelope sent so far, or an empty set if the model never calls `sent`."""
-        if self.keeps_sent or not self._asks_for_sent:
-            return state.sent
-        return self.under_way(state)
+        """Return every envelope sent so far. Raise `ModelError` if states do not record them."""
+        if isinstance(type(self.protocol).network, MessageSet):
+            return self.under_way(state)
+        if not self.keeps_sent:
+            raise _no_history_error(self.protocol, self._facts.error)
+        return state.sent
 
     def under_way(self, state: State) -> frozenset[Envelope]:
         """Return the distinct envelopes in flight."""
@@ -330,6 +345,15 @@ def _require_assertions() -> None:
             because="a failed assertion would go undetected",
             instead="run it without -O, and without PYTHONOPTIMIZE in the environment",
         )
+
+
+def _no_history_error(protocol: Protocol, compile_error: str) -> ModelError:
+    what = f"sent(...) is not available: the states of {type(protocol).__name__} do not record the messages sent"
+    if compile_error:
+        because = f"the model does not compile: {compile_error}"
+        return ModelError("no-history", what, because=because, instead="fix the errors that quorate check reports")
+    because = "they do so only if a step, property or history method of the model calls sent(...)"
+    return ModelError("no-history", what, because=because, instead="call it in a property, or use under_way(...)")
 
 
 def _raise_failures(attempts: Iterable[tuple[Step, Tried | StepFailed]]) -> Iterator[tuple[Step, Tried]]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from functools import partial
 from typing import Any
 
@@ -14,6 +14,16 @@ from .domains import IdentityDomain
 from .network import FifoSemantics
 from .shape import Shape
 from .state import Envelope, Locals, State
+
+
+class _LazyEnvelopes:
+    """The envelopes that a query returns at the time of each iteration."""
+
+    def __init__(self, query: Callable[[], frozenset[Envelope]]) -> None:
+        self._query = query
+
+    def __iter__(self) -> Iterator[Envelope]:
+        return iter(self._query())
 
 
 class View:
@@ -66,9 +76,13 @@ class View:
             ours = [p for p, r in zip(self.processes, self._shape.refs, strict=True) if r.cluster == name]
             setattr(protocol, name, Cluster(ours))
         protocol._domain = self._domain
-        protocol._sent = frozenset()
+        vars(protocol)["_sent"] = _LazyEnvelopes(self._history)
         protocol._held = self._held
         return protocol
+
+    def _history(self) -> frozenset[Envelope]:
+        """Compute the messages sent on demand, since that fails if states do not record them."""
+        return frozenset() if self._shown is None else self._sent(self._shown)
 
     def _held(self, skip: int) -> frozenset[Envelope]:
         """Compute the messages in flight on demand, since few properties read them."""
@@ -109,7 +123,6 @@ class View:
         """Load only the protocol's own fields."""
         fields = vars(self.protocol)
         fields.update(zip(self._names, self._converter.thaw(state.shared), strict=True))
-        fields["_sent"] = self._sent(state)
         self._shown = state
         return self.protocol
 

@@ -2,22 +2,30 @@
 
 from __future__ import annotations
 
+import pickle
+import subprocess
+import sys
 from collections.abc import Callable
 
 import pytest
 
 from quorate.checker import Verdict, check
+from quorate.checker.frontend.facts import translate_for_facts
+from quorate.checker.loading import bundled
 from quorate.models.language import (
     Bag,
     Cluster,
+    Fifo,
     Invariants,
     MessageSet,
+    ModelError,
     Network,
     Process,
     Protocol,
     StepInvariants,
     action,
     cluster,
+    constraint,
     durable,
     invariant,
     message,
@@ -26,6 +34,8 @@ from quorate.models.language import (
     shared,
     vacuous_unless,
 )
+from quorate.models.semantics import System
+from quorate.models.semantics.system import BUNDLED_FACTS
 
 
 @message
@@ -182,3 +192,95 @@ def test_guard_can_read_sent_messages() -> None:
     result = check(Guarded())
     assert result.violation is not None
     assert result.violation.length == 2
+
+
+# Where the call is, and what its receiver is named
+
+
+def by_imported_name(cluster: Protocol) -> bool:
+    """CPython compiles a method call differently if the receiver has the name of an import."""
+    return not cluster.sent(Ping)
+
+
+class ByImportedName(Pinging):
+    invariants: Invariants = (by_imported_name,)
+
+
+class ByStaticMethod(Pinging):
+    @staticmethod
+    def pings(p: Protocol) -> int:
+        return len(p.sent(Ping))
+
+    @invariant
+    def silent(self) -> bool:
+        return self.pings(self) == 0
+
+
+class ByConstraint(Pinging):
+    @constraint
+    def few(self) -> bool:
+        return len(self.sent(Ping)) < 2
+
+
+@pytest.mark.parametrize("network", [Bag(copies=1), Fifo(capacity=1), MessageSet()], ids=repr)
+@pytest.mark.parametrize("protocol", [ByImportedName, ByStaticMethod])
+def test_every_spelling_of_the_call_sees_the_history(protocol, network):
+    assert check(protocol.with_network(network)(), engine="reference").violation.length == 1
+
+
+def _after_one_step(system):
+    [(_, first)] = system.initial()
+    return system.filled_view(next(system.successors(first.state))[1].state).protocol
+
+
+@pytest.mark.parametrize("protocol", [ByImportedName, ByStaticMethod, ByWitness, ByConstraint])
+def test_model_that_was_never_compiled_has_its_history(protocol):
+    class Fresh(protocol):
+        pass
+
+    assert len(_after_one_step(System(Fresh())).sent(Ping)) == 1
+
+
+def test_history_does_not_depend_on_the_order_of_imports():
+    program = (
+        "from quorate.models.semantics import System; import sys; assert 'quorate.checker' not in sys.modules\n"
+        "from quorate.models.language.never import NeverInvariant\n"
+        "from quorate.models.language.protocol import with_never\n"
+        "from quorate.models.two_phase_sites import TwoPhaseSites as model\n"
+        "assert not System(model()).keeps_sent and 'quorate.checker' not in sys.modules\n"
+        "assert System(with_never(model, NeverInvariant('len(self.sent(Prepare)) > 1'))()).keeps_sent"
+    )
+    subprocess.run([sys.executable, "-P", "-c", program], check=True)
+
+
+def test_never_expression_enables_the_history():
+    result = check(Pinging(), never="len(self.sent(Ping)) == 2", engine="reference")
+    assert result.violation.length == 2
+    assert System(pickle.loads(pickle.dumps(result.violation.trace.system.protocol))).keeps_sent
+
+
+def test_sent_without_a_history_raises():
+    with pytest.raises(ModelError, match="only if a step, property or history method") as raised:
+        _after_one_step(System(Pinging())).sent(Ping)
+    assert raised.value.code == "no-history"
+
+
+def test_message_set_is_its_own_history():
+    assert len(_after_one_step(System(Pinging.with_network(MessageSet())())).sent(Ping)) == 1
+
+
+class OutsideTheLanguage(Pinging):
+    @invariant
+    def silent(self) -> bool:
+        return not getattr(self, "sent")(Ping)  # noqa: B009
+
+
+def test_call_that_cannot_be_compiled_raises():
+    with pytest.raises(ModelError, match="does not compile"):
+        _after_one_step(System(OutsideTheLanguage())).silent()
+
+
+@pytest.mark.long
+def test_bundled_protocols_have_the_assumed_facts():
+    models = {each.model for each in (*bundled.everything(), *bundled.mutants())}
+    assert {translate_for_facts(model) for model in models} == {BUNDLED_FACTS}

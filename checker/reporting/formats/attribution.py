@@ -9,6 +9,7 @@ from functools import cached_property
 from pathlib import Path
 from types import FunctionType
 
+from ...._facts import ModelFacts, set_facts
 from ....models.language import Place, Process, Protocol
 from ....models.language.decorators import method_role
 from ....models.language.errors import place_of
@@ -88,6 +89,8 @@ class _BlameSearch:
         plain = type(cls.__name__, (cls,), {below.__name__: below})
         whole = type(self._protocol).with_process(plain) if issubclass(plain, Process) else plain
         assert issubclass(whole, Protocol)
+        # The class has no source to translate, and its states must be comparable with those of the trace.
+        set_facts(whole, ModelFacts(calls_sent=self._trace.system.keeps_sent))
         return System(whole(**self._protocol.parameters))
 
     def _differs(self, system: System, number: int) -> bool:
