@@ -14,11 +14,24 @@ from .literals import expand_literal
 
 def annotated_names(cls: type) -> tuple[str, ...]:
     """Return the names that a class itself annotates, even if the annotations cannot be evaluated yet."""
+    return tuple(_own_annotations(cls))
+
+
+def _own_annotations(cls: type) -> Mapping[str, Any]:
     if sys.version_info >= (3, 14):
         import annotationlib
 
-        return tuple(annotationlib.get_annotations(cls, format=annotationlib.Format.FORWARDREF))
-    return tuple(vars(cls).get("__annotations__", ()))
+        return annotationlib.get_annotations(cls, format=annotationlib.Format.FORWARDREF)
+    return dict(vars(cls).get("__annotations__", {}))
+
+
+def is_class_variable(cls: type, name: str) -> bool:
+    """Return whether a class itself annotates a name with `ClassVar`, even if that cannot be evaluated yet."""
+    hint = _own_annotations(cls).get(name)
+    text = getattr(hint, "__forward_arg__", hint)
+    if isinstance(text, str):
+        return text.partition("[")[0].rpartition(".")[2] == "ClassVar"
+    return typing.ClassVar in (hint, typing.get_origin(hint))
 
 
 def type_hints(owner: Any, *, include_extras: bool = False) -> dict[str, Any]:
@@ -33,13 +46,15 @@ def is_alias(hint: object) -> bool:
 
 
 def expand_aliases(hint: Any, *, include_extras: bool = True) -> Any:
-    """Replace each alias and `Literal` in an annotation by its meaning. Raise `ModelError` for a recursive alias."""
+    """Replace each alias, `NewType` and `Literal` by its meaning. Raise `ModelError` for a recursive alias."""
     return _expand(hint, {}, (), include_extras)
 
 
 def _expand(hint: Any, bound: Mapping[Any, Any], enclosing: tuple[Any, ...], extras: bool) -> Any:
     if isinstance(hint, typing.TypeVar):
         return bound.get(hint, hint)
+    if isinstance(hint, typing.NewType):
+        return _expand(_evaluate(hint.__supertype__, hint, extras), bound, enclosing, extras)
     origin: Any = typing.get_origin(hint)
     written = typing.get_args(hint)
     if origin is typing.Literal:
@@ -50,12 +65,16 @@ def _expand(hint: Any, bound: Mapping[Any, Any], enclosing: tuple[Any, ...], ext
         if alias in enclosing:
             what = f"the type {alias.__name__} is recursive, so it is not a finite domain"
             raise ModelError("no-domain", what, instead="use a sequence bounded by AtMost")
-        # Quoted names in the value belong to the module that defines the alias.
-        names = getattr(sys.modules.get(alias.__module__), "__dict__", {})
-        carrier = SimpleNamespace(__annotations__={"value": alias.__value__})
-        value = typing.get_type_hints(carrier, names, {}, include_extras=extras)["value"]
+        value = _evaluate(alias.__value__, alias, extras)
         return _expand(value, dict(zip(alias.__type_params__, arguments, strict=False)), (*enclosing, alias), extras)
     if arguments == written:
         return hint
     generic: Any = typing.Union if origin is UnionType else origin
     return generic[arguments if len(arguments) > 1 else arguments[0]]
+
+
+def _evaluate(value: Any, definition: Any, extras: bool) -> Any:
+    """Resolve the quoted names in the value of an alias or `NewType`. They belong to the module that defines it."""
+    names = getattr(sys.modules.get(definition.__module__), "__dict__", {})
+    carrier = SimpleNamespace(__annotations__={"value": value})
+    return typing.get_type_hints(carrier, names, {}, include_extras=extras)["value"]
