@@ -32,10 +32,10 @@ def _describe_arity(least: int, most: int) -> str:
     return f"{least} to {most} arguments" if most < MAX_ARGUMENTS else f"at least {least} argument"
 
 
-def split_key(scope: LocalScope, key: ast.expr) -> tuple[str, ast.expr]:
+def split_key(scope: LocalScope, key: ast.expr, item: str = ITEM) -> tuple[str, ast.expr]:
     """Return the parameter name and body of a key function, treating `f` as `lambda item: f(item)`."""
     if not isinstance(key, ast.Lambda):
-        return ITEM, ast.copy_location(ast.Call(key, [ast.copy_location(ast.Name(ITEM), key)], []), key)
+        return item, ast.copy_location(ast.Call(key, [ast.copy_location(ast.Name(item), key)], []), key)
     name = ast.unparse(key.args)
     if not name.isidentifier() or name in ("self", scope.self_name):
         raise scope.error("wrong-arguments", key, function="a key", wanted="one item", actual=f"({name})")

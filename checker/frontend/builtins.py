@@ -35,6 +35,7 @@ from .origins import Operation
 from .scope import LocalScope
 from .sorting import lower_sorted
 from .static import MISSING, resolve_static, unsupported_error
+from .truth import truth
 from .unions import lower_isinstance
 
 Builtin = Callable[[LocalScope, ast.Call, ir.Type | None], ir.Expr]
@@ -64,9 +65,7 @@ def _quantified(quantifier: ir.Quantifier) -> Builtin:
             body = lower_condition(inner, node.args[0].elt)
         else:
             body, generators = _lower_items(scope, node.args[0])
-            if body.type == ir.OptionalT(ir.Bool()):
-                body = ir.Equal(body.place, ir.Bool(), body, ir.Literal(body.place, body.type, True))
-            body = scope.as_type(body, ir.Bool(), quantifier.value)
+            body = truth(scope, node.args[0], body)
         lowered = ir.Quantified(scope.place(node), ir.Bool(), quantifier, body, generators)
         flat = flatten_generator(node.args[0]) if isinstance(node.args[0], ast.GeneratorExp) else None
         if flat and may_fail(with_callees(scope.compiler.functions, *(each.iterable for each in generators))):
@@ -265,7 +264,7 @@ def _sorted(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> ir.Expr:
 def _lazily(is_filter: bool) -> Builtin:
     def lower(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> ir.Expr:
         check_arguments(scope, node, 2, 2)
-        name, body = split_key(scope, node.args[0])
+        name, body = split_key(scope, node.args[0], build.temporary(node, "item"))
         clause = ast.comprehension(ast.Name(name, ast.Store()), node.args[1], [body] * is_filter, 0)
         lowered = lower_generator(
             scope, build.at(ast.GeneratorExp(build.name(name, node) if is_filter else body, [clause]), node)

@@ -74,8 +74,8 @@ ERROR_TEMPLATES: Mapping[str, ErrorTemplate] = MappingProxyType(
         ),
         "handwritten-equality": ErrorTemplate(
             "{owner} defines the special method {method}",
-            "the checker compares states field by field; custom comparisons could merge distinct states",
-            "remove it: equality and hashing are derived from the fields",
+            "the checker compares and tests values field by field, and would ignore it",
+            "remove it, or give it an ordinary name and call it explicitly",
         ),
         "handwritten-making": ErrorTemplate(
             "{owner} defines the special method {method}",
@@ -320,15 +320,11 @@ ERROR_TEMPLATES: Mapping[str, ErrorTemplate] = MappingProxyType(
             "{left} and {right} have no common type", "an expression must have the same type in every state"
         ),
         "never-equal": ErrorTemplate("{left} can never equal {right}", "", "compare values of the same type"),
-        "not-bool": ErrorTemplate(
-            "a condition must be a bool, got {actual}",
-            "an implicit truth test does not distinguish 0, None and empty",
-            "{example}",
-        ),
+        "not-bool": ErrorTemplate("expected a bool, got {actual}", "", "{advice}"),
         "optional-misuse": ErrorTemplate(
-            "an optional value cannot be used as a condition",
-            "an implicit truth test does not distinguish None from a false value",
-            "write {example}",
+            "{call} is used as a condition, but returns no value",
+            "its result is always None, which is false",
+            "return a bool, or make the call on its own line",
         ),
         "no-order": ErrorTemplate("{values} have no order", "{reason}", "{advice}"),
         "no-operator": ErrorTemplate("unsupported operand types: {left} {operator} {right}", "", "{advice}"),

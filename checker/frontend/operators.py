@@ -3,15 +3,14 @@
 from __future__ import annotations
 
 import ast
-from collections.abc import Callable
 from types import MappingProxyType
 
-from ...models.language.records import is_named_tuple
 from .. import ir
-from . import build, dicts
+from . import dicts
 from .convert import convert, dict_entries
 from .scope import LocalScope
 from .static import resolve_static, unsupported_error
+from .truth import false_part, truth
 
 ARITHMETIC: MappingProxyType[type[ast.operator], ir.ArithmeticOp] = MappingProxyType(
     {
@@ -175,97 +174,65 @@ def lower_unary(scope: LocalScope, node: ast.UnaryOp, hint: ir.Type | None) -> i
 
 
 def lower_boolean(scope: LocalScope, node: ast.BoolOp, hint: ir.Type | None) -> ir.Expr:
-    """Translate `and` or `or` used as a value: on bools, or as in `value or default`."""
-    first = scope.expr(node.values[0], hint) if isinstance(node.op, ast.Or) else None
-    if first is None or isinstance(first.type, ir.Bool):
-        return _logic(scope, node, lower_bool)
-    rest = build.at(ast.BoolOp(node.op, node.values[1:]), node) if node.values[2:] else node.values[1]
-    found = ir.Unwrap(first.place, first.type.item, first) if isinstance(first.type, ir.OptionalT) else first
-    other = scope.expr(rest, hint or found.type)
-    joined = ir.unite(found.type, other.type)
+    """Translate `and` or `or` used as a value, which is that of the operand that decides."""
+    conjunction, items = isinstance(node.op, ast.And), []
+    tests: list[ir.Expr] = []
+    for operand in node.values:
+        items.append(scope.expr(operand, hint))
+        if operand is not node.values[-1]:
+            tests.append(_test_operand(scope, operand, items[-1]))
+            scope = scope.narrow(infer_narrowing(scope, operand, conjunction), items[-1])
+            if not conjunction and not isinstance(items[-1].type, ir.Bool | ir.NoneT):
+                hint = hint or _unwrapped(items[-1]).type
+    if all(isinstance(each.type, ir.Bool) for each in items):
+        return ir.Logic(scope.place(node), ir.Bool(), ir.LogicOp.AND if conjunction else ir.LogicOp.OR, tuple(items))
+    result = items[-1]
+    for item, test in reversed(list(zip(items, tests, strict=False))):
+        result = _choose(scope, node, test, item, result)
+    if hint == ir.Bool() and result.type != hint and (conjunction or items[0].type == hint):
+        raise _not_bool_error(scope, node, ir.describe(result.type))
+    return result
+
+
+def _choose(scope: LocalScope, node: ast.BoolOp, test: ir.Expr, first: ir.Expr, rest: ir.Expr) -> ir.Expr:
+    """Return `first and rest` or `first or rest`, given the truth test of `first`."""
+    place = scope.place(node)
+    if isinstance(node.op, ast.And):
+        sides = rest, false_part(first) or rest
+    else:
+        sides = rest if isinstance(first.type, ir.NoneT) else _unwrapped(first), rest
+    joined = ir.unite(*(side.type for side in sides))
+    if joined is None and ir.Bool() in (_unwrapped(side).type for side in sides):
+        raise _not_bool_error(scope, node, " or ".join(ir.describe(side.type) for side in (first, rest)))
     if joined is None:
-        raise scope.error("no-common-type", node, left=ir.describe(first.type), right=ir.describe(other.type))
-    test = _truth(scope, node.values[0], first)
-    sides = (convert(side, joined) or side for side in (found, other))
-    return ir.Conditional(scope.place(node), joined, test, *sides)
+        raise scope.error("no-common-type", node, left=ir.describe(first.type), right=ir.describe(rest.type))
+    return ir.Conditional(place, joined, test, *(convert(side, joined) or side for side in sides))
 
 
-def _truth(scope: LocalScope, node: ast.expr, value: ir.Expr) -> ir.Expr:
-    """Return `bool(value)`."""
-    place = build.fresh(value.place)
-    match value.type:
-        case ir.Bool():
-            return ir.Not(place, ir.Bool(), ir.Not(place, ir.Bool(), value))
-        case ir.NoneT():
-            return ir.Literal(place, ir.Bool(), False)
-        case ir.OptionalT(item=item):
-            tests = build.is_present(value), _truth(scope, node, ir.Unwrap(place, item, value))
-            return ir.Logic(place, ir.Bool(), ir.LogicOp.AND, tests)
-        case ir.SeqT() | ir.SetT() | ir.MapT():
-            return _is_filled(scope, value).replaced(place=place)
-        case _ if (number := convert(value, ir.Int())) is not None:
-            return ir.Not(place, ir.Bool(), ir.Equal(place, ir.Bool(), number, build.integer(place, 0)))
-        case ir.EnumT(cls=cls) if not all(cls):
-            raise scope.error(
-                "not-bool", node, actual=cls.__name__, example=f"compare {ast.unparse(node)} with a value"
-            )
-    is_empty = isinstance(value.type, ir.TupleT) or any(is_named_tuple(each.cls) for each in ir.variants(value.type))
-    if isinstance(value.type, ir.BagT):
-        raise scope.error("not-bool", node, actual=ir.describe(value.type), example="use len(...)")
-    return ir.Literal(place, ir.Bool(), not is_empty or bool(ir.parts(value.type)))
+def _unwrapped(value: ir.Expr) -> ir.Expr:
+    return ir.Unwrap(value.place, value.type.item, value) if isinstance(value.type, ir.OptionalT) else value
 
 
-def _is_filled(scope: LocalScope, value: ir.Expr) -> ir.Expr:
-    is_dict = isinstance(value.type, ir.DictT)
-    length = dicts.size(scope, value.place, value) if is_dict else ir.Length(value.place, ir.Int(), value)
-    return ir.Order(value.place, ir.Bool(), ir.OrderOp.GREATER, length, ir.Literal(value.place, ir.Int(), 0))
-
-
-def _logic(scope: LocalScope, node: ast.BoolOp, item: Callable[[LocalScope, ast.expr], ir.Expr]) -> ir.Expr:
-    conjunction = isinstance(node.op, ast.And)
-    items = []
-    for value in node.values:
-        items.append(item(scope, value))
-        scope = scope.narrow(infer_narrowing(scope, value, conjunction), items[-1])
-    op = ir.LogicOp.AND if conjunction else ir.LogicOp.OR
-    return ir.Logic(scope.place(node), ir.Bool(), op, tuple(items))
+def _not_bool_error(scope: LocalScope, node: ast.BoolOp, actual: str) -> Exception:
+    advice = f"write bool({ast.unparse(node)}), because the operator returns one of its operands"
+    return scope.error("not-bool", node, actual=actual, advice=advice)
 
 
 def lower_condition(scope: LocalScope, node: ast.expr) -> ir.Expr:
-    """Translate a condition: a bool, or a collection tested for being non-empty.
-
-    Raises:
-        ModelError: `not-bool` or `optional-misuse`.
-    """
-    if isinstance(node, ast.BoolOp):
-        return _logic(scope, node, lower_condition)
-    value = scope.expr(node)
-    if isinstance(value.type, ir.SeqT | ir.SetT | ir.MapT):
-        return _is_filled(scope, value)
-    return _require_bool(scope, node, value)
+    """Translate an expression of which only the truth value is used."""
+    if not isinstance(node, ast.BoolOp):
+        return _test_operand(scope, node, scope.expr(node))
+    conjunction, items = isinstance(node.op, ast.And), []
+    for value in node.values:
+        items.append(lower_condition(scope, value))
+        scope = scope.narrow(infer_narrowing(scope, value, conjunction), items[-1])
+    return ir.Logic(scope.place(node), ir.Bool(), ir.LogicOp.AND if conjunction else ir.LogicOp.OR, tuple(items))
 
 
-def lower_bool(scope: LocalScope, node: ast.expr) -> ir.Expr:
-    """Translate an expression that must be a bool.
-
-    Raises:
-        ModelError: `not-bool` or `optional-misuse`.
-    """
-    return _require_bool(scope, node, scope.expr(node))
-
-
-def _require_bool(scope: LocalScope, node: ast.expr, value: ir.Expr) -> ir.Expr:
-    text = ast.unparse(node)
-    if isinstance(value.type, ir.Bool):
-        return value
-    if isinstance(value.type, ir.OptionalT | ir.NoneT):
-        can_be_false = isinstance(value.type, ir.OptionalT) and isinstance(
-            value.type.item, (ir.Int, ir.Bool, *_COLLECTIONS)
-        )
-        extra = ", and test the value too if 0, False or an empty one should count as false" if can_be_false else ""
-        raise scope.error("optional-misuse", node, example=f"{text} is not None{extra}")
-    example = f"write {text} != 0" if isinstance(value.type, ir.Int) else f"compare {text} with a value"
-    raise scope.error("not-bool", node, actual=ir.describe(value.type), example=example)
+def _test_operand(scope: LocalScope, node: ast.expr, value: ir.Expr) -> ir.Expr:
+    if isinstance(value.type, ir.OptionalT):
+        scope.tested.add(node)
+    return truth(scope, node, value)
 
 
 def infer_narrowing(scope: LocalScope, test: ast.expr, outcome: bool) -> frozenset[str]:
@@ -274,6 +241,10 @@ def infer_narrowing(scope: LocalScope, test: ast.expr, outcome: bool) -> frozens
         case ast.Call(func=function, args=[value, classes]) if resolve_static(scope, function) is isinstance:
             fact = ast.Compare(value, [ast.In() if outcome else ast.NotIn()], [classes])
             return frozenset(map(ast.unparse, (fact, value) if outcome else (fact,)))
+        case ast.Call(func=function, args=[value]) if resolve_static(scope, function) is bool:
+            return infer_narrowing(scope, value, outcome)
+        case ast.Name() | ast.Attribute() | ast.Subscript() | ast.Call() if outcome and test in scope.tested:
+            return frozenset((ast.unparse(test),))
         case ast.UnaryOp(op=ast.Not(), operand=operand):
             return infer_narrowing(scope, operand, not outcome)
         case ast.BoolOp(op=op, values=values) if isinstance(op, ast.And) == outcome:

@@ -113,7 +113,7 @@ class LocalScope:
 
     `narrowed` holds the source text of expressions that are not None here. It also holds `isinstance` results, written
     `m in A` or `m not in B` because a call would be assumed to read the state. `failures` collects the errors
-    of the function's statements.
+    of the function's statements, and `tested` its optional expressions that are used as conditions.
     """
 
     unit: CompilationUnit
@@ -125,6 +125,7 @@ class LocalScope:
     widened: Mapping[str, ir.Type] = field(default_factory=dict)
     returned: list[ir.Type] = field(default_factory=list)
     failures: list[ModelError | CompilationAborted] = field(default_factory=list)
+    tested: set[ast.expr] = field(default_factory=set)
 
     @property
     def self_name(self) -> str | None:

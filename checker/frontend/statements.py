@@ -24,6 +24,7 @@ from .mutation import lower_delete, lower_item_assignment, lower_method
 from .operators import infer_narrowing, lower_condition
 from .orderings import is_unordered, walk_statements
 from .patterns import rewrite_cases, rewrite_unpacking, split_subject
+from .raising import lower_raise
 from .scope import CompilationAborted, LocalScope
 from .sending import lower_broadcast, lower_disconnect, lower_send
 from .static import resolve_static, unsupported_error
@@ -35,7 +36,6 @@ _UNSUPPORTED: MappingProxyType[type[ast.stmt], str] = MappingProxyType(
     {
         ast.Try: "try",
         ast.TryStar: "try",
-        ast.Raise: "raise",
         ast.With: "with",
         ast.AsyncWith: "with",
         ast.AsyncFor: "await",
@@ -47,6 +47,8 @@ _UNSUPPORTED: MappingProxyType[type[ast.stmt], str] = MappingProxyType(
         ast.Nonlocal: "a nonlocal statement",
     }
 )
+
+_NOT_HOISTED = (ast.While, ast.Match, ast.FunctionDef, ast.Raise)
 
 
 def lower_block(scope: LocalScope, nodes: Sequence[ast.stmt]) -> Block:
@@ -96,7 +98,7 @@ def lower_statement(scope: LocalScope, node: ast.stmt) -> Block:
         raise unsupported_error(scope, node, _UNSUPPORTED.get(type(node), type(node).__name__))
     if rewritten := split_condition(scope, node) or _split_targets(scope, node):
         return lower_block(scope, rewritten)
-    operands = () if isinstance(node, ast.While | ast.Match | ast.FunctionDef) else ast.iter_child_nodes(node)
+    operands = () if isinstance(node, _NOT_HOISTED) else ast.iter_child_nodes(node)
     if any(isinstance(each, ast.expr) and has_assignment(scope, each) for each in operands):
         return _lower_hoisted(scope, node, False)
     return _lower_simple(scope, node, False)
@@ -437,6 +439,7 @@ TRANSLATORS: MappingProxyType[type[ast.stmt], Callable[[LocalScope, Any], Block]
         ast.While: _while,
         ast.Return: _return,
         ast.Assert: _assert,
+        ast.Raise: lower_raise,
         ast.Expr: _expression,
         ast.Pass: _pass,
         ast.Break: _break,

@@ -164,7 +164,10 @@ UNSUPPORTED: MappingProxyType[str, tuple[str, str]] = MappingProxyType(
             "an exception in a step is a model error and cannot be handled",
             "test the condition with if",
         ),
-        "raise": ("an exception in a step is a model error", "use require for a guard, assert for a property"),
+        "this raise": (
+            "a step can only fail with a new exception that nothing handles",
+            "raise a class such as ValueError or AssertionError, without a cause; use require for a guard",
+        ),
         "with": ("a model cannot perform I/O", "remove it"),
         "yield": ("a step is atomic", "split it into two actions"),
         "await": ("a step is atomic", "split it into two actions"),

@@ -262,7 +262,7 @@ class Disabled(Exception):
     """Raised when a guard fails, to disable the current step."""
 
 
-def require(condition: bool) -> None:
+def require(condition: object) -> None:
     """Guard the current step: disable it unless `condition` is true."""
     if not condition:
         raise Disabled

@@ -119,7 +119,7 @@ def test_history_read_by_never_is_not_saved_in_the_trace(quorate: Quorate) -> No
     ("expression", "expected"),
     [
         ("self.bigg == 4", ["[unknown-attribute]", "1 | self.bigg == 4\n      | ^^^^^^^^^\n"]),
-        ("self.big", ["[not-bool]", "1 | self.big\n      | ^^^^^^^^\n"]),
+        ("self.big[0]", ["[no-index]", "1 | self.big[0]\n      | ^^^^^^^^^^^\n"]),
         ("self.big ==", ["[bad-expression]", "1 | self.big ==\n"]),
         ("self.big == 4 #\n or or True", ["--never:2:5: error[bad-expression]"]),
         ("big == 4", ["[unknown-name]", "1 | big == 4\n      | ^^^\n", "self."]),

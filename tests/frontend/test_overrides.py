@@ -33,7 +33,7 @@ def compile_error(model):
         ("def accept(self, *, m: AppendEntries) -> None: pass", "Server.accept", "wrong-arguments"),
         ("def accept(self, m: Vote) -> None: pass", "Server.accept", "type-mismatch"),
         ("def accept(self, value): pass", "Server.accept", "missing-annotation"),
-        ("def agrees(self, m: AppendEntries) -> int: return 1", "Server.agrees", "not-bool"),
+        ("def agrees(self, m: AppendEntries) -> None: pass", "Server.agrees", "optional-misuse"),
         ("def leads(self) -> None: pass", "Server.leads", "optional-misuse"),
         ("def timeout(self) -> bool: return True", "Server.timeout", "step-result"),
         ("def on_vote(self) -> None: pass", "Server.on_vote", "handler-signature"),

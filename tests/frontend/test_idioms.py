@@ -1,0 +1,50 @@
+"""Common Python idioms in a model: each case means what it does on CPython, or is rejected at its line."""
+
+import re
+from pathlib import Path
+
+import pytest
+
+from quorate.checker.frontend import ModelErrors, compile_model
+
+from ..fuzz.differential import compare
+from ..native.lowering import load
+from . import test_everyday
+
+_, *_PARTS = re.split(r"^=== (.*)\n", Path(__file__).with_name("idioms.txt").read_text(), flags=re.M)
+CASES = dict(zip(_PARTS[::2], _PARTS[1::2], strict=True))
+
+IMPORTS = """\
+import collections, enum, itertools
+from collections import Counter, deque
+from itertools import combinations, pairwise, permutations
+from operator import attrgetter, itemgetter
+from typing import ClassVar, NewType
+"""
+
+
+def source_of(case):
+    return test_everyday.source_of(case).replace("import copy\n", f"import copy\n{IMPORTS}")
+
+
+@pytest.mark.represented_by("truth-of-optional-int", "raise-ends-a-branch")
+@pytest.mark.parametrize("name", [name for name, case in CASES.items() if "#!" not in case])
+def test_engines_match_cpython(name, tmp_path):
+    source = source_of(CASES[name])
+    compile_model(load(tmp_path, source).Model)
+    result = compare(source, tmp_path)
+    assert not result.failures, "\n".join((*result.failures, *result.failures.values()))
+    assert result.counts["native passed"] == result.counts["z3 passed"] == 1, result.counts
+    assert result.counts["reference outcome: state"], result.counts
+    assert result.counts["native steps"], result.counts
+
+
+@pytest.mark.represented_by("raise-in-unordered-loop")
+@pytest.mark.parametrize("name", [name for name, case in CASES.items() if "#!" in case])
+def test_inexact_code_is_rejected_at_its_line(name, tmp_path):
+    source = source_of(CASES[name])
+    with pytest.raises(ModelErrors) as raised:
+        compile_model(load(tmp_path, source).Model)
+    errors = (raised.value, *raised.value.others)
+    expected = {(n, line.partition("#! ")[2]) for n, line in enumerate(source.splitlines(), 1) if "#! " in line}
+    assert {(error.place.line, error.code) for error in errors} == expected, "\n".join(map(str, errors))
