@@ -20,11 +20,7 @@ LAYERS = [
     ["checker/cli", "testing"],
 ]
 LAYER = {package: number for number, packages in enumerate(LAYERS) for package in packages}
-FACADES = {
-    "checker/__init__.py": "checker/pipeline",
-    "checker/__main__.py": "checker/cli",
-    "_facts.py": "models/language",  # any layer may import it
-}
+FACADES = {"checker/__init__.py": "checker/pipeline", "checker/__main__.py": "checker/cli"}
 
 ENGINE_IMPORTS = {
     "reference": [],
@@ -83,11 +79,6 @@ def test_only_loading_and_log_readers_import_bundled_protocols(imports):
         "checker/loading",
         "logs",
     }
-
-
-def test_facts_module_imports_only_their_provider():
-    nodes = ast.walk(ast.parse((ROOT / "_facts.py").read_bytes()))
-    assert [n.module for n in nodes if isinstance(n, ast.ImportFrom) and n.level] == ["checker.frontend.facts"]
 
 
 def test_parts_of_the_engines_are_independent(imports):

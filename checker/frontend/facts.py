@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from ..._facts import ModelFacts
 from ...models.language import ModelError, Protocol
+from ...models.semantics.facts import ModelFacts
 from ..ir.facts import find_facts
 from .collect import DeclarationCollector
 from .compile import ProgramBuilder

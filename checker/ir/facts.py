@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from ..._facts import ModelFacts, set_facts
-from ...models.semantics.lineage import before_network_change
+from ...models.semantics.facts import ModelFacts, set_facts
 from .expressions import Sent
 from .program import Program
 from .walk import walk
@@ -16,4 +15,4 @@ def find_facts(program: Program) -> ModelFacts:
 
 def record_facts(program: Program) -> None:
     """Give a program's facts to the semantics, so that the model is not translated again for them."""
-    set_facts(before_network_change(program.cls), find_facts(program))
+    set_facts(program.cls, find_facts(program))

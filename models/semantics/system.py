@@ -7,12 +7,11 @@ from contextlib import suppress
 from functools import cached_property
 from typing import Any
 
-from ..._facts import ModelFacts, facts_of
 from ..language import MessageSet, ModelError, Protocol, Ref
 from .choices import choices
 from .envelopes import EnvelopeIndex
+from .facts import facts_of
 from .faults import FaultEffect, build_fault_semantics
-from .lineage import before_network_change, has_only_bundled_code
 from .local_transitions import Effect, LocalTransition, LocalTransitions, check_changed_fields, run_guarded
 from .network import NetworkFull, build_network_semantics
 from .properties import PropertyFailed, evaluate_predicate
@@ -20,9 +19,6 @@ from .shape import MethodShape, Shape
 from .state import Envelope, State, freeze_value
 from .steps import DUPLICATE, Cut, Kind, Outcome, Step, StepFailed, Tried
 from .views import View
-
-BUNDLED_FACTS = ModelFacts(calls_sent=False)
-"""The facts of every bundled protocol, so that replay need not translate one. A test compares them with the IR."""
 
 
 class System:
@@ -59,12 +55,8 @@ class System:
     @cached_property
     def keeps_sent(self) -> bool:
         """Whether states record the message history. On a `MessageSet`, the network is that history."""
-        return not isinstance(type(self.protocol).network, MessageSet) and self._facts.calls_sent
-
-    @property
-    def _facts(self) -> ModelFacts:
-        model = before_network_change(type(self.protocol))
-        return facts_of(model, BUNDLED_FACTS if has_only_bundled_code(model) else None)
+        model = type(self.protocol)
+        return not isinstance(model.network, MessageSet) and facts_of(model).calls_sent
 
     def initial(self) -> Iterator[tuple[Step, Tried]]:
         """Yield the initial states with the steps that produce them. Raise `StepFailed` if one fails."""
@@ -296,7 +288,7 @@ class System:
         if isinstance(type(self.protocol).network, MessageSet):
             return self.under_way(state)
         if not self.keeps_sent:
-            raise _no_history_error(self.protocol, self._facts.error)
+            raise _no_history_error(type(self.protocol))
         return state.sent
 
     def under_way(self, state: State) -> frozenset[Envelope]:
@@ -347,9 +339,9 @@ def _require_assertions() -> None:
         )
 
 
-def _no_history_error(protocol: Protocol, compile_error: str) -> ModelError:
-    what = f"sent(...) is not available: the states of {type(protocol).__name__} do not record the messages sent"
-    if compile_error:
+def _no_history_error(model: type[Protocol]) -> ModelError:
+    what = f"sent(...) is not available: the states of {model.__name__} do not record the messages sent"
+    if compile_error := facts_of(model).error:
         because = f"the model does not compile: {compile_error}"
         return ModelError("no-history", what, because=because, instead="fix the errors that quorate check reports")
     because = "they do so only if a step, property or history method of the model calls sent(...)"

@@ -35,7 +35,7 @@ from quorate.models.language import (
     vacuous_unless,
 )
 from quorate.models.semantics import System
-from quorate.models.semantics.system import BUNDLED_FACTS
+from quorate.models.semantics.facts import BUNDLED_FACTS
 
 
 @message

@@ -9,11 +9,11 @@ from functools import cached_property
 from pathlib import Path
 from types import FunctionType
 
-from ...._facts import ModelFacts, set_facts
 from ....models.language import Place, Process, Protocol
 from ....models.language.decorators import method_role
 from ....models.language.errors import place_of
 from ....models.semantics import Kind, Outcome, State, Step, StepFailed, System
+from ....models.semantics.facts import ModelFacts, set_facts
 from ....traces import Trace
 from ....traces.verify import retake
 from ...core.source_files import PACKAGE_ROOT, is_model_file
