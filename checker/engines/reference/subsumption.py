@@ -97,6 +97,10 @@ class SubsumptionExplorer(ReferenceExplorer):
             if state.network in self._controls[without_messages(state)].antichain:
                 yield state
 
+    def _test_target(self, state: State) -> None:
+        if self._options.is_target and self._options.is_target(self._decode(state)):
+            self._report(Finding("run", "run", state))
+
     def _check(self, state: State) -> None:
         full = self._decode(state)
         super()._check(full)
@@ -162,7 +166,7 @@ class SubsumptionExplorer(ReferenceExplorer):
         move = ControlTransition(mask([step.envelope] if step.envelope else ()), end, mask(outcome.sent))
         if not is_send_only(parent, end):
             control.moves.append(move)
-            self._check_step_invariants(parent, step, end)
+            self._check_step_invariants(without_messages(parent), step, end)
         elif step.process is not None:
             replies = control.replies[self._system.number(step.process)]
             replies[move.needs] = replies.get(move.needs, 0) | move.sent
