@@ -120,6 +120,7 @@ class LocalReachability:
                 self._explore([number], MAX_SILENT_DELIVERIES)
                 continue
             self._states.clear()
+            self._mail = [each for each in self._mail if system.number(each.target) != number]
             del self.processes[number]
 
     def dead(self) -> dict[int, DeadMessages]:
