@@ -10,12 +10,13 @@ from ...models.language import Bag, Crash, Fifo, MessageSet, Partition
 from ...models.language.arithmetic import names_in
 from ...models.language.domains import Bound
 from ...models.language.fields import StorageClass
-from ...models.language.parameters import Derived
+from ...models.language.parameters import Derived, dependent_parameters
 from ...models.semantics.lineage import is_bundled_class
 from .callgraph import reachable_functions
 from .expressions import Arithmetic, ArithmeticOp, Call, Concat, Domain, Expr, Local, Order, Parameter, ReadField, Slice
 from .fits import parts
 from .frozen import Node
+from .parameter_uses import ParameterUses, Use
 from .program import Program
 from .statements import Assign, ToField
 from .types import Int, MapT, SeqT, SymbolT, Type
@@ -38,13 +39,13 @@ class ParameterRole(Enum):
     RULE = "protocol constant"
 
 
-def classify_parameters(program: Program) -> dict[str, ParameterRole]:
-    """Return the role of each integer parameter and cluster.
+def classify_parameters(program: Program, indirect: Collection[str] = ()) -> dict[str, ParameterRole]:
+    """Return the role of each integer parameter and cluster. Those in `indirect` count as bounds of a range.
 
     Cluster sizes are fixed too if a constant may depend on them: it bounds nothing, and neither `derived` nor `@fits`
     relates it to the other parameters. A cluster that a preset size resizes without changing any constant is exempt.
     """
-    found = _roles(program)
+    found = _roles(program) | dict.fromkeys(indirect, ParameterRole.BOUND)
     if not {name for name, role in found.items() if role is ParameterRole.RULE} <= constrained_parameters(program):
         fixed = {cluster.name for cluster in program.clusters} - _resized_by_presets(program, found)
         found |= dict.fromkeys(fixed, ParameterRole.RULE)
@@ -54,7 +55,20 @@ def classify_parameters(program: Program) -> dict[str, ParameterRole]:
         if role in (ParameterRole.BOUND, ParameterRole.CAPACITY, ParameterRole.FAULTS)
     }
     read = _reads(reachable_functions(program, *program.steps))
-    return found | {name: ParameterRole.RULE for name in bounds & read if not _is_search_bound(program, name)}
+    constants = (name for name in bounds & read if not _is_search_bound(program, name, found[name]))
+    return found | dict.fromkeys(constants, ParameterRole.RULE)
+
+
+def indirect_bounds(program: Program, uses: ParameterUses) -> set[str]:
+    """Return the parameters that no range names, but that a constraint alone reads or that a bound is derived from."""
+    roles = _roles(program)
+
+    def is_indirect(name: str) -> bool:
+        derived = dependent_parameters(program.cls, [name]) - {name}
+        is_source = any(roles.get(each) is ParameterRole.BOUND for each in derived)
+        return is_source or uses.of(name) - {Use.FITS, Use.DERIVED} == {Use.CONSTRAINT}
+
+    return {name for name, role in roles.items() if role is ParameterRole.RULE and is_indirect(name)}
 
 
 def _resized_by_presets(program: Program, roles: Mapping[str, ParameterRole]) -> set[str]:
@@ -103,7 +117,7 @@ def protocol_constants(program: Program) -> set[str]:
     }
 
 
-def _is_search_bound(program: Program, name: str) -> bool:
+def _is_search_bound(program: Program, name: str, role: ParameterRole) -> bool:
     """Return whether a parameter that steps read still only limits the size of the instance.
 
     Doubtful cases count as bounds: not raising a bound could hide a violation.
@@ -113,28 +127,29 @@ def _is_search_bound(program: Program, name: str) -> bool:
         return True
     if any(size.parameters.get(name, model._defaults[name]) != model._defaults[name] for size in model.sizes):
         return True
-    if any(isinstance(type_, MapT) and name in _names(_bounds(type_.key)) for type_ in _types(program)):
+    names = dependent_parameters(model, [name])
+    if any(isinstance(type_, MapT) and names & _names(_bounds(type_.key)) for type_ in _types(program)):
         return True  # It numbers processes or slots.
     growing, shrinking = set[str](), set[str]()
     for step in set(program.steps) - set(program.initial):
         functions = list(reachable_functions(program, step))
-        for field, value in _assignments(functions, name):
+        for field, value in _assignments(functions, names):
             if _frees_capacity(value):
                 shrinking.add(field)
             elif _operators(value) & {ArithmeticOp.ADD, Concat}:
-                if name not in _reads(functions):
+                if not names & _reads(functions):
                     return True  # Only pruning keeps the field in range.
                 growing.add(field)
     # `require(self.term < self.terms)` on a counter that never goes back only limits the length of a run.
-    return bool(growing - shrinking) or (not shrinking and _roles(program)[name] is ParameterRole.BOUND)
+    return bool(growing - shrinking) or (not shrinking and role is ParameterRole.BOUND)
 
 
-def _assignments(functions: Iterable[Node], bound: str) -> Iterator[tuple[str, Expr]]:
-    """Yield the name and new value of each assigned field whose type mentions the bound."""
+def _assignments(functions: Iterable[Node], bounds: frozenset[str]) -> Iterator[tuple[str, Expr]]:
+    """Yield the name and new value of each assigned field whose type mentions one of the bounds."""
     for node in walk(*functions):
         for target, value in zip(node.targets, node.values, strict=True) if isinstance(node, Assign) else ():
             if isinstance(target, ToField) and any(
-                bound in _names(_bounds(each)) for each in _walk_types([target.type])
+                bounds & _names(_bounds(each)) for each in _walk_types([target.type])
             ):
                 yield target.name, value
 

@@ -3,18 +3,26 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Mapping
+from contextlib import suppress
 from dataclasses import dataclass
 from functools import cached_property, reduce
 from random import Random
 
 from ...models.language import ModelError, Protocol
-from ...models.language.parameters import without_derived
+from ...models.language.parameters import dependent_parameters, without_derived
 from ...models.language.protocol import explicit_parameters
 from .. import ir
 from ..core import Parameters
 from ..ir.parameter_uses import ParameterUses
 from ..ir.quorums import majority_groups
-from ..ir.roles import ParameterRole, classify_parameters, length_bounds, message_only_bounds, round_bound
+from ..ir.roles import (
+    ParameterRole,
+    classify_parameters,
+    indirect_bounds,
+    length_bounds,
+    message_only_bounds,
+    round_bound,
+)
 
 
 @dataclass(frozen=True)
@@ -38,16 +46,23 @@ class Bounds:
     """The bounds on sequences, such as logs."""
     rounds: str | None = None
     """The bound on the round number, such as the term or ballot."""
+    followers: Collection[str] = ()
+    """The derived bounds that change only with the parameters of their rule, so that the two stay consistent."""
 
     @classmethod
     def of(cls, program: ir.Program, protocol: Protocol, *, grows: bool = True) -> Bounds:
         """Return the bounds of a protocol, given its compiled program."""
-        roles, majorities = classify_parameters(program), majority_groups(program)
+        uses, majorities = ParameterUses(program), majority_groups(program)
+        indirect = [name for name in indirect_bounds(program, uses) if _widens(protocol, name)]
+        roles = classify_parameters(program, indirect)
         # a model without processes represents its servers as symbols
         roles |= {name: ParameterRole.CLUSTER for name in majorities if roles.get(name) is ParameterRole.SYMBOLS}
         rounds = round_bound(program, [name for name, role in roles.items() if role is ParameterRole.BOUND])
-        lengths, uses = length_bounds(program), ParameterUses(program)
-        return cls(protocol, roles, uses, message_only_bounds(program), False, grows, majorities, lengths, rounds)
+        sources = [name for name in indirect if roles[name] is ParameterRole.BOUND]
+        own = without_derived(type(protocol), protocol.parameters)
+        followers = dependent_parameters(type(protocol), sources) - own.keys()
+        on_messages, lengths = message_only_bounds(program), length_bounds(program)
+        return cls(protocol, roles, uses, on_messages, False, grows, majorities, lengths, rounds, followers)
 
     @property
     def given(self) -> Parameters:
@@ -85,7 +100,8 @@ class Bounds:
         return [name for name in self.clusters if name in self.majorities and name not in explicit]
 
     def _names_with_role(self, role: ParameterRole) -> tuple[str, ...]:
-        return tuple(name for name, actual in self.roles.items() if actual is role and name not in self.free)
+        ignored = (*self.free, *self.followers)
+        return tuple(name for name, actual in self.roles.items() if actual is role and name not in ignored)
 
     def can_be_raised(self, name: str, cut: Collection[str]) -> bool:
         """Return whether a higher value could add states, given the bounds in `cut` that pruned a search.
@@ -101,7 +117,9 @@ class Bounds:
     def increase(self, current: Parameters, name: str) -> Parameters:
         """Return `current` with the next value of one parameter, or unchanged if that is invalid."""
         by = max(1, current[name] // 2) if self.roles[name] is ParameterRole.CAPACITY else 1
-        return self._set_one(current, name, current[name] + by)
+        raised = self._set_one(current, name, current[name] + by)
+        # a parameter constraint may allow only even or only odd lengths
+        return raised if raised != current or self.is_size(name) else self._set_one(current, name, current[name] + 2)
 
     def _set_one(self, current: Parameters, name: str, value: int) -> Parameters:
         others = {name: value}
@@ -240,3 +258,14 @@ class Bounds:
             ),
         }
         return self._set_all(lambda name: samplers[self.roles[name]](self.given[name]))
+
+
+def _widens(protocol: Protocol, name: str) -> bool:
+    """Return whether a higher value lowers none of the parameters that are derived from it."""
+    for by in (2, 1):
+        with suppress(ModelError):
+            raised = protocol.with_parameters(**{name: protocol.parameters[name] + by}).parameters
+            return all(
+                raised[each] >= protocol.parameters[each] for each in dependent_parameters(type(protocol), [name])
+            )
+    return False

@@ -27,7 +27,8 @@ from ..core import (
     verify_and_explain,
 )
 from ..frontend import compile_model
-from ..ir.roles import ParameterRole, classify_parameters
+from ..ir.roles import ParameterRole
+from .bounds import Bounds
 from .shortest_trace import find_shortest_native, find_shortest_reference
 
 SHRINKABLE_KINDS = ("invariant", "step invariant", "assertion", "stuck")
@@ -191,8 +192,11 @@ class _Shrinker:
         """The parameters that may be lowered."""
         given = self._original.system.protocol
         raised = [name for name, value in given.parameters.items() if value != self._lowest.get(name, value)]
-        known = classify_parameters(compile_model(given)) if raised else {}
-        return tuple(name for name in raised if known.get(name, ParameterRole.RULE) is not ParameterRole.RULE)
+        if not raised:
+            return ()
+        bounds = Bounds.of(compile_model(given), given)
+        own = (name for name in raised if name not in bounds.followers)
+        return tuple(name for name in own if bounds.roles.get(name, ParameterRole.RULE) is not ParameterRole.RULE)
 
     def _lower(self, name: str, find_trace: Callable[[System], Trace | None]) -> None:
         """Binary-search for the lowest value of a parameter that still shows the violation."""
