@@ -49,7 +49,7 @@ def search_with_automatic_bounds(
     if result is None or (search.lost and search.found is None):
         result = FinishedRun("native", compiled.problem, Statistics(), (), stop).result()
     coverage = search.coverage
-    is_cut_short = result.exhaustive and not (result.violations or (coverage.complete and coverage.minimum_met))
+    is_cut_short = result.exhaustive and not (result.violations or (coverage.is_final and coverage.minimum_met))
     interrupted = stop.reason is StopReason.INTERRUPTED
     if result.verdict is Verdict.HOLDS and not coverage.minimum_met:
         reason = f"{stop} before the minimum for a pass finished"

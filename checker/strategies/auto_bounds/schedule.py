@@ -89,9 +89,14 @@ class BoundSchedule:
         candidates = (name for name in self._names if self.bounds.can_be_raised(name, self._pruning))
         return [name for name in candidates if self.bounds.increase(current, name) != current]
 
+    def rejected(self) -> list[str]:
+        """Return the parameters for which a higher value could add states, but the model does not support the next."""
+        raisable, bounds = self.raisable(), self.bounds
+        return [name for name in bounds.order if bounds.can_be_raised(name, self._pruning) and name not in raisable]
+
     @property
     def is_complete(self) -> bool:
-        """Whether a search was exhaustive and no higher bound can add states."""
+        """Whether a search was exhaustive and no bound is left to raise."""
         return self.explored is not None and not self.raisable()
 
     def mark_explored(self, bounds: Parameters, cut: Mapping[str, int]) -> bool:

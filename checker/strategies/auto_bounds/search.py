@@ -95,7 +95,7 @@ class AutoBoundsSearch:
     def warnings(self) -> tuple[str, ...]:
         """The warnings collected so far."""
         is_idle = (
-            self._query.cluster and self.found is None and not (self.coverage.complete or self.coverage.on_cluster)
+            self._query.cluster and self.found is None and not (self.coverage.is_final or self.coverage.on_cluster)
         )
         return (
             *self._warnings,
@@ -316,7 +316,7 @@ class AutoBoundsSearch:
         is_usable = result.verdict is not Verdict.INCONCLUSIVE or outcome.job.parameters == self._bounds.given
         if is_usable and self._schedule.mark_explored(outcome.job.parameters, result.cut):
             self.best = _merge_usage(result, self._earlier)
-            if self._schedule.is_complete:
+            if self._schedule.is_complete and not self._schedule.rejected():
                 self._waive_jobs(outcome.job.parameters)
         else:
             self._schedule.mark_incomparable()
