@@ -184,6 +184,11 @@ class Bounds:
         }
         return self._set_all(lambda name: widening[self.roles[name]](self.given[name]))
 
+    def extend(self, names: Collection[str], by: int) -> Parameters:
+        """Return the initial bounds with these raised together or, if the model forbids that, as far as it allows."""
+        together = self.update(self.given, {name: self.given[name] + by for name in names if not self.is_size(name)})
+        return reduce(lambda current, name: self._set_one(current, name, self.given[name] + by), names, together)
+
     def widen_slightly(self) -> Parameters:
         """Return bounds that allow each fault and a second round, yet are low enough to afford a larger cluster."""
         widening: dict[ParameterRole, Callable[[int], int]] = {

@@ -52,6 +52,8 @@ class Purpose(Enum):
     """It explores the initial bounds, or uses up the time budget."""
     MINIMUM = auto()
     """A pass requires it."""
+    NEXT_SIZE = auto()
+    """A pass of a small model requires it."""
     LEADER_CHANGE = auto()
     """A pass requires it, and the bound schedule continues from its bounds."""
 

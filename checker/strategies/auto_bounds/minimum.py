@@ -4,10 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
+from itertools import islice, product
 
 from ....models.language import Fifo
 from ....models.language.never import NEVER_PREFIX
+from ....models.language.protocol import explicit_parameters
 from ...core import Parameters, Verdict
+from ...ir import Program, walk
 from ..bounds import Bounds
 from ..query import SearchQuery
 from ..unbounded_network import has_messages
@@ -18,6 +21,12 @@ MAX_GENERATED_STATES = 1_200_000
 
 EXTRA_STATES = 300_000
 """The limit for the search with a fourth voter or more faults, which random walks also cover."""
+
+NEXT_SIZE_STATES = 50_000
+"""The limit for each search of a small model one or two sizes above its initial bounds."""
+
+SMALL_MODEL_NODES = 800
+"""The IR nodes up to which a model compiles fast enough to afford those searches. Paxos has about 1,000."""
 
 WALKS = 16_384
 """The number of random walks at the bounds that find most bugs. Other bounds get a half or a quarter of it.
@@ -32,13 +41,19 @@ def plan_minimum(query: SearchQuery, bounds: Bounds, seed: int) -> list[Job]:
     for job in _simulations(query, bounds):
         walks.setdefault(tuple(job.parameters.values()), job)
     jobs = [*walks.values(), *_leader_change(query, bounds), *_extra_search(query, bounds)]
+    jobs += _next_sizes(query, bounds) if is_small(query.program) else []
     return [replace(job, seed=(seed << 32) + number) for number, job in enumerate(jobs)]
+
+
+def is_small(program: Program) -> bool:
+    """Return whether a model has so little code that further searches add little to a default check."""
+    return next(islice(walk(*program.functions.values()), SMALL_MODEL_NODES, None), None) is None
 
 
 def next_attempt(outcome: JobResult) -> Job | None:
     """Return the job that replaces a required search which the model's size or network did not allow."""
     job, result = outcome.job, outcome.result
-    if outcome.bounded and job.fallback and job.fallback.walks:
+    if outcome.bounded and (job.purpose is Purpose.NEXT_SIZE or (job.fallback and job.fallback.walks)):
         return replace(job, any_messages=False)
     is_covered = result is not None and result.exhaustive and result.verdict is not Verdict.INCONCLUSIVE
     return replace(job.fallback, seed=job.seed) if job.fallback and outcome.is_finished and not is_covered else None
@@ -99,6 +114,26 @@ def _extra_search(query: SearchQuery, bounds: Bounds) -> Iterator[Job]:
         faultier = replace(bounds, any_messages=search.any_messages).add_faults(one_round)
         if faultier != one_round:
             yield replace(search, parameters=faultier)
+
+
+def _next_sizes(query: SearchQuery, bounds: Bounds) -> list[Job]:
+    """Return searches one and two sizes up: of all ranges at once, and of each parameter that limits without pruning.
+
+    Raising such a parameter can also remove behaviours, so the larger search does not replace the smaller one.
+    """
+    explicit = explicit_parameters(bounds.protocol)
+    names = [name for name in bounds.order if name not in bounds.clusters or name not in explicit]
+    groups = [[name for name in names if not bounds.is_size(name)]]
+    groups += [[name] for name in names if bounds.can_be_raised(name, ())]
+    jobs: dict[tuple[object, ...], Job] = {}
+    for group, by in product(groups, (1, 2)):
+        job = _search(query, bounds.given, NEXT_SIZE_STATES)
+        parameters = replace(bounds, any_messages=job.any_messages).extend(group, by)
+        is_unusual = by > 1 and any(name in bounds.clusters for name in group)  # the model may not be meant for it
+        if parameters != bounds.given and not is_unusual:
+            job = replace(job, parameters=parameters, purpose=Purpose.NEXT_SIZE)
+            jobs.setdefault(tuple(parameters.values()), job)
+    return list(jobs.values())
 
 
 def _resize(bounds: Bounds, base: Parameters, size: int) -> Parameters | None:
