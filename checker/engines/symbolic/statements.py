@@ -10,6 +10,7 @@ import z3
 
 from ....models.language import ModelError
 from ... import ir
+from ...ir.callgraph import walk_reachable
 from ...ir.variables import variable_key
 from . import values as v
 from .algebra import set_items
@@ -46,9 +47,9 @@ def _require(f: SymbolicFrame, s: ir.Require) -> None:
         try:
             met: Formula = f.value(part)
         except ModelError as error:
-            if error.code != "no-symbolic-meaning" or not _is_unbounded_proof(f):
+            if error.code != "no-symbolic-meaning" or not _is_unbounded_proof(f) or _has_effects(f, part):
                 raise
-            # Omitting a guard only adds steps, so it is sound.
+            # Omitting a guard without effects only adds steps, so it is sound.
             f.effects.weakened[part.place] = None
             continue
         f.effects.enabled = conj(f.effects.enabled, implies(all_of(f.path), met))
@@ -57,6 +58,12 @@ def _require(f: SymbolicFrame, s: ir.Require) -> None:
 def _conjuncts(condition: ir.Expr) -> Sequence[ir.Expr]:
     is_and = isinstance(condition, ir.Logic) and condition.op is ir.LogicOp.AND
     return condition.items if is_and and isinstance(condition, ir.Logic) else (condition,)
+
+
+def _has_effects(f: SymbolicFrame, expr: ir.Expr) -> bool:
+    """Return whether evaluating an expression may change a field or the network."""
+    kinds = ir.ToField | ir.Send | ir.Broadcast | ir.Disconnect
+    return any(isinstance(node, kinds) for node in walk_reachable(f.context.program, expr))
 
 
 def _is_unbounded_proof(f: SymbolicFrame) -> bool:
