@@ -71,7 +71,8 @@ class Effects:
 class SymbolicFrame:
     """One function call: its locals, path condition and exit conditions.
 
-    `variables` are bound by enclosing quantifiers and comprehensions.
+    `fields` are those that the step can assign, whichever function it is in. `variables` are bound by enclosing
+    quantifiers and comprehensions.
     """
 
     expressions: Expressions
@@ -79,6 +80,7 @@ class SymbolicFrame:
     state: SymbolicState
     owner: Any
     effects: Effects
+    fields: Fields = field(default_factory=dict)
     locals: dict[str, Value] = field(default_factory=dict)
     path: tuple[Formula, ...] = ()
     variables: tuple[z3.ExprRef, ...] = ()
@@ -251,15 +253,6 @@ class SymbolicFrame:
         self.fields.update(snapshot.fields)
         self.returned, self.broken, self.continued = snapshot.exits
         self.result = snapshot.result
-
-    @property
-    def fields(self) -> Fields:
-        """The fields that this step can assign."""
-        owner = self.owner
-        if isinstance(owner, v.SymProcess):
-            ref = slot_of(owner)
-            return owner.state.processes[ref] if ref is not None else {}
-        return self.state.shared
 
 
 @dataclass(frozen=True)

@@ -18,6 +18,7 @@ from .collections import COLLECTIONS, iterate_items, normalize_set
 from .comprehensions import COMPREHENSIONS
 from .faults import encode_is_down
 from .frame import Effects, GuardedSend, SymbolicFrame, unsupported_error
+from .groups import slot_of
 from .logic import Formula, all_of, conj, disj, implies, neg
 from .maps import MAPS, check_keys, normalize_map
 from .scalars import SCALARS, require_countable
@@ -220,5 +221,7 @@ STATEMENTS: MappingProxyType[type[ir.Stmt], Callable[[SymbolicFrame, Any], None]
 
 def run(state: SymbolicState, function: str, owner: Any, arguments: Sequence[Value], effects: Effects) -> Value:
     """Execute a function symbolically. `owner` is the state itself, one of its processes, or None."""
-    frame = SymbolicFrame(EXPRESSIONS, STATEMENTS, state, owner, effects)
+    slot = slot_of(owner) if isinstance(owner, v.SymProcess) else None
+    fields = state.shared if slot is None else owner.state.processes[slot]
+    frame = SymbolicFrame(EXPRESSIONS, STATEMENTS, state, owner, effects, fields)
     return frame.call(function, owner, arguments)
