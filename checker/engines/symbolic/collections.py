@@ -76,9 +76,11 @@ def iterate_items(f: SymbolicFrame, value: Value, type_: t.Type) -> Iterator[v.G
                 yield from found
 
 
-def collect_set(f: SymbolicFrame, item: t.Type, generate: Callable[[], Iterable[v.GuardedItem]]) -> v.Set:
-    """Build a set from guarded items. Each call of `generate` must use fresh bound variables."""
-    kept = [element for element in generate() if element.guard is not False]
+def collect_set(
+    f: SymbolicFrame, item: t.Type, found: Iterable[v.GuardedItem], generate: Callable[[], Iterable[v.GuardedItem]]
+) -> v.Set:
+    """Build a set from guarded items. Each call of `generate` must return them again, with fresh bound variables."""
+    kept = [element for element in found if element.guard is not False]
     if not any(element.variables for element in kept):
         return _to_bit_set(f.context, item, v.SymListSet(tuple((element.guard, element.item) for element in kept)))
     if f.context.is_unbounded(item) or not all(is_enumerable(element.item) for element in kept):
@@ -125,7 +127,7 @@ def _item_type(e: ir.Expr) -> t.Type:
 def _make_set(f: SymbolicFrame, e: ir.MakeSet) -> Value:
     item = _item_type(e)
     found = [v.GuardedItem(True, widen_value(f.value(x), x.type, item)) for x in e.items]
-    return collect_set(f, item, lambda: found)
+    return collect_set(f, item, found, lambda: found)
 
 
 def _members(f: SymbolicFrame, e: ir.Members) -> Value:
@@ -203,8 +205,10 @@ def filter_set(set_: v.Set, holds: Callable[[Value], Formula]) -> v.Set:
 
 def _to_set(f: SymbolicFrame, e: ir.ToSet) -> Value:
     value = f.value(e.value)
-    is_one = isinstance(e.value.type, t.SetT)
-    return value if is_one else collect_set(f, _item_type(e), lambda: iterate_items(f, value, e.value.type))
+    if isinstance(e.value.type, t.SetT):
+        return value
+    generate = partial(iterate_items, f, value, e.value.type)
+    return collect_set(f, _item_type(e), generate(), generate)
 
 
 def _contains(f: SymbolicFrame, e: ir.Contains) -> Formula:
@@ -466,7 +470,9 @@ def _under_way(f: SymbolicFrame, e: ir.Sent | ir.UnderWay) -> Value:
                     element.guard, v.SymTuple((*ends, inject_variant(message, record, content))), element.variables
                 )
 
-    return collect_set(f, sent, of_each_class) if isinstance(message, t.UnionT) else state.under_way(sent, skip)
+    if isinstance(message, t.UnionT):
+        return collect_set(f, sent, of_each_class(), of_each_class)
+    return state.under_way(sent, skip)
 
 
 COLLECTIONS: MappingProxyType[type[ir.Expr], Callable[[SymbolicFrame, Any], Value]] = MappingProxyType(

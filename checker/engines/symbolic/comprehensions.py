@@ -198,15 +198,12 @@ def _set_of(f: SymbolicFrame, e: ir.SetOf) -> Value:
         source = f.value(e.generators[0].iterable)
         if isinstance(source, v.SymPredicateSet):
             return _filter_predicate(f, e, source)
-    then = f.freeze()
 
-    def generate() -> Iterator[v.GuardedItem]:
-        return (
-            v.GuardedItem(r.guard, frame.value(e.body), r.variables)
-            for frame, r in _bind_generators(then, e.generators)
-        )
+    def generate(outer: SymbolicFrame) -> list[v.GuardedItem]:
+        found = _bind_generators(outer, e.generators)
+        return [v.GuardedItem(r.guard, frame.value(e.body), r.variables) for frame, r in found]
 
-    return collect_set(f, item, generate)
+    return collect_set(f, item, generate(f), f.defer(generate))
 
 
 def _is_filter(e: ir.SetOf) -> bool:
@@ -220,20 +217,14 @@ def _has_extreme(f: SymbolicFrame, exprs: Sequence[ir.Expr]) -> bool:
     return any(isinstance(node, ir.ExtremeOf) for node in walk_reachable(f.context.program, *exprs))
 
 
-def _defer(f: SymbolicFrame) -> SymbolicFrame:
-    """Return a frame for evaluating later, on any value. The caller records the failures of the actual items."""
-    return replace(f.freeze(), effects=replace(f.effects))
-
-
 def _filter_predicate(f: SymbolicFrame, e: ir.SetOf, source: v.SymPredicateSet) -> v.SymPredicateSet:
     for element in source.elements():
         frame = f.inner(element)
         frame.bind(e.generators[0].target, element.item)
         _conditions(frame, e.generators[0])
-    then = _defer(f)
 
-    def holds(item: Value) -> Formula:
-        inner = then.inner()
+    @f.defer
+    def holds(inner: SymbolicFrame, item: Value) -> Formula:
         inner.bind(e.generators[0].target, item)
         return _conditions(inner, e.generators[0])
 
@@ -268,10 +259,9 @@ def _total_map(f: SymbolicFrame, e: ir.MapOf) -> v.SymTotalMap:
         raise unsupported_error(e.place, "cannot encode min or max in a map comprehension with unbounded keys")
     for frame, _ in _bind_generators(f, e.generators):
         frame.value(e.value)
-    then = _defer(f)
 
-    def at(key: Value) -> Value:
-        inner = then.inner()
+    @f.defer
+    def at(inner: SymbolicFrame, key: Value) -> Value:
         inner.bind(first.target, key)
         return inner.value(e.value)
 

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from functools import partial
-from typing import Any
+from typing import Any, Concatenate, ParamSpec, TypeVar
 
 import z3
 
@@ -17,13 +17,15 @@ from . import values as v
 from .algebra import choose
 from .context import EncodingContext
 from .deadline import check_deadline
-from .groups import slot_of
 from .logic import Formula, all_of, any_of, conj, disj, exists, forall, implies, ite, neg
 from .symbolic_state import Fields, SymbolicState
 from .values import Value
 
 Expressions = Mapping[type[ir.Expr], Callable[["SymbolicFrame", Any], Value]]
 Statements = Mapping[type[ir.Stmt], Callable[["SymbolicFrame", Any], None]]
+
+P = ParamSpec("P")
+T = TypeVar("T")
 
 
 def unsupported_error(place: Place | None, what: str, because: str = "", instead: str = "") -> ModelError:
@@ -175,14 +177,24 @@ class SymbolicFrame:
             frame.variables = (*self.variables, *element.variables)
         return frame
 
-    def freeze(self) -> SymbolicFrame:
-        """Return a snapshot for deferred evaluation, unaffected by later assignments."""
-        owner, state = self.owner, self.state
-        if isinstance(owner, v.SymProcess) and (ref := slot_of(owner)) is not None:
-            owner = v.SymProcess(owner.state.copy_for_write(ref), owner.ref)
-        elif owner is state:
-            owner = state = state.copy_for_write(None)
-        return replace(self, locals=dict(self.locals), owner=owner, state=state)
+    def defer(self, evaluate: Callable[Concatenate[SymbolicFrame, P], T]) -> Callable[P, T]:
+        """Return a function that runs `evaluate` in a copy of this frame, unaffected by later assignments.
+
+        Any value may refer to the process or the protocol, so the fields themselves are set back during the call.
+        Failures are not recorded: the caller evaluates the actual items now.
+        """
+        fields, then = self.fields, dict(self.fields)
+        frame = replace(self.inner(), effects=replace(self.effects))
+
+        def run(*arguments: P.args, **named: P.kwargs) -> T:
+            now = dict(fields)
+            fields.update(then)
+            try:
+                return evaluate(frame.inner(), *arguments, **named)
+            finally:
+                fields.update(now)
+
+        return run
 
     def call(self, name: str, owner: Any, arguments: Sequence[Value]) -> Value:
         """Inline a function call, accumulating its effects in this step."""
