@@ -17,7 +17,7 @@ from ....models.language import ModelError
 from ...ir import types as t
 from ...ir.fits import parts
 from . import values as v
-from .algebra import coerce_like, equal, has_index, int_less, occurs_in
+from .algebra import coerce_like, equal, int_less, occurs_in
 from .context import EncodingContext
 from .deadline import check_deadline
 from .lifting import lift, lifter, make_bit_set
@@ -272,15 +272,11 @@ def match_skeleton(skeleton: Any, value: Value, terms: list[z3.ExprRef], context
         case v.SymTuple(items):
             return all_of([match_skeleton(a, b, terms, context) for a, b in zip(items, value.items, strict=True)])
         case v.SymSequence(length, items):
-            fits = len(items) <= len(value.items) and _has_length(value, length.constant)
+            fits = len(items) <= len(value.items) and equal(value.length, length)
             if fits is False:
                 return False
             return conj(fits, *[match_skeleton(a, b, terms, context) for a, b in zip(items, value.items, strict=False)])
     return equal(skeleton, value)
-
-
-def _has_length(value: v.SymSequence, length: int) -> Formula:
-    return value.length.of.get(length, False) if isinstance(value.length, v.Cases) else has_index(value, length)
 
 
 def relation(context: EncodingContext, item: t.Type, name: str, at: Sequence[z3.ExprRef] = ()) -> v.SymPredicateSet:
