@@ -295,7 +295,10 @@ def _slice(f: SymbolicFrame, e: ir.Slice) -> Value:
     lo = v.constant(0) if e.lo is None else _clamp_index(f, f.value(e.lo), sequence.length)
     hi = sequence.length if e.hi is None else _clamp_index(f, f.value(e.hi), sequence.length)
     size = apply_arithmetic(ir.ArithmeticOp.SUBTRACT, hi, lo)
-    size = choose(f.simplify(int_less(size, v.constant(0))), v.constant(0), size)
+    if isinstance(size, v.Cases):  # `choose` would keep the negative cases, under unsatisfiable guards
+        size = size.map(partial(max, 0))
+    else:
+        size = choose(f.simplify(int_less(size, v.constant(0))), v.constant(0), size)
     if isinstance(sequence, v.SymArray):
         return v.SymArray(size, lambda i: sequence.at(apply_arithmetic(ir.ArithmeticOp.ADD, lo, i)))
     longest = max(size.of) if isinstance(size, v.Cases) else len(sequence.items)

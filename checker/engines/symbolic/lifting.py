@@ -122,7 +122,7 @@ def _enumerate_product(types: Iterable[t.Type], items: tuple[Value, ...]) -> Ite
 def _enumerate_sequence(item: t.Type, value: v.SymSequence) -> Iterator[tuple[Any, Formula]]:
     for length, guard in value.length.of.items():
         items = value.items[:length]
-        if any(each is None for each in items):
+        if len(items) != length or any(each is None for each in items):
             # This length is infeasible; see `sequence_items`.
             continue
         for concrete, own in _enumerate_product((item,) * length, items):
