@@ -12,7 +12,7 @@ from typing import Any
 
 import z3
 
-from ....models.language import ModelError, Ref
+from ....models.language import ModelError
 from . import order
 from . import values as v
 from .logic import (
@@ -89,8 +89,6 @@ def _choose_cases(test: Formula, then: v.Cases, other: v.Cases) -> v.Cases:
 
 def _choose_term(test: Formula, then: Value, other: Value) -> Value:
     one, two = v.to_terms(then, other)
-    if not one.sort().eq(two.sort()):
-        raise v.mixed_clusters_error()
     return one if one.eq(two) else type(one)(z3.Z3_mk_ite(one.ctx_ref(), as_term(test).ast, one.ast, two.ast), one.ctx)
 
 
@@ -228,10 +226,15 @@ def _equal_cases(one: v.Cases, other: v.Cases) -> Formula:
 
 
 def _equal_terms(one: Value, other: Value) -> Formula:
-    if any(isinstance(each, v.Cases) and isinstance(next(iter(each.of)), Ref) for each in (one, other)):
-        return False  # the other identity is in a cluster of any size
-    left, right = v.to_terms(one, other)
-    return left.sort().eq(right.sort()) and same_term(left, right)
+    return False if _are_of_different_groups(one, other) else same_term(*v.to_terms(one, other))
+
+
+def _are_of_different_groups(one: Value, other: Value) -> bool:
+    """Return whether two scalars are identities, of which only one is in a certain group of any size."""
+    terms = [each for each in (one, other) if not isinstance(each, v.Cases)]
+    if any(map(v.is_number, terms)):
+        return False
+    return len(terms) == 1 or not one.sort().eq(other.sort())
 
 
 def _equal_maybe(one: v.SymOptional, other: v.SymOptional) -> Formula:

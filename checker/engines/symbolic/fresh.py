@@ -111,7 +111,7 @@ class VariableFactory:
                 self._constrain(length >= 0, at)
                 self.context.ranges.record(length, 0)
             item = self.function(type_.item, name, at, z3.FreshInt("index"))
-            return v.SymArray(length, lambda i: item(v.to_term(i)))
+            return v.SymArray(length, lambda i: item(v.to_term(i, z3.IntSort())))
         length = self._cases(range(most + 1), f"{name}.length", at)
         return v.SymSequence(length, tuple(self.value(type_.item, f"{name}[{i}]", at) for i in range(most)))
 

@@ -201,10 +201,15 @@ Set = SymBitSet | SymListSet | SymPredicateSet
 
 
 def to_term(value: Value, sort: z3.SortRef | None = None) -> Any:
-    """Convert a scalar to a Z3 term. A bounded integer gets the given sort."""
+    """Convert a scalar to a Z3 term. A bounded integer gets the given sort.
+
+    Raises: `ModelError` if the value is a term of another sort.
+    """
     if isinstance(value, SymCardinality | SymCount):
         raise ModelError("no-symbolic-meaning", "cannot use the size of an unbounded collection as a number")
     if not isinstance(value, Cases):
+        if sort is not None and not value.sort().eq(sort):
+            raise _mixed_numbers_error() if is_number(value) else mixed_clusters_error()
         return value
     if isinstance(next(iter(value.of)), Ref):
         raise mixed_clusters_error()
@@ -219,6 +224,20 @@ def to_term(value: Value, sort: z3.SortRef | None = None) -> Any:
 _numeral = cache(z3.IntVal)
 
 
+def is_number(term: z3.ExprRef) -> bool:
+    """Return whether a term is an integer, exact or abstracted to a total order."""
+    return isinstance(term, z3.ArithRef) or order.is_ordered(term)
+
+
+def _mixed_numbers_error() -> ModelError:
+    return ModelError(
+        "no-symbolic-meaning",
+        "cannot mix a position in an unbounded sequence with an integer that is abstracted to a total order",
+        because="with --any, unbounded integers can be compared only with each other and with bounded ones",
+        instead="keep the bound of the sequence, or omit --any",
+    )
+
+
 def mixed_clusters_error() -> ModelError:
     """Return the error for an identity that may be in a cluster of any size or in another one."""
     return ModelError(
@@ -230,8 +249,9 @@ def mixed_clusters_error() -> ModelError:
 
 def to_terms(one: Value, other: Value) -> tuple[Any, Any]:
     """Convert two scalars to terms of the same sort. At least one must already be a term."""
-    sort = to_term(other if isinstance(one, Cases) else one).sort()
-    return to_term(one, sort), to_term(other, sort)
+    if isinstance(one, Cases):
+        return to_term(one, to_term(other).sort()), other
+    return one, to_term(other, to_term(one).sort())
 
 
 def guard_cases(value: Cases, guard: Formula) -> Iterator[tuple[Any, Formula]]:
