@@ -34,11 +34,11 @@ from .algebra import (
 )
 from .context import EncodingContext
 from .frame import SymbolicFrame, unsupported_error
-from .fresh import enumerate_domain
 from .lifting import enumerate_concrete, is_enumerable, lift, make_bit_set, sequence_items
 from .logic import Formula, all_of, any_of, conj, disj, exists, neg
 from .quorums import as_majority
 from .scalars import apply_arithmetic, less, placeholder, plus
+from .skeletons import enumerate_domain
 from .unions import inject_variant
 from .values import Value
 from .widening import widen_value

@@ -11,9 +11,9 @@ from ...ir import types as t
 from . import values as v
 from .algebra import as_array, int_less
 from .context import EncodingContext
-from .fresh import enumerate_domain
 from .lifting import lift
 from .logic import Formula, any_of, conj, disj, exists, neg
+from .skeletons import enumerate_domain
 from .values import Value
 
 

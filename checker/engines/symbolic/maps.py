@@ -13,10 +13,10 @@ from .algebra import choose, drop_certain, equal, joint_lift, merge_values
 from .collections import append_if, from_items
 from .context import EncodingContext
 from .frame import SymbolicFrame, unsupported_error
-from .fresh import enumerate_domain, in_range
 from .lifting import enumerate_concrete, is_enumerable, lifter
 from .logic import Formula, any_of, conj, disj, implies
 from .scalars import placeholder
+from .skeletons import enumerate_domain, in_range
 from .values import Value
 
 Entry = tuple[Formula, Value, Value]

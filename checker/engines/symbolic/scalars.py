@@ -30,10 +30,10 @@ from .algebra import (
     subset,
 )
 from .frame import SymbolicFrame, unsupported_error
-from .fresh import enumerate_domain
 from .lifting import lift, lifter, make_bit_set
 from .logic import Formula, all_of, any_of, conj, disj, exists, forall, implies, neg
 from .quorums import as_quorum
+from .skeletons import enumerate_domain
 from .symbolic_state import SymbolicState
 from .unions import is_one_of, join_variants, split_variants
 from .values import Value
