@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import itertools
+from collections import Counter
 from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
@@ -98,12 +99,30 @@ class EncodingContext(Instance):
         return [item for item in items if isinstance(item, t.SymbolT) and self.is_unbounded_symbol(item)]
 
     def sort(self, type_: t.SymbolT | t.RefT) -> z3.SortRef:
-        """Return the uninterpreted sort of an unbounded symbol or `Ref` type."""
+        """Return the uninterpreted sort of an unbounded symbol or `Ref` type.
+
+        A cluster's sort has the name of the cluster. The name of every other sort has a space, so they cannot collide.
+        """
         if isinstance(type_, t.RefT):
             if len(self.members(type_.cls)) > 1:
                 raise mixed_clusters_error()
             return z3.DeclareSort(self.any_cluster_of(type_))
-        return z3.DeclareSort(f"{type_.cls.__module__}.{type_.cls.__qualname__}")
+        if type_.cls not in self._symbol_sorts:
+            self._symbol_sorts[type_.cls] = z3.DeclareSort(self.unique_name(f"symbol {type_.cls.__name__}"))
+        return self._symbol_sorts[type_.cls]
+
+    @cached_property
+    def _symbol_sorts(self) -> dict[type, z3.SortRef]:
+        return {}
+
+    def unique_name(self, label: str) -> str:
+        """Return a name that no other call returns, even if a dot and any text are appended to either of them."""
+        self._labels[label] += 1
+        return f"{label!r}{self._labels[label]}"
+
+    @cached_property
+    def _labels(self) -> Counter[str]:
+        return Counter()
 
     @cached_property
     def routes(self) -> tuple[Route, ...]:

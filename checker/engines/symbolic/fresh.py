@@ -1,6 +1,7 @@
 """Fresh symbolic values of any type.
 
-If a value has arguments (`at`), its variables are uninterpreted functions of them.
+If a value has arguments (`at`), its variables are uninterpreted functions of them. Z3 identifies a variable by its
+name, so each value gets a unique name from the context, and its parts extend that by their position.
 """
 
 from __future__ import annotations
@@ -23,7 +24,7 @@ from .skeletons import Hole, fill_holes, has_skeletons, holes, in_range, match_s
 from .unions import join_variants
 from .values import Value
 
-_IDENTIFIER = z3.DeclareSort("Identifier")
+_IDENTIFIER = z3.DeclareSort("member identifier")
 
 _FUNCTIONS: dict[tuple[Any, ...], tuple[z3.FuncDeclRef, type[z3.ExprRef]]] = {}
 """The declared functions and the classes of their results, by name and the addresses of their sorts."""
@@ -37,23 +38,39 @@ class VariableFactory:
     known: list[Formula] = field(default_factory=list)
     notes: bool = True
 
-    def value(self, type_: t.Type, name: str, at: Sequence[z3.ExprRef] = ()) -> Value:
-        """Return an arbitrary value of a type. The same name and arguments give the same value."""
+    def value(self, type_: t.Type, label: str) -> Value:
+        """Return a new arbitrary value of a type. The label only makes formulas readable."""
+        return self._value(type_, self.context.unique_name(label), ())
+
+    def members(self, item: t.Type, label: str) -> v.Set:
+        """Return a new arbitrary set."""
+        found: v.Set = self.value(t.SetT(item), label)
+        return found
+
+    def one_of(self, choices: Sequence[Any], label: str) -> v.Cases:
+        """Return a new arbitrary choice among concrete values."""
+        return self._cases(choices, self.context.unique_name(label), ())
+
+    def function(
+        self, type_: t.Type, label: str, at: Sequence[z3.ExprRef], place: z3.ExprRef
+    ) -> Callable[[z3.ExprRef], Value]:
+        """Return a new arbitrary function of `place`."""
+        return self._function(type_, self.context.unique_name(label), at, place)
+
+    def _value(self, type_: t.Type, name: str, at: Sequence[z3.ExprRef]) -> Value:
+        """Return an arbitrary value. The same name and arguments give the same value."""
         check_deadline()
         match type_:
             case t.Bool():
-                return variable(name, z3.BoolSort(), at)
+                return _variable(name, z3.BoolSort(), at)
             case t.Int() | t.SymbolT() | t.RefT() if self.context.is_unbounded(type_):
                 return self._unbounded_scalar(type_, name, at)
             case t.OptionalT(item=item) if not self.context.is_inhabited(item):
                 return v.SymOptional(False, None)
             case t.OptionalT(item=item):
-                return v.SymOptional(variable(f"{name}?", z3.BoolSort(), at), self.value(item, name, at))
-            case t.TupleT(items=items):
-                return v.SymTuple(tuple(self.value(item, f"{name}.{i}", at) for i, item in enumerate(items)))
-            case t.RecordT(names=names, items=items):
-                pairs = zip(names, items, strict=True)
-                return v.SymTuple(tuple(self.value(item, f"{name}.{n}", at) for n, item in pairs))
+                return v.SymOptional(_variable(name, z3.BoolSort(), at), self._value(item, f"{name}.item", at))
+            case t.TupleT(items=items) | t.RecordT(items=items):
+                return v.SymTuple(tuple(self._value(item, f"{name}.{i}", at) for i, item in enumerate(items)))
             case t.UnionT():
                 return self._union(type_, name, at)
             case t.SeqT(item=item) if not self.context.is_inhabited(item):
@@ -61,7 +78,7 @@ class VariableFactory:
             case t.SeqT():
                 return self._sequence(type_, name, at)
             case t.SetT(item=item):
-                return self.members(item, name, at)
+                return self._members(item, name, at)
             case t.MapT(key=key, value=value):
                 return self._map(key, value, name, at)
         return self._cases(self.context.values(type_), name, at)
@@ -70,12 +87,11 @@ class VariableFactory:
         # If every variant is uninhabited, the first one contributes the constraint False.
         records = [record for record in union.items if self.context.is_inhabited(record)] or union.items[:1]
         which = self._cases(records, f"{name}.class", at).of.items()
-        return join_variants(
-            {r.cls: v.SymOptional(present, self.value(r, f"{name}.{r}", at)) for r, present in which}, union
-        )
+        found = {r.cls: v.SymOptional(has, self._value(r, f"{name}.{i}", at)) for i, (r, has) in enumerate(which)}
+        return join_variants(found, union)
 
     def _unbounded_scalar(self, type_: t.Type, name: str, at: Sequence[z3.ExprRef]) -> z3.ExprRef:
-        made = variable(name, sort_of(self.context, type_), at)
+        made = _variable(name, sort_of(self.context, type_), at)
         if self.notes:
             self._constrain(in_range(self.context, type_, made), at)
             if isinstance(type_, t.Int) and (lowest := self.context.bound(type_.lo)) is not None:
@@ -86,10 +102,6 @@ class VariableFactory:
         if self.notes and fact is not True:
             self.known.append(forall(at, fact))
 
-    def one_of(self, choices: Sequence[Any], name: str) -> v.Cases:
-        """Return an arbitrary choice among concrete values."""
-        return self._cases(choices, name, ())
-
     def _cases(self, choices: Sequence[Any], name: str, at: Sequence[z3.ExprRef]) -> v.Cases:
         """Encode a choice as a binary decision tree, which needs no exactly-one constraint."""
         if not choices:
@@ -97,63 +109,61 @@ class VariableFactory:
         if len(choices) <= 1:
             return v.Cases(dict.fromkeys(choices, True))
         half = len(choices) // 2
-        first = variable(f"{name}<{half}", z3.BoolSort(), at)
-        low, high = self._cases(choices[:half], f"{name}-", at), self._cases(choices[half:], f"{name}+", at)
+        first = _variable(name, z3.BoolSort(), at)
+        low, high = self._cases(choices[:half], f"{name}.low", at), self._cases(choices[half:], f"{name}.high", at)
         return v.cases((*v.guard_cases(low, first), *v.guard_cases(high, neg(first))))
 
     def _sequence(self, type_: t.SeqT, name: str, at: Sequence[z3.ExprRef]) -> v.SymSequence | v.SymArray:
         most = self.context.bound(type_.most)
         if most is None:
-            length = variable(f"{name}.length", z3.IntSort(), at)
+            length = _variable(f"{name}.length", z3.IntSort(), at)
             if self.notes:
                 self._constrain(length >= 0, at)
                 self.context.ranges.record(length, 0)
-            item = self.function(type_.item, name, at, z3.FreshInt("index"))
+            item = self._function(type_.item, f"{name}.item", at, z3.FreshInt("index"))
             return v.SymArray(length, lambda i: item(v.to_term(i, z3.IntSort())))
         length = self._cases(range(most + 1), f"{name}.length", at)
-        return v.SymSequence(length, tuple(self.value(type_.item, f"{name}[{i}]", at) for i in range(most)))
+        return v.SymSequence(length, tuple(self._value(type_.item, f"{name}.{i}", at) for i in range(most)))
 
-    def members(self, item: t.Type, name: str, at: Sequence[z3.ExprRef] = ()) -> v.Set:
-        """Return an arbitrary set."""
+    def _members(self, item: t.Type, name: str, at: Sequence[z3.ExprRef]) -> v.Set:
         if not self.context.is_unbounded(item):
-            # Name the variables by index, because distinct values may have the same repr.
             known = enumerate(self.context.values(item))
-            pairs = ((concrete, variable(f"{name}:{number}", z3.BoolSort(), at)) for number, concrete in known)
+            pairs = ((concrete, _variable(f"{name}.{number}", z3.BoolSort(), at)) for number, concrete in known)
             return make_bit_set(self.context, item, pairs)
         if has_skeletons(self.context, item):
-            return relation(self.context, item, name, at)
+            return _relation(self.context, item, name, at)
         return self._identified(item, name, at)
 
     def _identified(self, item: t.Type, name: str, at: Sequence[z3.ExprRef]) -> v.SymPredicateSet:
         """Return a set whose members are functions of an identifier, which suits members that contain collections."""
-        member = self.function(item, name, at, z3.FreshConst(_IDENTIFIER, "member"))
+        member = self._function(item, f"{name}.item", at, z3.FreshConst(_IDENTIFIER, "member"))
 
         def elements() -> Iterator[v.GuardedItem]:
             which = z3.FreshConst(_IDENTIFIER, "member")
-            yield v.GuardedItem(variable(f"{name} has", z3.BoolSort(), (*at, which)), member(which), (which,))
+            yield v.GuardedItem(_variable(name, z3.BoolSort(), (*at, which)), member(which), (which,))
 
         return v.SymPredicateSet(lambda x: occurs_in(elements(), x), elements)
 
     def _map(self, key: t.Type, value: t.Type, name: str, at: Sequence[z3.ExprRef]) -> v.SymTable | v.SymTotalMap:
         if not self.context.is_unbounded(key):
             known = enumerate(self.context.values(key))
-            entries = {k: self.value(value, f"{name}[{number}]", at) for number, k in known}
+            entries = {k: self._value(value, f"{name}.{number}", at) for number, k in known}
             return v.SymTable(entries, lifter(self.context, key))
         sort = sort_of(self.context, key)
-        item = self.function(value, name, at, z3.FreshConst(sort, "key"))
+        item = self._function(value, f"{name}.item", at, z3.FreshConst(sort, "key"))
         return v.SymTotalMap(lambda k: item(v.to_term(k, sort)))
 
-    def function(
+    def _function(
         self, type_: t.Type, name: str, at: Sequence[z3.ExprRef], place: z3.ExprRef
     ) -> Callable[[z3.ExprRef], Value]:
         """Return an arbitrary function of `place`. Its domain constraints are recorded once, quantified."""
         if self.notes:
-            self.value(type_, name, (*at, place))
+            self._value(type_, name, (*at, place))
         quiet = replace(self, notes=False)
-        return lambda where: quiet.value(type_, name, (*at, where))
+        return lambda where: quiet._value(type_, name, (*at, where))
 
 
-def variable(name: str, sort: z3.SortRef, at: Sequence[z3.ExprRef]) -> Any:
+def _variable(name: str, sort: z3.SortRef, at: Sequence[z3.ExprRef]) -> Any:
     """Return an uninterpreted constant, or an uninterpreted function applied to `at`."""
     if not at:
         return z3.Const(name, sort)
@@ -165,15 +175,15 @@ def variable(name: str, sort: z3.SortRef, at: Sequence[z3.ExprRef]) -> Any:
     return apply_function(function, at, result)
 
 
-def relation(context: EncodingContext, item: t.Type, name: str, at: Sequence[z3.ExprRef] = ()) -> v.SymPredicateSet:
+def _relation(context: EncodingContext, item: t.Type, name: str, at: Sequence[z3.ExprRef] = ()) -> v.SymPredicateSet:
     """Return an arbitrary set of an unbounded type, as one uninterpreted relation per skeleton."""
-    shapes = [(f"{name}#{i}", s, tuple(holes(s))) for i, s in enumerate(skeletons(context, item))]
+    shapes = [(f"{name}.{i}", s, tuple(holes(s))) for i, s in enumerate(skeletons(context, item))]
 
     @cache
     def template(symbol: str, holes: tuple[Hole, ...]) -> tuple[z3.BoolRef, list[z3.ExprRef]]:
         terms = [z3.FreshConst(sort_of(context, hole.type), "hole") for hole in holes]
         ranges = [in_range(context, hole.type, term) for hole, term in zip(holes, terms, strict=True)]
-        return as_term(conj(*ranges, variable(symbol, z3.BoolSort(), (*at, *terms)))), terms
+        return as_term(conj(*ranges, _variable(symbol, z3.BoolSort(), (*at, *terms)))), terms
 
     def member(symbol: str, holes: tuple[Hole, ...], terms: list[Any]) -> Formula:
         return substitute(*template(symbol, holes), terms)

@@ -14,7 +14,7 @@ import z3
 
 from .logic import Formula, conj, disj, forall, implies, neg, same_term
 
-SORT = z3.DeclareSort("Number")
+SORT = z3.DeclareSort("ordered number")
 _LESS = z3.Function("<", SORT, SORT, z3.BoolSort())
 _PREFIX = "number "
 

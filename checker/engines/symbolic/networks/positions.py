@@ -20,7 +20,7 @@ from ....ir.routes import Route
 from .. import values as v
 from ..algebra import choose, contains, equal, int_less, set_items
 from ..collections import filter_set, from_items, union
-from ..fresh import VariableFactory, variable
+from ..fresh import VariableFactory
 from ..logic import Formula, any_of, conj, exists, forall, implies, neg
 from ..renaming import with_fresh_variables
 from ..scalars import plus
@@ -53,8 +53,8 @@ class PositionEncoding(SymbolicNetwork):
         usable = [route for route in self.context.routes if self.context.is_inhabited(route.message)]
         for ends in dict.fromkeys(route.ends for route in usable):
             routes, queue = [route for route in usable if route.ends == ends], f"{name}{ends[0]!r}>{ends[1]!r}"
-            tail, position = z3.Int(f"{queue}.tail"), z3.FreshInt("position")
-            kind = z3.Function(f"{queue}.class", z3.IntSort(), z3.IntSort())
+            tail, position = z3.FreshInt(f"{queue}.tail"), z3.FreshInt("position")
+            kind = z3.FreshFunction(z3.IntSort(), z3.IntSort())
             # The case split on the first message makes the solver apply the lemmas to it, to see that a queue is empty.
             first = any_of(kind(0) == number for number in range(len(routes)))
             source.known += [
@@ -102,7 +102,7 @@ class PositionEncoding(SymbolicNetwork):
 
     def lose(self, route: Route, source: VariableFactory, name: str) -> tuple[Formula, SymbolicNetwork] | None:
         """Drop an arbitrary suffix of the route's queue."""
-        (head, tail), end = self._span(route.ends), variable(name, z3.IntSort(), ())
+        (head, tail), end = self._span(route.ends), z3.FreshInt(name)
         after = self._keep(route.ends, lambda pair: int_less(pair.items[0], end), Span(head, end))
         return conj(neg(int_less(end, head)), int_less(end, tail)), after
 

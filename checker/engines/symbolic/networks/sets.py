@@ -19,7 +19,7 @@ from ....ir.routes import Route
 from .. import values as v
 from ..algebra import choose, distinct, equal
 from ..collections import filter_set, from_items, normalize_set, union
-from ..fresh import VariableFactory, variable
+from ..fresh import VariableFactory
 from ..groups import payload_type
 from ..logic import Formula, disj, neg
 from ..renaming import with_fresh_variables
@@ -69,7 +69,7 @@ class SetEncoding(UnorderedEncoding):
             return self
         stays: Formula = False
         if self.receipt is DeliveryEffect.MAY_REMOVE:
-            stays = variable(name, z3.BoolSort(), ())
+            stays = z3.FreshBool(name)
         left = filter_set(self.held[route], lambda x: disj(stays, neg(equal(x, message))))
         return replace(self, held={**self.held, route: left})
 
