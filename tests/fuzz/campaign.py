@@ -4,20 +4,19 @@ import argparse
 import gc
 import itertools
 import os
-import re
-import signal
 import sys
 import tempfile
 import time
 from collections import Counter
+from contextlib import suppress
 from pathlib import Path
-from textwrap import indent
 
 from hypothesis import HealthCheck, Phase, given, seed, settings
 
 from .differential import ENGINES, Comparison, compare
 from .generator import programs
 from .reducer import reduce
+from .running import Timeout, cpu_limit, save, summarise
 
 CPU_SECONDS_PER_PROGRAM = 3
 
@@ -46,28 +45,10 @@ def choose_engines(number):
     return ("machine code" if number % 20 == 2 else "native", "z3 unbounded" if number % 4 == 1 else "z3")
 
 
-class _Timeout(BaseException):
-    pass
-
-
 def compare_with_timeout(source, folder, engines):
-    expired = []
-
-    def interrupt(*_):
-        expired.append(True)
-        raise _Timeout
-
-    previous = signal.signal(signal.SIGVTALRM, interrupt)
-    # The timer repeats, because Python ignores an exception that is raised in one of z3's finalizers.
-    signal.setitimer(signal.ITIMER_VIRTUAL, CPU_SECONDS_PER_PROGRAM, 0.5)
-    try:
-        result = compare(source, folder, engines)
-    except _Timeout:
-        pass
-    finally:
-        signal.setitimer(signal.ITIMER_VIRTUAL, 0)
-        signal.signal(signal.SIGVTALRM, previous)
-    return Comparison(Counter({"programs": 1, "timed out": 1})) if expired else result
+    with suppress(Timeout), cpu_limit(CPU_SECONDS_PER_PROGRAM):
+        return compare(source, folder, engines)
+    return Comparison(Counter({"programs": 1, "timed out": 1}))
 
 
 def reduce_failure(source, kind, folder):
@@ -92,19 +73,12 @@ def run(options, folder):
                     saved = reduce_failure(source, kind, folder)
                     result = compare_with_timeout(saved, folder, engines)
                 name = options.files[number].name if options.files else f"{options.seed}-{number}.py"
-                save(options.output / re.sub(r"\W+", "-", kind) / name, saved, result.failures)
+                save(options.output, kind, name, saved, result.failures)
             if time.monotonic() > deadline:
                 break
     except KeyboardInterrupt:
         counts["interrupted"] = 1
     return counts, failures
-
-
-def save(path, source, failures):
-    path.parent.mkdir(parents=True, exist_ok=True)
-    report = "".join(f"{kind}\n{details}\n" for kind, details in failures.items())
-    path.write_text(source.partition("\n# ")[0] + "\n" + indent(report, "# "))
-    print(path, flush=True)
 
 
 def main(arguments=None):
@@ -120,11 +94,7 @@ def main(arguments=None):
     if missing := [path for path in options.files if not path.is_file()]:
         parser.error(f"no such file: {missing[0]}")
     with tempfile.TemporaryDirectory() as folder:
-        counts, failures = run(options, Path(folder))
-    for name, count in (*sorted(counts.items()), *((f"FAILED {kind}", n) for kind, n in failures.most_common())):
-        print(f"{count:9,}  {name}")
-    print(f"seed {options.seed}, {sum(os.times()[:4]):.0f} CPU seconds")
-    return 1 if failures else 130 if counts["interrupted"] else 0
+        return summarise(*run(options, Path(folder)), options.seed)
 
 
 if __name__ == "__main__":

@@ -8,29 +8,51 @@ from .source import HEADER
 
 def reduce(source, still_fails, attempts=150):
     """Return a smaller model for which `still_fails` is true, calling it at most `attempts` times."""
-    best = source.removeprefix(HEADER)
+    passes = (_edit_statements, _edit_expressions, _edit_statements)
+    body = source.removeprefix(HEADER)
+    return HEADER + _reduce(body, lambda text: still_fails(HEADER + text), passes, _drop_unused, attempts)
+
+
+def reduce_protocol(source, still_fails, attempts=150):
+    """Reduce a model that has no fixed header. This also deletes classes, fields and methods."""
+    passes = (_edit_definitions, _edit_statements, _edit_definitions, _edit_expressions, _edit_definitions)
+    return _reduce(source, still_fails, passes, ast.unparse, attempts)
+
+
+def _reduce(best, still_fails, passes, render, attempts):
     tried = {best}
-    for edits in (_edit_statements, _edit_expressions, _edit_statements):
+    for edits in passes:
         position = 0
-        while len(tried) <= attempts and (candidate := _apply(best, edits, position)):
+        while len(tried) <= attempts and (candidate := _apply(best, edits, position, render)):
             is_new = candidate not in tried
             tried.add(candidate)
-            if is_new and still_fails(HEADER + candidate):
+            if is_new and still_fails(candidate):
                 best = candidate
             else:
                 position += 1
-    return HEADER + best
+    return best
 
 
-def _apply(source, edits, position):
+def _apply(source, edits, position, render):
     """Return the source after one of its possible edits, or None if there are not so many."""
     tree = ast.parse(source)
     functions = [node for node in ast.walk(tree) if isinstance(node, ast.FunctionDef)]
-    possible = [edit for function in reversed(functions) for edit in edits(function)]
+    scopes = [tree] if edits is _edit_definitions else reversed(functions)
+    possible = [edit for scope in scopes for edit in edits(scope)]
     if position >= len(possible):
         return None
     setattr(*possible[position])
-    return _drop_unused(tree)
+    return render(tree)
+
+
+def _edit_definitions(tree):
+    """Delete a definition whose name occurs nowhere else, or a setting such as `faults`."""
+    words = re.findall(r"\w+", ast.unparse(tree))
+    for owner in reversed([tree, *(node for node in tree.body if isinstance(node, ast.ClassDef))]):
+        for node in reversed(owner.body):
+            name = node.target.id if isinstance(node, ast.AnnAssign) else getattr(node, "name", "")
+            if words.count(name) <= 1 and name != "Model" and not isinstance(node, ast.ImportFrom):
+                yield owner, "body", [each for each in owner.body if each is not node] or [ast.Pass()]
 
 
 def _edit_statements(function):

@@ -1,0 +1,120 @@
+"""One model as the product and the oracle see it, and the rules by which a verdict is right."""
+
+from functools import cache, cached_property
+
+from quorate.checker.core import Verdict
+
+from ...native.lowering import load
+from ..differential import MismatchError
+from .oracle.language import marks, run_module
+from .oracle.recovery import recovers
+from .oracle.search import search
+from .oracle.system import ASSERTION, ERROR, System, default_parameters, marked
+
+HEADROOMS = (0, 3, 6)
+
+
+class Case:
+    """A model's source. Methods take `bounds`: values for some of its parameters."""
+
+    def __init__(self, source, folder):
+        self.source, self.folder = source, folder
+        self.plain = run_module(source)
+        self.numbers, self.sizes = default_parameters(self.plain.Model)
+        self.goals = marked(self.plain.Model, "recovery_goal")
+        self._search = cache(lambda items: search(System(self.plain, dict(items))))
+
+    @cached_property
+    def model(self):
+        return load(self.folder, self.source).Model
+
+    def truth(self, bounds):
+        """Return the oracle's result. A bound that is not an integer, as in `messages=any`, keeps its default."""
+        given = {name: value for name, value in bounds.items() if type(value) is int}
+        return self._search(tuple(System(self.plain, given).parameters.items()))
+
+    def raised(self, bounds, names, by):
+        """Return the bounds with some of them higher. Derived parameters follow, unless they are named."""
+        values = System(self.plain, {name: value for name, value in bounds.items() if type(value) is int}).parameters
+        own = {name: values[name] for name in (*self.numbers, *self.sizes)}
+        return own | {name: own[name] + by for name in names if name in own}
+
+    def fits(self, bounds):
+        system = System(self.plain, bounds)
+        return all(each(system.view(system.initial)) for each in marked(self.plain.Model, "fits"))
+
+    def higher(self, bounds, names):
+        """Yield ways to raise the named parameters: each alone by one, and then all by one and two."""
+        for some, by in dict.fromkeys([*(((name,), 1) for name in names), (tuple(names), 1), (tuple(names), 2)]):
+            if some and self.fits(raised := self.raised(bounds, some, by)):
+                yield raised
+
+    @cached_property
+    def instances(self):
+        """The declared bounds, and higher ones that show a bug if the declared ones do not."""
+        declared = self.raised({}, (), 0)
+        if self.truth(declared).findings or not self.truth(declared).exhaustive:
+            return [declared]
+        clusters = [name for name, size in self.sizes.items() if size > 1]
+        tried = (self.raised({}, names, 1) for names in (self.numbers, clusters))
+        return [declared, *[each for each in tried if self.fits(each) and self.truth(each).findings][:1]]
+
+    def confirm_pass(self, bounds, kind="wrong pass"):
+        if findings := self.truth(bounds).findings:
+            what = "a violation" if findings - {ERROR} else "an error"
+            raise MismatchError(f"{kind}, misses {what}", f"at {show(bounds)} the oracle finds {sorted(findings)}")
+
+    def confirm_finding(self, name, bounds):
+        truth = self.truth(bounds)
+        if truth.exhaustive and name not in truth.findings:
+            details = f"reported {name} at {show(bounds)}, where the oracle finds {sorted(truth.findings)}"
+            raise MismatchError("false alarm", details)
+
+    def confirm_violation(self, violation, bounds):
+        bounds = violation.found.system.protocol.parameters if violation.found else bounds
+        self.confirm_finding(ASSERTION if violation.kind == "assertion" else violation.name, bounds)
+
+    def confirm(self, result):
+        """Compare the safety verdict of a check with the oracle's, at the bounds that the result names."""
+        for violation in result.violations:
+            if violation.kind != "stuck":
+                self.confirm_violation(violation, result.parameters)
+        if result.verdict is Verdict.HOLDS:
+            self.confirm_pass(result.parameters)
+            self._confirm_witnesses(result)
+
+    def _confirm_witnesses(self, result):
+        free = [name for name, value in result.parameters.items() if type(value) is not int]
+        truth = self.truth(self.raised(result.parameters, free, 3))
+        for name, is_required in truth.vacuous.items() if truth.exhaustive else ():
+            if is_required or result.properties.get(name) is Verdict.HOLDS:
+                raise MismatchError("wrong pass, vacuous", f"no state at {show(result.parameters)} exercises {name}")
+
+    def confirm_count(self, result):
+        """Compare the number of states. The product may omit the history of messages, and retransmissions."""
+        truth = self.truth(result.parameters)
+        counts = {len(truth.states), len({state._replace(sent=None) for state in truth.states})}
+        resends = any(marked(cls, "retransmission") for cls in System(self.plain, {}).owners)
+        if result.exhaustive and truth.exhaustive and not resends and result.distinct_states not in counts:
+            details = f"{result.distinct_states} states at {show(result.parameters)}, the oracle has {sorted(counts)}"
+            raise MismatchError("wrong number of states", details)
+
+    def confirm_recovery(self, report, is_pass):
+        """Compare the verdict on a goal. The oracle raises every bound, so it needs no analysis of what limits what."""
+        (goal,) = [each for each in self.goals if each.__name__ == report.goal]
+        states, options = self.truth(report.parameters).states, marks(goal)["recovery_goal"]
+
+        def recovers_with(headroom):
+            system = System(self.plain, self.raised(report.parameters, self.numbers, headroom), is_recovering=True)
+            return recovers(system, states, goal, is_generous=is_pass)
+
+        where = f"{report.goal}({options and ', '.join(options)}) at {show(report.parameters)}"
+        if is_pass and all(recovers_with(headroom) is False for headroom in HEADROOMS):
+            raise MismatchError("wrong pass, misses a stuck state", where)
+        is_known = self.truth(report.parameters).exhaustive
+        if report.certain is not None and is_known and all(map(recovers_with, HEADROOMS[1:])):
+            raise MismatchError("untrue certain" if report.certain else "false alarm, stuck", where)
+
+
+def show(bounds):
+    return " ".join(f"{name}={getattr(value, 'value', value)}" for name, value in bounds.items())

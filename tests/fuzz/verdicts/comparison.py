@@ -1,0 +1,116 @@
+"""Run modes on one model and on its variants, and collect the failures."""
+
+import re
+import traceback
+from collections import Counter
+from dataclasses import dataclass, field
+from random import Random
+from typing import NamedTuple
+
+from quorate.checker.core import ModelFailed
+from quorate.models.language import ModelError
+
+from ..differential import MismatchError
+from .case import Case
+from .modes import MODES, RAISE_BOUNDS
+from .oracle.system import ERROR
+from .variants import VARIANTS
+from .work import counted_work
+
+DECIDED = ("holds", "holds, complete", "violated", "proved", "error")
+VARIANT_MODES = ("exactly", "exactly", "unbounded", "prove", "symmetry", "automatic")
+"""The modes that run on variants, each as often as it is listed."""
+
+
+class Failure(NamedTuple):
+    """A wrong verdict or a crash. Running `mode` on `source` with the same seed repeats it."""
+
+    mode: str
+    what: str
+    details: str
+    source: str
+
+    @property
+    def kind(self):
+        return f"{self.mode}: {self.what}"
+
+
+@dataclass
+class Comparison:
+    counts: Counter = field(default_factory=Counter)
+    """The number of runs, by mode and outcome."""
+    failures: list = field(default_factory=list)
+
+    def run(self, case, mode):
+        """Run a mode, and return its outcome at each set of bounds, or None if it failed."""
+        outcomes = []
+        for bounds in case.instances[: 1 if mode in RAISE_BOUNDS else None]:
+            try:
+                outcomes.append(_outcome(case, mode, bounds))
+            except Exception as error:
+                self.failures.append(Failure(mode, *_describe(error), case.source))
+                return None
+            self.counts[f"{mode}: {outcomes[-1]}"] += 1
+        return outcomes
+
+    def run_variant(self, case, variant, seed, known):
+        """Run one mode on a variant. It must satisfy the oracle, and reach the verdict of the original."""
+        other = Case(VARIANTS[variant](case.source, seed), case.folder)
+        assert _summary(other) == _summary(case), f"the {variant} model means something else:\n{other.source}"
+        order = Random(f"{seed} {variant}").sample(VARIANT_MODES, len(VARIANT_MODES))
+        mode = next(each for each in order if MODES[each][1](case) and MODES[each][1](other))
+        before = known[mode] if mode in known else self.run(case, mode)
+        after = before and self.run(other, mode)
+        if after and any(each.startswith(("rejected", "unknown")) for each in (*before, *after)):
+            self.counts[f"{variant}: {'undecided' if after == before else f'{before[0]} became {after[0]}'}"] += 1
+        elif after and after != before:
+            details = f"{mode} gives {before}, but {after} for\n{other.source}"
+            self.failures.append(Failure(variant, f"{mode} changes its verdict", details, case.source))
+        elif after:
+            self.counts[f"{variant}: same verdict"] += 1
+
+
+def _summary(case):
+    truth = case.truth({})
+    return truth.exhaustive and (len(truth.states), len(truth.findings), len(truth.vacuous))
+
+
+def _outcome(case, mode, bounds):
+    try:
+        return MODES[mode][0](case, bounds)
+    except ModelFailed as failed:
+        case.confirm_finding(ERROR, failed.found.system.protocol.parameters if failed.found else bounds)
+        return "error"
+    except ModelError as error:
+        return f"rejected ({error.code})"
+
+
+def _describe(error):
+    if isinstance(error, MismatchError):
+        return error.args
+    # The frames of a forked worker are only text.
+    *_, (module, function) = re.findall(r'(\w+)\.py", line \d+, in (\S+)', text := traceback.format_exc())
+    return f"{type(error).__name__} in {module}.{function}", "\n".join(text.splitlines()[-24:])
+
+
+def choose_modes(seed):
+    """Return the modes for a seed. Machine code takes longer to compile than all the others take to run."""
+    native = [mode for mode in MODES if mode.startswith("native")]
+    return [*(mode for mode in MODES if mode not in native), *VARIANTS, *native[seed % 24 :][:1]]
+
+
+def compare(source, seed, modes, folder):
+    """Run those of the modes and variants that apply to a model. `seed` selects the variants."""
+    comparison, case, known = Comparison(Counter(models=1)), Case(source, folder), {}
+    if not case.truth({}).exhaustive:
+        comparison.counts["models too large for the oracle"] += 1
+        return comparison
+    place = "within" if case.truth({}).findings else "only above" if len(case.instances) > 1 else "not near"
+    comparison.counts[f"models with a bug {place} the declared bounds"] += 1
+    with counted_work():
+        for mode in modes:
+            if mode in VARIANTS:
+                comparison.run_variant(case, mode, seed, known)
+            elif MODES[mode][1](case):
+                known[mode] = comparison.run(case, mode)
+    return comparison

@@ -1,0 +1,116 @@
+"""The ways to get a verdict from the product.
+
+A mode takes a `Case` and bounds, raises `MismatchError` if the oracle refutes the verdict, and otherwise returns it.
+"""
+
+from functools import partial
+
+from quorate.checker import check, check_for, prove
+from quorate.checker.core import Limits, Verdict
+from quorate.checker.core.proof import Answer
+
+from ...budgets import AMPLE
+from ..differential import MismatchError
+from .oracle.search import MAX_STATES
+from .oracle.system import marked
+
+PROOF_SECONDS = 20
+"""The solver's limit. A proof that reaches it is only counted."""
+
+
+def _check(case, bounds, engine="reference", **options):
+    limits = Limits(states=2 * MAX_STATES)
+    result = check(case.model(**bounds), exactly=True, engine=engine, threads=1, limits=limits, **options)
+    case.confirm(result)
+    return result
+
+
+def exactly(case, bounds, engine="reference"):
+    result = _check(case, bounds, engine)
+    case.confirm_count(result)
+    return result.verdict.value
+
+
+def symmetry(case, bounds, engine="reference"):
+    return _check(case, bounds, engine, symmetry=True).verdict.value
+
+
+def unbounded(case, bounds, engine="reference"):
+    result = _check(case, bounds, engine, any_messages=True)
+    free = [name for name, value in result.parameters.items() if type(value) is not int]
+    if result.verdict is Verdict.HOLDS and free:
+        case.confirm_pass(case.raised(bounds, free, 1))
+    return result.verdict.value
+
+
+def recovery(case, bounds):
+    result = _check(case, bounds, recovery=True)
+    for report in result.recovery:
+        case.confirm_recovery(report, result.properties.get(report.goal) is Verdict.HOLDS)
+    return result.verdict.value
+
+
+def automatic(case, _):
+    result = check_for(case.model(), AMPLE, recovery=False, threads=1)
+    case.confirm(result)
+    if result.verdict is Verdict.HOLDS and result.coverage.complete:
+        _confirm_complete(case, result)
+        return "holds, complete"
+    return result.verdict.value
+
+
+def _confirm_complete(case, result):
+    """Confirm that higher bounds add no states, apart from the constants that the result lists."""
+    names = [name for name in case.numbers if name not in result.coverage.fixed]
+    for bounds in case.higher(result.parameters, names):
+        case.confirm_pass(bounds, "untrue complete")
+    names = [name for name in names if type(result.parameters[name]) is int]
+    truth = case.truth(result.parameters)
+    for bounds in case.higher(result.parameters, names) if truth.exhaustive else ():
+        if len(case.truth(bounds).states) > len(truth.states):
+            raise MismatchError("untrue complete, misses states", f"{result.parameters} has fewer than {bounds}")
+
+
+def proof(case, bounds, *, any_size=False):
+    groups = [name for name, size in case.sizes.items() if size > 1] + ["values"] * ("values" in case.numbers)
+    result = prove(case.model(), any=groups if any_size else (), infer=False, jobs=1, time_limit=PROOF_SECONDS)
+    if result.violation:
+        case.confirm_violation(result.violation, bounds)
+    elif result:
+        for each in (bounds, *case.higher(bounds, (*result.unbounded, *result.any))):
+            case.confirm_pass(each, "false proof")
+    return "unknown" if result.answer is Answer.UNKNOWN else result.outcome.value
+
+
+def _always(case):
+    return True
+
+
+def _has_messages(case):
+    return "network" in vars(case.plain.Model)
+
+
+def _has_invariants(case):
+    return bool(case.plain.Model.invariants or marked(case.plain.Model, "invariant", "step_invariant"))
+
+
+def _has_groups(case):
+    return max(case.sizes.values(), default=0) > 1 or "values" in case.numbers
+
+
+MODES = {
+    "exactly": (exactly, _always),
+    "symmetry": (symmetry, _has_groups),
+    "unbounded": (unbounded, _has_messages),
+    "recovery": (recovery, lambda case: bool(case.goals)),
+    "automatic": (automatic, _always),
+    "prove": (proof, _has_invariants),
+    "prove-any": (partial(proof, any_size=True), lambda case: _has_groups(case) and _has_invariants(case)),
+    "native": (partial(exactly, engine="native"), _always),
+    "native-symmetry": (partial(symmetry, engine="native"), _has_groups),
+    "native-unbounded": (partial(unbounded, engine="native"), _has_messages),
+}
+"""Each mode, and the models to which it applies."""
+
+RAISE_BOUNDS = ("automatic", "prove", "prove-any")
+"""The modes that start from the declared bounds and must cover higher ones by themselves."""

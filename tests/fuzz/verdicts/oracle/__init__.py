@@ -1,0 +1,1 @@
+"""A naive model checker that imports nothing from quorate."""

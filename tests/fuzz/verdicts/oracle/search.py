@@ -1,0 +1,63 @@
+"""Breadth-first search of every state, without any reduction."""
+
+from dataclasses import dataclass, field
+
+from .language import marks
+from .system import ERROR, PRUNED, State, attempt, marked
+
+MAX_STATES = 600
+
+
+@dataclass
+class Truth:
+    """The result of a search. Unless it is `exhaustive`, only what it found is known."""
+
+    states: list = field(default_factory=list)
+    """The states that satisfy every constraint."""
+    findings: set = field(default_factory=set)
+    """The names of the violated properties, `ASSERTION` and `ERROR`."""
+    vacuous: dict = field(default_factory=dict)
+    """For each property whose witness is false in every state, whether that witness is required."""
+    exhaustive: bool = False
+
+
+def search(system):
+    """Visit up to `MAX_STATES` states, and continue after every violation."""
+    model, truth = system.model, Truth()
+    invariants = [*model.invariants, *marked(model, "invariant")]
+    step_invariants = [*model.step_invariants, *marked(model, "step_invariant")]
+    witnesses = {f.__name__: marks(f)["witness"] for f in (*invariants, *step_invariants) if "witness" in marks(f)}
+    truth.vacuous = {name: witness["required"] for name, witness in witnesses.items()}
+    views = {}
+
+    def holds(function, *states):
+        answer = attempt(function, *(views[state] for state in states))
+        if isinstance(answer, str):
+            truth.findings.add(ERROR)
+        return bool(answer)
+
+    def visit(state):
+        views[state] = system.view(state)
+        truth.findings.update([each.__name__ for each in invariants if not holds(each, state)])
+        for name in [name for name in truth.vacuous if holds(witnesses[name]["test"], state)]:
+            del truth.vacuous[name]
+        if all(holds(each, state) for each in marked(model, "constraint")):
+            truth.states.append(state)
+
+    if all(each(system.view(system.initial)) for each in marked(model, "assume")):
+        visit(system.initial)
+    for state in truth.states:  # grows while it is read
+        if len(views) > MAX_STATES:
+            return truth
+        for step in system.steps(state):
+            if not isinstance(step.result, State):
+                truth.findings |= {step.result} - {PRUNED}
+                continue
+            if step.result not in views:
+                visit(step.result)
+            for each in step_invariants:
+                is_exempt = "crash" in step.marks and "between_crashes" in marks(each)
+                if not is_exempt and not holds(each, state, step.result):
+                    truth.findings.add(each.__name__)
+    truth.exhaustive = True
+    return truth

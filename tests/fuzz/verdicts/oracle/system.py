@@ -1,0 +1,232 @@
+"""The states and steps of a model. Every state has the history of sent messages, and retransmissions are steps."""
+
+from functools import cache, lru_cache, partial
+from itertools import combinations, product
+from typing import NamedTuple, get_args
+
+from .language import Cluster, Declared, Disabled, Fifo, LostDisk, MessageSet, Partition, identity, marks
+from .values import Domains, Pruned, freeze, thaw
+
+STORAGE = ("durable", "volatile", "ghost", "shared")
+ASSERTION, ERROR, PRUNED = "an assertion", "an error", "pruned"
+
+
+class State(NamedTuple):
+    fields: tuple
+    """The fields of each process, then those of the protocol."""
+    network: tuple
+    sent: frozenset
+    budgets: tuple
+    """The remaining duplicates, then the remaining occurrences of each fault."""
+    down: frozenset = frozenset()
+    side: frozenset = frozenset()
+    """During a partition, the side without the first process."""
+
+
+class Step(NamedTuple):
+    """A step's decorators and its result: a state, or else `ASSERTION`, `ERROR` or `PRUNED`."""
+
+    marks: dict
+    result: State | str
+    has_sent: bool = False
+
+
+@lru_cache
+def declared(cls, *kinds):
+    return {name: each for name, each in vars(cls).items() if isinstance(each, Declared) and each.kind in kinds}
+
+
+@lru_cache
+def marked(cls, *names):
+    return [each for each in vars(cls).values() if any(name in marks(each) for name in names)]
+
+
+def default_parameters(model):
+    """Return the integer parameters that are not derived, and the sizes of the clusters."""
+    numbers = {name: value for name, value in vars(model).items() if type(value) is int and name[0] != "_"}
+    return numbers, {name: each.value for name, each in declared(model, "cluster").items()}
+
+
+def attempt(function, *arguments):
+    """Return the result of model code, None if a guard is false, or the way in which it fails."""
+    try:
+        return function(*arguments)
+    except Disabled:
+        return None
+    except Pruned:
+        return PRUNED
+    except AssertionError:
+        return ASSERTION
+    except (ArithmeticError, AttributeError, LookupError, TypeError, ValueError):
+        return ERROR
+
+
+class System:
+    """A model at given parameters. During recovery there are no faults, histories or limits on the network."""
+
+    def __init__(self, module, changes, is_recovering=False):
+        self.model, self.is_recovering = module.Model, is_recovering
+        numbers, self.sizes = default_parameters(self.model)
+        self.parameters = {**numbers, **self.sizes, **changes}
+        for name, rule in declared(self.model, "derived").items():
+            self.parameters.setdefault(name, eval(rule.value, dict(self.parameters)))
+        self.classes = {}
+        self.domains = Domains(module.names, self.parameters, self.classes)
+        for name in self.sizes:
+            (cls,) = get_args(self.domains.hints(self.model)[name])
+            self.classes |= {identity(name, index): cls for index in range(self.parameters[name])}
+        self.refs, self.owners = list(self.classes), [*self.classes.values(), self.model]
+        self.storage = [declared(cls, *STORAGE) for cls in self.owners]
+        self.network = self.model.network
+        budgets = (self.network.duplicates, *(fault.times for fault in self.model.faults))
+        fields = tuple(map(self._defaults, range(len(self.owners))))
+        self.initial = State(fields, (), frozenset(), tuple(map(self.domains.bound, budgets)))
+        self._actions = [list(self._choices(cls)) for cls in self.owners]
+        self._run_process, self._shown, self._order = cache(self._run_process), cache(self._process), cache(repr)
+
+    def _defaults(self, number):
+        hints = self.domains.hints(self.owners[number])
+        return tuple(freeze(self.domains.initial(f.value, hints[name])) for name, f in self.storage[number].items())
+
+    def _choices(self, cls):
+        for method in marked(cls, "action", "retransmission"):
+            for arguments in product(*map(self.domains.values, self.domains.hints(method).values())):
+                yield method, arguments
+
+    def _load(self, number, fields, /, **others):
+        owner = self.owners[number]()
+        vars(owner).update(zip(self.storage[number], map(thaw, fields), strict=True), **others)
+        return owner
+
+    def _store(self, number, owner):
+        hints = self.domains.hints(type(owner))
+        for name in self.storage[number]:
+            self.domains.check(getattr(owner, name), hints[name])
+        return tuple(freeze(getattr(owner, name)) for name in self.storage[number])
+
+    def _process(self, number, fields, is_down=False):
+        given = {name: self.parameters[p.value] for name, p in declared(self.owners[number], "parameter").items()}
+        context = {"id": self.refs[number], "_classes": self.classes, "_outbox": [], "_is_down": is_down}
+        return self._load(number, fields, **given, **context)
+
+    def view(self, state):
+        """Return a state as an instance of the protocol."""
+        processes = [self._shown(n, state.fields[n], ref in state.down) for n, ref in enumerate(self.refs)]
+        clusters = {name: Cluster(each for each in processes if each.id.cluster == name) for name in self.sizes}
+        context = {"_sent": state.sent, "_under_way": state.network, "_domain": self.domains.values}
+        return self._load(-1, state.fields[-1], **{**self.parameters, **clusters}, **context)
+
+    def steps(self, state):
+        """Yield the enabled steps."""
+        for step in self._steps(state):
+            if isinstance(step.result, State) and not self.is_recovering:
+                step = step._replace(result=attempt(self._finish, state, step.result))
+            if step.result is not None:
+                yield step
+
+    def _finish(self, before, after):
+        if histories := marked(self.model, "history"):
+            after = self._run_protocol(after, [(method, (self.view(before),)) for method in histories])
+        return after if all(holds(self.view(after)) for holds in marked(self.model, "assume")) else None
+
+    def _run_protocol(self, state, calls):
+        protocol = self.view(state)
+        for method, arguments in calls:
+            method(protocol, *arguments)
+        return state._replace(fields=(*state.fields[:-1], self._store(-1, protocol)))
+
+    def _steps(self, state):
+        for method, arguments in self._actions[-1]:
+            yield Step(marks(method), attempt(self._run_protocol, state, [(method, arguments)]))
+        for number, ref in enumerate(self.refs):
+            for method, arguments in () if ref in state.down else self._actions[number]:
+                yield self._process_step(state, number, method, arguments)
+        for index in range(len(state.network)):
+            yield from self._deliveries(state, index)
+        if not self.is_recovering:
+            yield from self._losses(state)
+            for index, fault in enumerate(self.model.faults, 1):
+                yield from (self._partitions if isinstance(fault, Partition) else self._crashes)(state, index, fault)
+
+    def _run_process(self, number, fields, method, arguments):
+        def run():
+            process = self._process(number, fields)
+            method(process, *arguments)
+            after = self._store(number, process)
+            for each in process._outbox:
+                self.domains.check(each.message, type(each.message))
+            return after, process._outbox
+
+        return attempt(run)
+
+    def _process_step(self, state, number, method, arguments):
+        effect = self._run_process(number, state.fields[number], method, arguments)
+        if not isinstance(effect, tuple):
+            return Step(marks(method), effect)
+        fields, outbox = effect
+        state = state._replace(fields=_replaced(state.fields, number, fields))
+        return Step(marks(method), self._send(state, outbox) if outbox else state, bool(outbox))
+
+    def _send(self, state, outbox):
+        network, is_fifo = list(state.network), isinstance(self.network, Fifo)
+        copies, capacity = self.domains.bound(self.network.copies), self.domains.bound(self.network.capacity)
+        for each in outbox:
+            if copies is None or network.count(each) < copies:
+                network.append(each)
+                held = sum(not is_fifo or other[:2] == each[:2] for other in network)
+                if capacity is not None and held > capacity and not self.is_recovering:
+                    return PRUNED
+        network.sort(key=lambda each: self._order(each[:2] if is_fifo else each))
+        return state._replace(network=tuple(network), sent=state.sent.union(() if self.is_recovering else outbox))
+
+    def _deliveries(self, state, index):
+        sender, to, m = state.network[index]
+        is_behind = isinstance(self.network, Fifo) and index and state.network[index - 1][:2] == (sender, to)
+        if is_behind or to in state.down or (sender in state.side) != (to in state.side):
+            return
+        for handler in marked(self.classes[to], "receive"):
+            accepted, *others = self.domains.hints(handler).values()
+            if isinstance(m, accepted):
+                arguments = (m, sender) if others else (m,)
+                deliver = partial(self._process_step, number=self.refs.index(to), method=handler, arguments=arguments)
+                if isinstance(self.network, MessageSet) or marks(handler)["receive"].get("keeps"):
+                    yield deliver(state)
+                    continue
+                yield deliver(state._replace(network=state.network[:index] + state.network[index + 1 :]))
+                if state.budgets[0] and not self.is_recovering:
+                    yield deliver(_spend(state, 0))
+
+    def _losses(self, state):
+        for index, first in enumerate(state.network if self.network.loses else ()):
+            later = state.network[index + 1 :]
+            kept = (each for each in later if not isinstance(self.network, Fifo) or each[:2] != first[:2])
+            yield Step({}, state._replace(network=(*state.network[:index], *kept)))
+
+    def _partitions(self, state, index, _):
+        if state.side:
+            yield Step({}, state._replace(side=frozenset()))
+        elif state.budgets[index]:
+            for size in range(1, len(self.refs)):
+                for side in combinations(self.refs[1:], size):
+                    yield Step({}, _spend(state, index)._replace(side=frozenset(side)))
+
+    def _crashes(self, state, index, fault):
+        lost = ("volatile", "durable") if isinstance(fault, LostDisk) else ("volatile",)
+        for number, (ref, cls) in enumerate(self.classes.items()):
+            if state.budgets[index] and issubclass(cls, fault.of) and ref not in state.down:
+                values = zip(self.storage[number].values(), self.initial.fields[number], state.fields[number])  # noqa: B905
+                fields = tuple(default if field.kind in lost else value for field, default, value in values)
+                after = _spend(state, index)._replace(fields=_replaced(state.fields, number, fields))
+                if fault.stays_down:
+                    after = after._replace(down=state.down | {ref})
+                elif restart := marked(cls, "restart"):
+                    after = self._process_step(after, number, restart[0], ()).result
+                yield Step({"crash": {}}, after)
+
+
+def _replaced(items, index, item):
+    return (*items[:index], item, *items[index + 1 :])
+
+
+def _spend(state, index):
+    return state._replace(budgets=_replaced(state.budgets, index, state.budgets[index] - 1))
