@@ -9,6 +9,7 @@ from typing import Any
 from ..models.language.phases import Phase
 from ..models.language.protocol import source_class, substituted_processes
 from ..models.semantics import System
+from ..models.semantics.recovery import UNRESTRICTED, RecoveryScope
 from .errors import Json
 from .moments import ASSUMED, Kind, Moment, Reason
 from .phases import assign_phases
@@ -30,6 +31,7 @@ class TraceData:
     assumes: tuple[str, ...] = ()
     watched: tuple[str, ...] = ()
     loop: int | None = None
+    recovery: RecoveryScope = UNRESTRICTED
 
     @property
     def from_anywhere(self) -> bool:

@@ -7,6 +7,7 @@ from typing import Any
 
 from ..models.language import ModelError
 from ..models.semantics import PropertyFailed, System
+from ..models.semantics.recovery import RecoveryScope
 from .errors import TraceError, join_pointer
 from .format import Header, Source, encode_parameters, open_recording
 from .moments import Moment
@@ -26,7 +27,7 @@ def read(source: Source, system: System) -> Trace:
     except TraceError as error:
         raise error.inside(recording.file) from error
     trace = Trace(system, moments, header.kind, header.violated, recording.why, header.model, header.assumes or ())
-    trace = replace(trace, loop=header.loop)
+    trace = replace(trace, loop=header.loop, recovery=RecoveryScope(header.without))
     return _restore_truth_values(trace) if trace.why and trace.kind != "error" else trace
 
 

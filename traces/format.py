@@ -26,7 +26,7 @@ class Header:
 
     `model` is the command-line name; `module` and `name` locate the class. All three are hints and never trigger an
     import. `length` counts steps. `assumes` lists the properties assumed in every state but the last, or is None if the
-    trace starts in an initial state. `loop` is as in `Trace`.
+    trace starts in an initial state. `loop` is as in `Trace`. `without` lists the steps that a stuck state may not use.
     """
 
     model: str
@@ -39,6 +39,7 @@ class Header:
     tool: str
     assumes: tuple[str, ...] | None = None
     loop: int | None = None
+    without: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -59,7 +60,7 @@ class Recording:
             length = self.header.length - (self.steps[-1]["state"] is None)
             there = f"it has states after steps 0 to {length}" if length >= 0 else "it has no state at all"
             raise TraceError(f"there is no state after step {step}", file=self.file, because=there)
-        header = replace(self.header, kind="run", violated="", length=step, loop=None)
+        header = replace(self.header, kind="run", violated="", length=step, loop=None, without=())
         return replace(self, header=header, steps=self.steps[: step + 1], why=())
 
 
@@ -111,7 +112,8 @@ def _decode_header(data: dict[str, Any]) -> Header:
     model = data["model"]
     about = (data["parameters"], data["kind"], data["violated"], data["length"], data["tool"])
     assumes = tuple(data["assumes"]) if "assumes" in data else None
-    return Header(printable(model["name"]), model["module"], model["class"], *about, assumes, data.get("loop"))
+    ending = data.get("loop"), tuple(map(printable, data.get("without", ())))
+    return Header(printable(model["name"]), model["module"], model["class"], *about, assumes, *ending)
 
 
 def write(trace: TraceData) -> str:
@@ -136,6 +138,7 @@ def _encode_trace(trace: TraceData) -> dict[str, Any]:
         "why": [_encode_reason(reason) for reason in trace.why],
         "length": trace.length,
         **({"loop": trace.loop} if trace.kind == "temporal" else {}),
+        **({"without": list(trace.recovery.without)} if trace.kind == "stuck" and trace.recovery.without else {}),
         "steps": trace.steps,
     }
 

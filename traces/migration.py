@@ -12,6 +12,7 @@ from typing import Any, NamedTuple
 
 from ..models.semantics import Outcome, PropertyFailed, State, StepFailed, System
 from ..models.semantics.properties import properties
+from ..models.semantics.recovery import RecoveryScope
 from .data import encode_moment
 from .errors import Json
 from .format import Recording
@@ -88,7 +89,7 @@ def _list_expected_violations(recording: Recording, system: System) -> list[Expe
     kind, violated = recording.header.kind, recording.header.violated
     known = [p.name for p in properties(system.shape) if p.on_step == (kind == "step invariant")]
     if kind not in ("invariant", "step invariant") or violated in known:
-        return [ExpectedViolation(system, kind, violated)]
+        return [ExpectedViolation(system, kind, violated, RecoveryScope(recording.header.without))]
     known.sort(key=lambda name: SequenceMatcher(None, violated, name).ratio(), reverse=True)
     return [ExpectedViolation(system, kind, name) for name in known]
 
@@ -99,7 +100,7 @@ def _build_counterexamples(system: System, run: _ScoredPrefix, violations: list[
     for expected in violations:
         is_old = len(violations) > 1 and before is not None and _is_violation(expected, None, before)
         if _is_violation(expected, before, last) and not is_old:
-            yield Trace(system, run.moments, expected.kind, expected.violated)
+            yield Trace(system, run.moments, expected.kind, expected.violated, recovery=expected.scope)
 
 
 def _is_violation(expected: ExpectedViolation, before: Moment | None, moment: Moment) -> bool:

@@ -24,7 +24,7 @@ class PartialReplayer:
 
     def __init__(self, system: System, trace: Trace) -> None:
         self._system = system
-        self._expected = ExpectedViolation(system, trace.kind, trace.violated)
+        self._expected = ExpectedViolation(system, trace.kind, trace.violated, trace.recovery)
 
     def follow(self, trace: Trace, without: Container[int] = ()) -> Trace | None:
         """Replay a trace except for the step numbers in `without`. Return None if the violation disappears.

@@ -12,7 +12,7 @@ from ..models.language.decorators import Disabled
 from ..models.language.errors import suggest_names
 from ..models.language.recovery import recovery_goals
 from ..models.semantics import Property, State, Step, System
-from ..models.semantics.recovery import RecoveryChecker, Stuck
+from ..models.semantics.recovery import RecoveryChecker, RecoveryScope, Stuck
 from .moments import Reason
 from .show import format_source_path, show
 from .why import StopSite, explain, explain_guard
@@ -23,18 +23,18 @@ _MODELS = Path(__file__).parent.parent / "models"
 
 
 @lru_cache(maxsize=4)  # verifying and explaining a trace ask about the same state
-def recovery_checker(system: System, name: str) -> RecoveryChecker:
+def recovery_checker(system: System, name: str, scope: RecoveryScope) -> RecoveryChecker:
     """Return the checker of a goal. Raises: `ModelError` if the model lacks it."""
     goals = {goal.name: goal for goal in recovery_goals(type(system.protocol))}
     if name not in goals:
         what = f"{type(system.protocol).__name__} has no recovery goal {name}"
         raise ModelError("unknown-property", what, instead=suggest_names(name, list(goals)))
-    return RecoveryChecker(system, goals[name])
+    return RecoveryChecker(system, goals[name], scope)
 
 
-def explain_stuck(system: System, name: str, state: State) -> tuple[Reason, ...]:
+def explain_stuck(system: System, name: str, scope: RecoveryScope, state: State) -> tuple[Reason, ...]:
     """Explain under which conditions a state is stuck, which part of the goal stays false, and what blocks it."""
-    stuck = recovery_checker(system, name).find_stuck(state)
+    stuck = recovery_checker(system, name, scope).find_stuck(state)
     if stuck is None:
         return ()
     return _summarise(stuck), _describe_dead_end(stuck), *_explain_goal(stuck), *_list_guards(stuck)
@@ -44,6 +44,7 @@ def _summarise(stuck: Stuck) -> Reason:
     conditions = [f"{ref} stays down" for ref in stuck.down]
     conditions += [] if stuck.system.keeps_messages else ["the messages in flight are lost"]
     provided = f" if {' and '.join(conditions)}" if conditions else ""
+    provided += f", without {' and '.join(stuck.system.system.without)}" if stuck.system.system.without else ""
     raised = f"{', '.join(stuck.bounds) or 'the bounds'} raised by {stuck.headroom}"
     certainty = "certain: no bound limited the search" if stuck.certain else f"suspected: none with {raised}"
     return Reason(f"no recovery is possible after the last step{provided} ({certainty})", "", 0)

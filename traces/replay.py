@@ -12,7 +12,7 @@ from ..models.language.recovery import recovery_goals
 from ..models.language.temporal import temporal_declarations
 from ..models.semantics import Cut, PropertyFailed, State, StepFailed, System
 from ..models.semantics.properties import properties
-from ..models.semantics.recovery import Undecided
+from ..models.semantics.recovery import RecoveryScope, Undecided
 from .disabled import describe_step_failure, explain_disabled
 from .errors import Json, TraceError
 from .export.text import format_reason_lines
@@ -188,6 +188,8 @@ def _describe_missing_property(recording: Recording, system: System) -> str:
     goals = [goal.name for goal in recovery_goals(type(system.protocol))]
     if header.kind == "stuck" and header.violated not in goals:
         return describe_missing_name(model, "recovery goal", header.violated, goals)
+    if unknown := [name for name in header.without if name not in system.titles()]:
+        return describe_missing_name(model, "step", unknown[0], system.titles())
     return next(
         (
             describe_missing_name(model, "property", name, of_step)
@@ -203,7 +205,7 @@ class _Replayer:
         header = recording.header
         self._recording = recording
         self._system = system
-        self._expected = ExpectedViolation(system, header.kind, header.violated)
+        self._expected = ExpectedViolation(system, header.kind, header.violated, RecoveryScope(header.without))
         self._assumption = InductionHypothesis(system, header.assumes or ())
         self._moments: list[Moment] = []
         self._state: State | None = None
@@ -332,7 +334,8 @@ class _Replayer:
         header, shown = self._recording.header, outcome is Replay.REPRODUCED
         kind, violated = (header.kind, header.violated) if shown else ("run", "")
         moments, assumes = tuple(self._moments), header.assumes or ()
-        trace = Trace(self._system, moments, kind, violated, assumes=assumes) if moments else None
+        scope = self._expected.scope
+        trace = Trace(self._system, moments, kind, violated, assumes=assumes, recovery=scope) if moments else None
         trace = explained(replace(trace, loop=self._loop)) if shown and trace else trace
         action = format_encoded_step(self._recording.steps[number])
         why = trace.why if trace else ()

@@ -29,6 +29,7 @@ class Trace(TraceData):
         assumes: For a counterexample to induction, the properties that hold in every state but the last.
         watched: Expressions over the protocol to show at each step, such as `max(s.term for s in self.servers)`.
         loop: For a temporal property, the step whose state equals the last one. Any steps after it repeat forever.
+        recovery: For a stuck state, the conditions under which it cannot recover.
     """
 
     def __str__(self) -> str:

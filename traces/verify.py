@@ -34,7 +34,7 @@ def verify(trace: Trace) -> None:
 
     Raises: `DoesNotReplay` if a step is disabled or has a different result, or if the violation does not occur.
     """
-    expected = ExpectedViolation(trace.system, trace.kind, trace.violated)
+    expected = ExpectedViolation(trace.system, trace.kind, trace.violated, trace.recovery)
     before: State | None = None
     for number, moment in enumerate(trace.moments):
         if moment.state is None:

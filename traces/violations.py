@@ -9,6 +9,7 @@ from ..models.language import ModelError
 from ..models.language.errors import suggest_names
 from ..models.semantics import Property, PropertyEvaluator, PropertyFailed, State, Step, StepFailed, System, View
 from ..models.semantics.properties import properties
+from ..models.semantics.recovery import UNRESTRICTED, RecoveryScope
 from ..models.semantics.temporal import TemporalSpecification
 from .lasso import Lasso
 from .moments import Kind, Reason
@@ -46,14 +47,15 @@ class InductionHypothesis:
 class ExpectedViolation:
     """The violation recorded in a trace, re-evaluated during replay."""
 
-    def __init__(self, system: System, kind: Kind, violated: str) -> None:
+    def __init__(self, system: System, kind: Kind, violated: str, recovery: RecoveryScope = UNRESTRICTED) -> None:
         self._system = system
         self.kind = kind
         self.violated = violated
+        self.scope = recovery
         if kind in ("invariant", "step invariant"):
             find_property(system, violated)
         self._evaluator = PropertyEvaluator(system, [violated]) if kind != "error" else _build_full_evaluator(system)
-        self._recovery = recovery_checker(system, violated) if kind == "stuck" else None
+        self._recovery = recovery_checker(system, violated, recovery) if kind == "stuck" else None
 
     @property
     def only_at_end(self) -> bool:
@@ -117,7 +119,7 @@ def _find_reasons(trace: Trace) -> tuple[Reason, ...]:
         states = [last.state] if trace.kind == "invariant" or before is None else [before, last.state]
         return explain(find_property(system, trace.violated), *(_load_view(system, state) for state in states))
     if trace.kind == "stuck" and last.state is not None:
-        return explain_stuck(system, trace.violated, last.state)
+        return explain_stuck(system, trace.violated, trace.recovery, last.state)
     if trace.kind in ("assertion", "error"):
         cause = _reproduce_exception(system, before, last.step, last.state)
         return () if cause is None else explain_failure(cause)

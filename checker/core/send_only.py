@@ -78,5 +78,5 @@ def _with_senders(moments: tuple[Moment, ...], numbers: Collection[int]) -> set[
 def ends_in_violation(trace: Trace) -> bool:
     """Return whether a trace ends in the violation that it records."""
     before, last = (trace.moments[-2].state if trace.length else None), trace.moments[-1]
-    expected = ExpectedViolation(trace.system, trace.kind, trace.violated)
+    expected = ExpectedViolation(trace.system, trace.kind, trace.violated, trace.recovery)
     return last.state is None or expected.occurs(before, last.step, last.state)

@@ -10,11 +10,13 @@ from functools import partial
 
 from ...models.language import ModelError, Protocol
 from ...models.language.recovery import RecoveryGoal, recovery_goals
+from ...models.semantics.recovery import RecoveryScope
 from ..core import Limits, Options, Progress, Result, StopReason, TracePrefix, Verdict
 from ..core.dead_candidates import require_progress
+from ..frontend import compile_model
 from ..strategies.auto_bounds.driver import search_with_automatic_bounds
 from ..strategies.exhaustive import explore
-from ..strategies.problem import CompiledProblem, compile_problem
+from ..strategies.problem import CompiledProblem, build_problem, compile_problem
 from ..strategies.query import SearchQuery
 from ..strategies.recovery.search import StuckSearch, describe_stuck
 from ..strategies.shrinking import shrink_result
@@ -61,8 +63,13 @@ def _check_goal(
     """Search for a state from which the goal is unreachable."""
     planned = plan_enumeration(protocol, request, goal, seconds)
     options, begin = _options(planned, planned.main, progress), TracePrefix.of(request.begin)
-    compiled = _compile(planned, replace(planned.main, deadlock=True))  # the flag allows a problem without properties
-    search = StuckSearch(protocol, goal, plan_budget(protocol, compiled.program, request, seconds), options)
+    program, symmetry = compile_model(protocol), planned.request.symmetry
+    # like a temporal property, a goal is checked by the caller, so the problem needs no property of its own
+    compiled = build_problem(
+        program, protocol, (), symmetry=symmetry, without=request.without, begin=begin, temporal=True
+    )
+    scope = RecoveryScope(compiled.problem.system.without)
+    search = StuckSearch(protocol, goal, scope, plan_budget(protocol, program, request, seconds), options)
     result = search.run(partial(_explore, planned.main, compiled))
     if result.violations and result.recovery:
         result = describe_stuck(shrink_result(result, protocol.parameters, replace(options, limits=Limits()), begin))

@@ -10,7 +10,7 @@ from typing import NamedTuple
 from ....models.language import Protocol
 from ....models.language.recovery import RecoveryGoal
 from ....models.semantics import Outcome, System
-from ....models.semantics.recovery import RecoveryChecker
+from ....models.semantics.recovery import RecoveryChecker, RecoveryScope
 from ....traces import Moment, Trace
 from ...core import COMPLETED, Limits, ModelFailed, Statistics, Stop, run_until_stopped
 from .detector import Effort, StuckDetector
@@ -39,9 +39,15 @@ class Sampler:
     """Seeded walks on each of the `wider` protocols in turn."""
 
     def __init__(
-        self, wider: Sequence[Protocol], goal: RecoveryGoal, effort: Effort, limits: Limits, seed: int
+        self,
+        wider: Sequence[Protocol],
+        goal: RecoveryGoal,
+        scope: RecoveryScope,
+        effort: Effort,
+        limits: Limits,
+        seed: int,
     ) -> None:
-        self._checkers = [RecoveryChecker(System(each), goal) for each in wider]
+        self._checkers = [RecoveryChecker(System(each, scope.without), goal, scope) for each in wider]
         self._name, self._effort, self._limits, self._random = goal.name, effort, limits, Random(seed)
         self._detector = StuckDetector()
         self._found: Trace | None = None

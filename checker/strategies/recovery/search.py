@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 from ....models.language import Protocol
 from ....models.language.recovery import RecoveryGoal
 from ....models.semantics import State, System
-from ....models.semantics.recovery import RecoveryChecker
+from ....models.semantics.recovery import RecoveryChecker, RecoveryScope
 from ....traces.recovery import recovery_checker
 from ...core import (
     COMPLETED,
@@ -61,12 +61,14 @@ class RecoveryBudget:
 class StuckSearch:
     """The check of one goal."""
 
-    def __init__(self, protocol: Protocol, goal: RecoveryGoal, budget: RecoveryBudget, options: Options) -> None:
+    def __init__(
+        self, protocol: Protocol, goal: RecoveryGoal, scope: RecoveryScope, budget: RecoveryBudget, options: Options
+    ) -> None:
         self._goal = goal
         self._budget = budget
         self._options = options
         self._started = time.monotonic()
-        self._given = RecoveryChecker(System(protocol), goal)
+        self._given = RecoveryChecker(System(protocol), goal, scope)
         self._detector = StuckDetector()
         self._effort = self._plan_effort(EXHAUSTIVE_WORK, 1.0 if options.workers > 1 else 0.5)
         self._is_spent = False
@@ -109,7 +111,8 @@ class StuckSearch:
     def _start_sampling(self, pool: WorkerPool[Sample]) -> None:
         wider, effort = self._budget.wider, self._plan_effort(SAMPLING_WORK, 1.0)
         if wider and pool.idle:
-            pool.submit(0, Sampler(wider, self._goal, effort, self._options.limits, self._budget.seed).run, _LOST)
+            sampler = Sampler(wider, self._goal, self._given.scope, effort, self._options.limits, self._budget.seed)
+            pool.submit(0, sampler.run, _LOST)
 
     def _finish_sampling(self, pool: WorkerPool[Sample]) -> Sample:
         self._start_sampling(pool)
@@ -131,7 +134,7 @@ class StuckSearch:
         violations: tuple[Violation, ...] = ()
         verdict, reason = Verdict.INCONCLUSIVE, ""
         if sample.found is not None:
-            trace = verify_and_explain(replace(sample.found, kind="stuck", violated=name))
+            trace = verify_and_explain(replace(sample.found, kind="stuck", violated=name, recovery=self._given.scope))
             is_shortest = bool(result.violations) and result.violations[0].shortest
             violations, parameters = (Violation(name, "stuck", trace, is_shortest),), trace.system.protocol.parameters
             verdict, reason, stop = Verdict.VIOLATED, f"{name} is violated", Stop("", StopReason.VIOLATION)
@@ -164,7 +167,7 @@ def describe_stuck(result: Result) -> Result:
     """Add the certainty of a result's stuck state, which shrinking may have changed, to its recovery report."""
     trace = result.violations[0].trace
     state = trace.moments[-1].state
-    stuck = state and recovery_checker(trace.system, trace.violated).find_stuck(state)
+    stuck = state and recovery_checker(trace.system, trace.violated, trace.recovery).find_stuck(state)
     assert stuck
     report = replace(result.recovery[0], parameters=result.parameters, exhaustive=False)
     report = replace(report, certain=stuck.certain, headroom=stuck.headroom, down=tuple(map(str, stuck.down)))

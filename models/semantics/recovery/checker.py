@@ -12,6 +12,7 @@ from ...language.recovery import RecoveryGoal
 from ..state import State
 from ..system import System
 from .predicates import Down
+from .scope import UNRESTRICTED, RecoveryScope
 from .search import Point, RecoverySearch, Undecided
 from .system import RecoverySystem
 
@@ -44,8 +45,9 @@ class Stuck:
 class RecoveryChecker:
     """A test of one goal in the states of a system. `applied` counts the states that met the precondition."""
 
-    def __init__(self, system: System, goal: RecoveryGoal) -> None:
+    def __init__(self, system: System, goal: RecoveryGoal, scope: RecoveryScope = UNRESTRICTED) -> None:
         self.goal = goal
+        self.scope = scope
         self.applied = 0
         self.system = system
         self._raised = set(goal.headroom)
@@ -131,7 +133,7 @@ class RecoveryChecker:
     def _search_with(self, headroom: int) -> RecoverySearch:
         if headroom not in self._searches:
             protocol = _raise_bounds(self.system.protocol, sorted(self._raised), headroom)
-            self._searches[headroom] = RecoverySearch(RecoverySystem(protocol, self.goal))
+            self._searches[headroom] = RecoverySearch(RecoverySystem(protocol, self.goal, self.scope.without))
         return self._searches[headroom]
 
 

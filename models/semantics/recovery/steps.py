@@ -25,7 +25,7 @@ class RecoveryStep(NamedTuple):
 
 
 def list_recovery_steps(system: System, goal: RecoveryGoal) -> list[list[RecoveryStep]]:
-    """Return the steps of each process, followed by those of the protocol.
+    """Return the steps of each process, followed by those of the protocol, except those that the system leaves out.
 
     Raises: `ModelError` if the goal has a probe and no action accepts one.
     """
@@ -39,7 +39,7 @@ def list_recovery_steps(system: System, goal: RecoveryGoal) -> list[list[Recover
             place=place_of(goal.method),
             instead="mark the action that accepts a client's request with @from_client",
         )
-    return found
+    return [[each for each in steps if system.takes(each.step.title)] for steps in found]
 
 
 def _process_steps(system: System, ref: Ref[Any]) -> Iterator[Step]:

@@ -79,8 +79,8 @@ class _Interned(dict[T, int], Generic[T]):
 class RecoverySystem:
     """The steps of a protocol that may lead to a goal. `pruned` collects the bounds that removed a step."""
 
-    def __init__(self, protocol: Protocol, goal: RecoveryGoal) -> None:
-        self.system = System(protocol)
+    def __init__(self, protocol: Protocol, goal: RecoveryGoal, without: Iterable[str] = ()) -> None:
+        self.system = System(protocol, without)
         self.goal = goal
         self.predicates = GoalPredicates(self.system, goal)
         self.steps = list_recovery_steps(self.system, goal)
@@ -238,7 +238,9 @@ class RecoverySystem:
         found = (
             None if status is Status.DOWN else self.system.moves.receipt(number, fields, self.messages.value[message])
         )
-        return None if found is None else self._make_move(number, found[1], status)
+        if found is None or not self.system.takes(found[0].title):
+            return None
+        return self._make_move(number, found[1], status)
 
     def _find_ends(self, message: int) -> tuple[int, int]:
         envelope = self.messages.value[message]
