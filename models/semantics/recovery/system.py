@@ -13,6 +13,7 @@ from typing import Any, Generic, NamedTuple, TypeVar
 
 from ...language import Bag, Fifo, Map, ModelError, Protocol, Ref
 from ...language.errors import place_of
+from ...language.fields import StorageClass
 from ...language.recovery import RecoveryGoal
 from ..local_transitions import Effect
 from ..state import Envelope, Locals, State
@@ -37,6 +38,8 @@ class Status(Enum):
     """The part of a local state that exists only during recovery."""
 
     FRESH = auto()
+    RELAYED = auto()
+    """It only sent messages for a request, and gets no other until it has stopped taking them."""
     PROBED = auto()
     """It accepted a request, and gets no other until it has stopped accepting them."""
     SERVED = auto()
@@ -52,6 +55,13 @@ class Local(NamedTuple):
     status: Status
 
 
+class Mail(NamedTuple):
+    """A message. It `carries_request` if it was sent for a request that has not changed any field yet."""
+
+    envelope: Envelope
+    carries_request: bool = False
+
+
 class Move(NamedTuple):
     """A step's effect: the new local state of process `number`, the messages sent and the peers disconnected."""
 
@@ -60,6 +70,11 @@ class Move(NamedTuple):
     sent: Queue = ()
     disconnected: tuple[int, ...] = ()
 
+
+_ACCEPTED = (Status.PROBED, Status.SERVED)
+_BUSY = (Status.PROBED, Status.RELAYED)
+_ACCEPTING = {Status.FRESH: Status.SERVED, Status.RELAYED: Status.PROBED}
+_RELEASED = {Status.PROBED: Status.SERVED, Status.RELAYED: Status.FRESH}
 
 Actions = list[tuple[RecoveryStep, Move | Cut]]
 
@@ -77,7 +92,11 @@ class _Interned(dict[T, int], Generic[T]):
 
 
 class RecoverySystem:
-    """The steps of a protocol that may lead to a goal. `pruned` collects the bounds that removed a step."""
+    """The steps of a protocol that may lead to a goal. `pruned` collects the bounds that removed a step.
+
+    A request counts as accepted once it changes a field that is not a ghost, directly or through the messages that it
+    causes. `has_idle_request` is set when one was enabled and changed none directly.
+    """
 
     def __init__(self, protocol: Protocol, goal: RecoveryGoal, without: Iterable[str] = ()) -> None:
         self.system = System(protocol, without)
@@ -91,7 +110,8 @@ class RecoverySystem:
         copies = network.copies if isinstance(network, Bag) else 1
         self._copies = None if self.is_ordered or copies is None else count(copies, 1)[0]
         self.pruned: set[str] = set()
-        self.locals, self.messages = _Interned[Local](), _Interned[Envelope]()
+        self.has_idle_request = False
+        self.locals, self.messages = _Interned[Local](), _Interned[Mail]()
         self._shared = len(self.system.refs)
         self._initial = [self.system.shape.shapes[ref.cluster].initial for ref in self.system.refs]
         self._ends = cache(self._find_ends)
@@ -118,7 +138,7 @@ class RecoverySystem:
         blank = {self.system.number(ref) for ref in down}
         node = tuple(self._blank(i) if i in blank else n for i, n in enumerate(node))
         held = self.system.carrier.contents(state.network) if self.keeps_messages else ()
-        return node, self.normalise(tuple(self.messages[each] for each in held if each.target not in down))
+        return node, self.normalise(tuple(self.messages[Mail(each)] for each in held if each.target not in down))
 
     def translate(self, point: tuple[Node, Queue], other: RecoverySystem) -> tuple[Node, Queue]:
         """Return a state of a system with less headroom as a state of this one."""
@@ -150,7 +170,7 @@ class RecoverySystem:
 
     def lacks_probe(self, node: Node) -> bool:
         """Return whether the goal needs a new request, and none was accepted."""
-        return self.goal.probe and not any(self._status(local) in (Status.PROBED, Status.SERVED) for local in node)
+        return self.goal.probe and not any(self._status(local) in _ACCEPTED for local in node)
 
     def _evaluate_goal(self, node: Node) -> bool:
         return not self.lacks_probe(node) and self.predicates.is_reached(self.decode(node), self.down(node))
@@ -186,14 +206,27 @@ class RecoverySystem:
         number, fields, status = self.locals.value[local]
         found: Actions = []
         for each in () if status is Status.DOWN else self.steps[number]:
-            if each.is_probe and status is Status.PROBED:
+            if each.is_probe and status in _BUSY:
                 continue
             effect = self.system.moves.execute(each.step, number, fields)
             if each.is_retransmission and isinstance(effect, Effect) and effect.fields != fields:
                 raise self._make_retransmission_error(each.step, number)
-            if effect is not None:
+            if effect is None:
+                continue
+            if not (each.is_probe and isinstance(effect, Effect)) or self._changes(number, fields, effect):
                 found.append((each, self._make_move(number, effect, Status.PROBED if each.is_probe else status)))
+                continue
+            self.has_idle_request = True
+            if effect.sent:
+                relayed = Status.PROBED if status in _ACCEPTED else Status.RELAYED
+                found.append((each, self._make_move(number, effect, relayed, relays=True)))
         return found
+
+    def _changes(self, number: int, fields: Locals, effect: Effect) -> bool:
+        """Return whether a step of a process changes a field that is not a ghost."""
+        shape = self.system.shape.shapes[self.system.refs[number].cluster]
+        changed = (each.name for each, old, new in zip(shape.fields, fields, effect.fields, strict=True) if old != new)
+        return any(shape.cls._declared[name].keeping is not StorageClass.GHOST for name in changed)
 
     def _make_retransmission_error(self, step: Step, number: int) -> ModelError:
         method = getattr(self.system.shape.classes[self.system.refs[number].cluster], step.name)
@@ -205,26 +238,35 @@ class RecoverySystem:
             instead="declare it with @action",
         )
 
-    def _make_move(self, number: int, effect: Effect | Cut | StepFailed, status: Status) -> Move | Cut:
+    def _make_move(
+        self, number: int, effect: Effect | Cut | StepFailed, status: Status, *, relays: bool = False
+    ) -> Move | Cut:
         if not isinstance(effect, Effect):
             return effect if isinstance(effect, Cut) else Cut(FAILED_STEP)
-        if status is Status.PROBED and not self._accepts_requests(number, effect.fields):
-            status = Status.SERVED
-        sent = tuple([self.messages[envelope] for envelope in effect.sent])
+        if status in _BUSY and not self._takes_requests(number, effect.fields):
+            status = _RELEASED[status]
+        sent = tuple([self.messages[Mail(envelope, relays)] for envelope in effect.sent])
         local = self.locals[Local(number, effect.fields, status)]
         return Move(number, local, sent, tuple(map(self.system.number, effect.cut)))
 
-    def _accepts_requests(self, number: int, fields: Locals) -> bool:
-        probes = (each.step for each in self.steps[number] if each.is_probe)
-        return any(self.system.moves.execute(step, number, fields) is not None for step in probes)
+    def _takes_requests(self, number: int, fields: Locals) -> bool:
+        effects = (self.system.moves.execute(each.step, number, fields) for each in self.steps[number] if each.is_probe)
+        return any(
+            each.sent or self._changes(number, fields, each) if isinstance(each, Effect) else each is not None
+            for each in effects
+        )
 
     def _protocol_actions(self, node: Node) -> Actions:
         found: Actions = []
         for each in self.steps[self._shared]:
             tried = self.system.run_protocol_step(self.decode(node), each.step)
             if isinstance(tried, Outcome):
-                status = Status.SERVED if each.is_probe else self._status(node[-1])
-                found.append((each, Move(self._shared, self._intern_shared(tried.state.shared, status))))
+                local = self._intern_shared(tried.state.shared, self._status(node[-1]))
+                if each.is_probe and local == node[-1]:
+                    self.has_idle_request = True
+                elif each.is_probe:
+                    local = self._intern_shared(tried.state.shared, Status.SERVED)
+                found.append((each, Move(self._shared, local)))
             elif tried is not None:
                 found.append((each, tried if isinstance(tried, Cut) else Cut(FAILED_STEP)))
         return found
@@ -235,15 +277,16 @@ class RecoverySystem:
 
     def _run_handler(self, local: int, message: int) -> Move | Cut | None:
         number, fields, status = self.locals.value[local]
-        found = (
-            None if status is Status.DOWN else self.system.moves.receipt(number, fields, self.messages.value[message])
-        )
+        envelope, relays = self.messages.value[message]
+        found = None if status is Status.DOWN else self.system.moves.receipt(number, fields, envelope)
         if found is None or not self.system.takes(found[0].title):
             return None
-        return self._make_move(number, found[1], status)
+        if relays and isinstance(found[1], Effect) and self._changes(number, fields, found[1]):
+            status, relays = _ACCEPTING.get(status, status), False
+        return self._make_move(number, found[1], status, relays=relays)
 
     def _find_ends(self, message: int) -> tuple[int, int]:
-        envelope = self.messages.value[message]
+        envelope = self.messages.value[message].envelope
         return self.system.number(envelope.source), self.system.number(envelope.target)
 
     def apply(self, node: Node, queue: Queue, move: Move) -> tuple[Node, Queue]:
@@ -265,7 +308,7 @@ class RecoverySystem:
                     continue
                 blocked.add(self._ends(message))
             if move := self.receipt(node, message):
-                stays = repeats and self.system.stays(self.messages.value[message])
+                stays = repeats and self.system.stays(self.messages.value[message].envelope)
                 yield self.apply(node, queue if stays else queue[:at] + queue[at + 1 :], move)
 
     def normalise(self, queue: Queue) -> Queue:
