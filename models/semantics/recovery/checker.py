@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from itertools import combinations, islice
 
 from ...language import ModelError, Protocol
+from ...language.parameters import Derived, parameter_type
 from ...language.recovery import RecoveryGoal
 from ..state import State
 from ..system import System
@@ -124,7 +125,8 @@ class RecoveryChecker:
 
     def _raise_also(self, bounds: Collection[str]) -> bool:
         """Add integer parameters to those that are raised, and return whether any was new."""
-        new = {name for name in bounds if type(self.system.protocol._defaults.get(name)) is int} - self._raised
+        defaults = self.system.protocol._defaults
+        new = {name for name in bounds if parameter_type(defaults.get(name)) is int} - self._raised
         if new:
             self._raised |= new
             self._earlier_work, self._searches = self.work, {}
@@ -145,8 +147,14 @@ def _is_closed(search: RecoverySearch, point: Point) -> bool:
 
 
 def _raise_bounds(protocol: Protocol, names: list[str], headroom: int) -> Protocol:
-    """Raise the bounds together or, if a parameter constraint forbids that, as many of them as it allows."""
-    raised = {name: protocol.parameters[name] + headroom for name in names}
+    """Raise the bounds by at least `headroom`. Derived ones come last, since their rule may raise them further."""
+    wanted = {name: protocol.parameters[name] + headroom for name in names}
+    plain = _set_all(protocol, {n: wanted[n] for n in names if not isinstance(protocol._defaults[n], Derived)})
+    return _set_all(plain, {name: value for name, value in wanted.items() if plain.parameters[name] < value})
+
+
+def _set_all(protocol: Protocol, raised: dict[str, int]) -> Protocol:
+    """Set the bounds together or, if a parameter constraint forbids that, as many of them as it allows."""
     with suppress(ModelError):
         return protocol.with_parameters(**raised)
     for name, value in raised.items():
