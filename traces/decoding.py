@@ -37,6 +37,8 @@ def _restore_truth_values(trace: Trace) -> Trace:
         current = explained(trace).why
     except (ModelError, PropertyFailed):  # The model no longer has the property, or it now fails.
         return trace
+    if trace.kind == "stuck" and current:  # its first reason states a certainty that needs an analysis of the model
+        current = (trace.why[0], *current[1:])
     if [(r.expression, r.bindings) for r in current] != [(r.expression, r.bindings) for r in trace.why]:
         return trace
     return replace(trace, why=tuple(replace(old, value=new.value) for old, new in zip(trace.why, current, strict=True)))

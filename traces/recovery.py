@@ -45,9 +45,15 @@ def _summarise(stuck: Stuck) -> Reason:
     conditions += [] if stuck.system.keeps_messages else ["the messages in flight are lost"]
     provided = f" if {' and '.join(conditions)}" if conditions else ""
     provided += f", without {' and '.join(stuck.system.system.without)}" if stuck.system.system.without else ""
-    raised = f"{', '.join(stuck.bounds) or 'the bounds'} raised by {stuck.headroom}"
-    certainty = "certain: no bound limited the search" if stuck.certain else f"suspected: none with {raised}"
-    return Reason(f"no recovery is possible after the last step{provided} ({certainty})", "", 0)
+    return Reason(f"no recovery is possible after the last step{provided} ({_describe_certainty(stuck)})", "", 0)
+
+
+def _describe_certainty(stuck: Stuck) -> str:
+    if stuck.certain:
+        return "certain: no bound limited the search"
+    doubts = [f"none with {', '.join(stuck.bounds)} raised by {stuck.headroom}"] if stuck.bounds else []
+    doubts += [f"{', '.join(stuck.doubts)} may have limited the search"] if stuck.doubts else []
+    return f"suspected: {'; '.join(doubts) or 'a bound may have limited the search'}"
 
 
 def _describe_dead_end(stuck: Stuck) -> Reason:

@@ -12,7 +12,7 @@ from ..models.language.recovery import recovery_goals
 from ..models.language.temporal import temporal_declarations
 from ..models.semantics import Cut, PropertyFailed, State, StepFailed, System
 from ..models.semantics.properties import properties
-from ..models.semantics.recovery import RecoveryScope, Undecided
+from ..models.semantics.recovery import RecoveryBounds, RecoveryScope, Undecided
 from .disabled import describe_step_failure, explain_disabled
 from .errors import Json, TraceError
 from .export.text import format_reason_lines
@@ -158,11 +158,12 @@ def _format_step_count(number: int) -> str:
     return f"{number} step" + "s" * (number != 1)
 
 
-def replay(source: Source, system: System) -> Replayed:
+def replay(source: Source, system: System, bounds: RecoveryBounds | None = None) -> Replayed:
     """Replay the recorded steps on `system` and report whether the violation still occurs.
 
     Actions and processes are matched by name and messages by content, so states, fields and parameters may differ. Only
     an assumed first state is used as recorded; it must be valid for the model and satisfy the assumed properties.
+    `bounds` says which bounds to raise before a state counts as stuck; `quorate.checker.replay` supplies it.
 
     Raises: `TraceError`, `OSError`, or `ModelError` if the model itself fails.
     """
@@ -171,7 +172,7 @@ def replay(source: Source, system: System) -> Replayed:
     if lacking:
         return stale(recording, lacking)
     try:
-        return _Replayer(recording, system).run()
+        return _Replayer(recording, system, bounds).run()
     except TraceError as error:
         raise error.inside(recording.file) from error
 
@@ -201,11 +202,11 @@ def _describe_missing_property(recording: Recording, system: System) -> str:
 
 
 class _Replayer:
-    def __init__(self, recording: Recording, system: System) -> None:
+    def __init__(self, recording: Recording, system: System, bounds: RecoveryBounds | None) -> None:
         header = recording.header
         self._recording = recording
         self._system = system
-        self._expected = ExpectedViolation(system, header.kind, header.violated, RecoveryScope(header.without))
+        self._expected = ExpectedViolation(system, header.kind, header.violated, RecoveryScope(header.without, bounds))
         self._assumption = InductionHypothesis(system, header.assumes or ())
         self._moments: list[Moment] = []
         self._state: State | None = None

@@ -18,6 +18,7 @@ from ..strategies.auto_bounds.driver import search_with_automatic_bounds
 from ..strategies.exhaustive import explore
 from ..strategies.problem import CompiledProblem, build_problem, compile_problem
 from ..strategies.query import SearchQuery
+from ..strategies.recovery.bounds import recovery_bounds
 from ..strategies.recovery.search import StuckSearch, describe_stuck
 from ..strategies.shrinking import shrink_result
 from ..strategies.simulation import run_simulation
@@ -68,7 +69,7 @@ def _check_goal(
     compiled = build_problem(
         program, protocol, (), symmetry=symmetry, without=request.without, begin=begin, temporal=True
     )
-    scope = RecoveryScope(compiled.problem.system.without)
+    scope = RecoveryScope(compiled.problem.system.without, recovery_bounds(program, protocol))
     search = StuckSearch(protocol, goal, scope, plan_budget(protocol, program, request, seconds), options)
     result = search.run(partial(_explore, planned.main, compiled))
     if result.violations and result.recovery:

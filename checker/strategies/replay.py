@@ -15,6 +15,7 @@ from ...traces.similarity import describe_missing_name
 from ..frontend import compile_model
 from ..ir.roles import ParameterRole, classify_parameters
 from ..loading.trace_matching import with_recorded_proofs
+from .recovery.bounds import recovery_bounds
 
 NO_PARAMETERS: Mapping[str, object] = MappingProxyType({})
 
@@ -49,8 +50,10 @@ def replay(trace: Source, model: type[Protocol], parameters: Mapping[str, object
 
 def _replay_raising_bounds(recording: Recording, protocol: Protocol, given: Container[str]) -> Replayed:
     """Replay a trace, raising bounds that prune its steps: a change that merely sends more messages is not a fix."""
-    known, raised = classify_parameters(compile_model(protocol)), {}
-    replayed = follow(recording, System(protocol))
+    program = compile_model(protocol)
+    known, raised = classify_parameters(program), {}
+    bounds = recovery_bounds(program, protocol) if recording.header.kind == "stuck" else None
+    replayed = follow(recording, System(protocol), bounds)
     for _ in range(MAX_BOUND_INCREASES):
         bound = replayed.cut_by
         if bound in given or known.get(bound) not in (ParameterRole.CAPACITY, ParameterRole.BOUND):
@@ -60,5 +63,5 @@ def _replay_raising_bounds(recording: Recording, protocol: Protocol, given: Cont
             protocol = protocol.with_parameters(**{bound: raised[bound]})
         except ModelError:
             break
-        replayed = replace(follow(recording, System(protocol)), raised=dict(raised))
+        replayed = replace(follow(recording, System(protocol), bounds), raised=dict(raised))
     return replayed

@@ -48,8 +48,10 @@ def refind(trace: Source, model: type[Protocol], parameters: Mapping[str, object
     renamed = _rename_parameters(recording, names)
     system = System(_instantiate(renamed, model, parameters))
     found = retrace(renamed, system) or _search_similar_length(renamed, system)
-    if found is None or replay(write(found), model, parameters).outcome is not Replay.REPRODUCED:
+    again = None if found is None else replay(write(found), model, parameters)
+    if found is None or again is None or again.trace is None or again.outcome is not Replay.REPRODUCED:
         return Refound(replayed)
+    found = replace(found, recovery=again.trace.recovery)
     return Refound(replayed, verify_and_explain(found), {**names, **_match_step_names(renamed, found)})
 
 

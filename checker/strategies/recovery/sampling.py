@@ -33,6 +33,8 @@ class Sample(NamedTuple):
     undecided: int = 0
     is_short: bool = False
     stop: Stop = COMPLETED
+    needed: frozenset[str] = frozenset()
+    """The silent bounds without whose increase some state did not recover."""
 
 
 class Sampler:
@@ -59,7 +61,8 @@ class Sampler:
         if self._detector.failure is not None:
             raise ModelFailed(self._found, self._detector.failure.cause, self._name)
         states = sum(each.applied for each in self._checkers)
-        return Sample(self._found, states, len(self._detector.undecided), self._is_short, stop)
+        needed = frozenset(name for each in self._checkers for name in each.needed)
+        return Sample(self._found, states, len(self._detector.undecided), self._is_short, stop, needed)
 
     def _sample(self) -> None:
         work = idle = 0

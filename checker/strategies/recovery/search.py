@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from ....models.language import Protocol
@@ -128,7 +128,6 @@ class StuckSearch:
     def _conclude(self, result: Result, sample: Sample) -> Result:
         name, parameters, stop = self._goal.name, result.parameters, sample.stop
         undecided = len(self._detector.undecided) + sample.undecided
-        is_short = sample.is_short or (self._is_spent and self._given.work < EXHAUSTIVE_WORK)
         is_exhaustive = result.exhaustive and not undecided
         report = RecoveryResult(name, parameters, self._given.applied, is_exhaustive, sample.states, undecided)
         violations: tuple[Violation, ...] = ()
@@ -158,9 +157,20 @@ class StuckSearch:
             interrupted=stop.reason is StopReason.INTERRUPTED,
             stop_reason=stop.reason,
             elapsed_seconds=time.monotonic() - self._started,
-            warnings=(_SHORT_WARNING,) if is_short and verdict is Verdict.HOLDS else (),
+            warnings=tuple(self._list_caveats(sample)) if verdict is Verdict.HOLDS else (),
             recovery=(report,),
         )
+
+    def _list_caveats(self, sample: Sample) -> Iterator[str]:
+        """Yield the warnings for a pass."""
+        name = self._goal.name
+        if sample.is_short or (self._is_spent and self._given.work < EXHAUSTIVE_WORK):
+            yield _SHORT_WARNING
+        if needed := tuple(sorted(self._given.needed | sample.needed)):
+            yield (
+                f"some states reached {name} only with a higher {' or '.join(needed)}; if the protocol itself has that "
+                f"limit they are stuck, and if only the search does, declare headroom={needed!r} in @recovery_goal"
+            )
 
 
 def describe_stuck(result: Result) -> Result:

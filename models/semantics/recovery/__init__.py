@@ -1,7 +1,7 @@
 """Recoverability: whether a goal is still reachable from a state once faults stop."""
 
 from .checker import RecoveryChecker, Stuck
-from .scope import UNRESTRICTED, RecoveryScope
+from .scope import UNRESTRICTED, RecoveryBounds, RecoveryScope
 from .search import Undecided
 
-__all__ = ["UNRESTRICTED", "RecoveryChecker", "RecoveryScope", "Stuck", "Undecided"]
+__all__ = ["UNRESTRICTED", "RecoveryBounds", "RecoveryChecker", "RecoveryScope", "Stuck", "Undecided"]

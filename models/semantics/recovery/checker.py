@@ -10,6 +10,7 @@ from itertools import combinations, islice
 from ...language import ModelError, Protocol
 from ...language.parameters import Derived, parameter_type
 from ...language.recovery import RecoveryGoal
+from ..properties import PropertyFailed
 from ..state import State
 from ..system import System
 from .predicates import Down
@@ -32,19 +33,26 @@ class Stuck:
     """Evidence that a goal is unreachable from a state while the processes in `down` stay down.
 
     It is `certain` if the state leads to a closed set of states that no bound limits. Otherwise, raising `bounds` by
-    `headroom` did not help. `dead_end` is a state of `system` at which recovery stalls.
+    `headroom` did not help, and `doubts` names the other limits that were not ruled out. `dead_end` is a state of
+    `system` at which recovery stalls.
     """
 
     down: Down
     certain: bool
     headroom: int
     bounds: tuple[str, ...]
+    doubts: tuple[str, ...]
     system: RecoverySystem = field(compare=False, repr=False)
     dead_end: Point = field(compare=False, repr=False)
 
 
 class RecoveryChecker:
-    """A test of one goal in the states of a system. `applied` counts the states that met the precondition."""
+    """A test of one goal in the states of a system. `applied` counts the states that met the precondition.
+
+    The goal's `headroom` and the bounds that prune a step are raised in every search. Silent bounds are raised only for
+    a state that does not recover otherwise, since a larger instance is slower and can behave differently. `needed`
+    collects those with which such a state did recover.
+    """
 
     def __init__(self, system: System, goal: RecoveryGoal, scope: RecoveryScope = UNRESTRICTED) -> None:
         self.goal = goal
@@ -52,7 +60,8 @@ class RecoveryChecker:
         self.applied = 0
         self.system = system
         self._raised = set(goal.headroom)
-        self._searches: dict[int, RecoverySearch] = {}
+        self.needed: set[str] = set()
+        self._searches: dict[tuple[int, frozenset[str]], RecoverySearch] = {}
         self._earlier_work = 0
         self._known: dict[tuple[object, ...], Stuck | None] = {}
 
@@ -69,6 +78,8 @@ class RecoveryChecker:
             starts = near.system.starts(state, self._choices_of_down(state))
             self.applied += bool(starts)
             suspects = [down for down, start in starts.items() if not near.finds_goal_quickly(start)]
+            if self.needed:  # the usual reason for a suspect by now, and cheaper than a complete search
+                suspects = [down for down in suspects if not self._recovers_with(self.needed, state, down, 0)]
             self._known[key] = self._examine(state, suspects)
         return self._known[key]
 
@@ -103,15 +114,59 @@ class RecoveryChecker:
                 if search.can_recover(start, budget):
                     return None
             except Undecided:
-                if not self._raise_also(search.system.pruned):
-                    raise
-                return self._confirm(state, down, budget)
+                if self._raise_also(search.system.pruned):
+                    return self._confirm(state, down, budget)
+                if self._recovers_with(self._silent_bounds(near), state, down, 0):
+                    return None
+                raise
             if self._raise_also(search.system.pruned):
                 return self._confirm(state, down, budget)
-        bounds = tuple(sorted(far.system.pruned)) or tuple(sorted(self._raised))
+        silent, raised = self._silent_bounds(near), set(self._raised)
+        recovers = self._recovers_with(silent, state, down, BUDGETS[0])
+        if recovers:
+            return None
+        if raised != self._raised:
+            return self._confirm(state, down, budget)
+        pruned = set(far.system.pruned)
         trap = self._find_trap(near, far, near_start)
-        dead_end = near.dead_end(trap or near_start)
-        return Stuck(down, trap is not None, 2 * HEADROOM, () if trap else bounds, near.system, dead_end)
+        known = self.scope.bounds
+        limits = (set() if trap else pruned or raised) | silent | (known.silent | known.constants if known else set())
+        widest = self._search_with(2 * HEADROOM, silent if recovers is False else ()).system.system.protocol.parameters
+        given = self.system.protocol.parameters
+        tried = {name for name in limits if name in given and widest[name] >= given[name] + 2 * HEADROOM}
+        is_certain = trap is not None and known is not None and not limits
+        names = tuple(sorted(tried)), tuple(sorted(limits - tried))
+        return Stuck(down, is_certain, 2 * HEADROOM, *names, near.system, near.dead_end(trap or near_start))
+
+    def _silent_bounds(self, search: RecoverySearch) -> frozenset[str]:
+        """Return the bounds that are not raised yet, and may have limited a search without pruning a step."""
+        known = self.scope.bounds
+        if known is None:
+            return frozenset()
+        # a request may have no effect only because every value is stored already
+        return (known.silent | known.symbols if search.system.has_idle_request else known.silent) - self._raised
+
+    def _recovers_with(self, silent: Collection[str], state: State, down: Down, budget: int) -> bool | None:
+        """Return whether a state recovers with these bounds raised too, or None if the budget does not decide that."""
+        if not silent:
+            return False
+        answer: bool | None = False
+        for headroom in (HEADROOM, 2 * HEADROOM):
+            try:
+                search = self._search_with(headroom, silent)
+                start = search.system.start(state, down)
+                if start is None:
+                    answer = None
+                elif search.finds_goal_quickly(start) or (
+                    budget and answer is False and search.can_recover(start, budget)
+                ):
+                    self.needed.update(silent)
+                    return True
+                elif budget and self._raise_also(search.system.pruned):
+                    return None
+            except (Undecided, ModelError, PropertyFailed):  # the model need not support the larger instance
+                answer = None
+        return answer
 
     def _find_trap(self, near: RecoverySearch, far: RecoverySearch, start: Point) -> Point | None:
         """Return a state at or after `start` whose search hits no bound and does not grow with the headroom."""
@@ -125,18 +180,20 @@ class RecoveryChecker:
 
     def _raise_also(self, bounds: Collection[str]) -> bool:
         """Add integer parameters to those that are raised, and return whether any was new."""
-        defaults = self.system.protocol._defaults
-        new = {name for name in bounds if parameter_type(defaults.get(name)) is int} - self._raised
+        defaults, behind = self.system.protocol._defaults, self.scope.bounds.behind if self.scope.bounds else ()
+        names = {*bounds, *(other for name, other in behind if name in bounds)}
+        new = {name for name in names if parameter_type(defaults.get(name)) is int} - self._raised
         if new:
             self._raised |= new
             self._earlier_work, self._searches = self.work, {}
         return bool(new)
 
-    def _search_with(self, headroom: int) -> RecoverySearch:
-        if headroom not in self._searches:
-            protocol = _raise_bounds(self.system.protocol, sorted(self._raised), headroom)
-            self._searches[headroom] = RecoverySearch(RecoverySystem(protocol, self.goal, self.scope.without))
-        return self._searches[headroom]
+    def _search_with(self, headroom: int, silent: Collection[str] = ()) -> RecoverySearch:
+        key = headroom, frozenset(silent)
+        if key not in self._searches:
+            protocol = _raise_bounds(self.system.protocol, sorted(self._raised.union(silent)), headroom)
+            self._searches[key] = RecoverySearch(RecoverySystem(protocol, self.goal, self.scope.without))
+        return self._searches[key]
 
 
 def _is_closed(search: RecoverySearch, point: Point) -> bool:

@@ -1,0 +1,23 @@
+"""The facts about a model's bounds that the recovery check needs."""
+
+from __future__ import annotations
+
+from ....models.language import Protocol
+from ....models.semantics.recovery import RecoveryBounds
+from ...ir import Program
+from ...ir.roles import ParameterRole
+from ..bounds import Bounds
+
+
+def recovery_bounds(program: Program, protocol: Protocol) -> RecoveryBounds:
+    """Return the parameters that can hinder recovery, which runs no history method."""
+    bounds = Bounds.of(program, protocol)
+    uses, clusters = bounds.uses, {each.name for each in program.clusters}
+    limiting = uses.limiting_steps({each.subject for each in uses.all} - set(program.histories)) - clusters
+    symbols = frozenset(name for name in bounds.order if bounds.roles[name] is ParameterRole.SYMBOLS)
+    raisable = set(bounds.order) - set(bounds.clusters) - symbols
+    constants = limiting.intersection(bounds.roles) - set(bounds.order) - set(bounds.followers)
+    behind = frozenset(
+        (each.counted_as, each.parameter) for each in uses.all if each.counted_as and each.parameter in raisable
+    )
+    return RecoveryBounds(limiting & raisable, constants, symbols, behind)
