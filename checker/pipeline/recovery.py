@@ -10,6 +10,7 @@ from ...models.language.recovery import RecoveryGoal, recovery_goals
 from ..core import Parameters, Result, Verdict
 from ..ir import Program
 from ..ir.roles import ParameterRole
+from ..strategies.auto_bounds.minimum import is_small
 from ..strategies.bounds import Bounds
 from ..strategies.recovery.search import RecoveryBudget
 from .budget import RECOVERY_SHARE, enumeration_seconds, goal_seconds
@@ -94,6 +95,9 @@ def _widen(protocol: Protocol, program: Program, *, is_long: bool) -> Iterator[P
     for by in (1, 2) if is_long else (1,):
         wide = bounds.update(bounds.widen(by), symbols)
         yield from (bounds.resize(wide, bounds.resizable, 2), wide)
+    if is_small(program):  # its safety search gets far above the initial bounds
+        ranges = [name for name in bounds.order if not bounds.is_size(name)]
+        yield from (bounds.extend(ranges, by) for by in (2, 4) if ranges)
 
 
 def continues_with_recovery(result: Result, request: CheckRequest) -> bool:

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from contextlib import suppress
 from itertools import cycle, islice
 from random import Random
 from typing import NamedTuple
 
-from ....models.language import Protocol
+from ....models.language import ModelError, Protocol
 from ....models.language.recovery import RecoveryGoal
 from ....models.semantics import Outcome, System
 from ....models.semantics.recovery import RecoveryChecker, RecoveryScope
@@ -49,7 +50,10 @@ class Sampler:
         limits: Limits,
         seed: int,
     ) -> None:
-        self._checkers = [RecoveryChecker(System(each, scope.without), goal, scope) for each in wider]
+        self._checkers: list[RecoveryChecker] = []
+        for each in wider:
+            with suppress(ModelError):  # an argument may have too many values at these bounds
+                self._checkers.append(RecoveryChecker(System(each, scope.without), goal, scope))
         self._name, self._effort, self._limits, self._random = goal.name, effort, limits, Random(seed)
         self._detector = StuckDetector()
         self._found: Trace | None = None

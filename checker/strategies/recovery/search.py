@@ -10,6 +10,7 @@ from dataclasses import dataclass, replace
 from ....models.language import Protocol
 from ....models.language.recovery import RecoveryGoal
 from ....models.semantics import State, System
+from ....models.semantics.lineage import is_bundled_class
 from ....models.semantics.recovery import RecoveryChecker, RecoveryScope
 from ....traces.recovery import recovery_checker
 from ...core import (
@@ -166,11 +167,21 @@ class StuckSearch:
         name = self._goal.name
         if sample.is_short or (self._is_spent and self._given.work < EXHAUSTIVE_WORK):
             yield _SHORT_WARNING
+        elif self._is_spent and not _is_bundled_goal(type(self._given.system.protocol), name):
+            yield (
+                f"{name} was checked in only the first {self._given.applied:,} states within the initial bounds; "
+                "to check all, add --exactly --symmetry --recovery, give a longer --time, or lower the bounds"
+            )
         if needed := tuple(sorted(self._given.needed | sample.needed)):
             yield (
                 f"some states reached {name} only with a higher {' or '.join(needed)}; if the protocol itself has that "
                 f"limit they are stuck, and if only the search does, declare headroom={needed!r} in @recovery_goal"
             )
+
+
+def _is_bundled_goal(model: type[Protocol], name: str) -> bool:
+    """Return whether the goal comes from a bundled protocol, whose bounds a user did not choose and need not lower."""
+    return any(is_bundled_class(base) and name in vars(base) for base in model.__mro__)
 
 
 def describe_stuck(result: Result) -> Result:
