@@ -13,7 +13,8 @@ from ...models.language.hints import type_hints
 from ...models.language.proofs import premises_of
 from ...models.language.temporal import temporal_predicates
 from ...models.semantics.properties import interface
-from ...models.semantics.shape import methods_with_role
+from ...models.semantics.retransmissions import takes_retransmissions
+from ...models.semantics.shape import action_names, methods_with_role
 from .. import ir
 from ..ir.verify import verify
 from .blame import blame_overrides
@@ -120,6 +121,7 @@ class ProgramBuilder:
 
     def __init__(self, compiler: FunctionCompiler) -> None:
         self.compiler = compiler
+        self.retransmits = takes_retransmissions(compiler.symbols.protocol)
         self.symbols: SymbolTable = compiler.symbols
         self.sources = compiler.sources
         self.owner = ir.ProtocolT(self.symbols.protocol)
@@ -220,9 +222,8 @@ class ProgramBuilder:
         )
 
     def _methods(self, cls: type, mark: MethodRole, owner: ir.Type) -> tuple[str, ...]:
-        lowered = [
-            self._method(cls, name, owner, mark in _NONDETERMINISTIC_STEPS) for name in methods_with_role(cls, mark)
-        ]
+        names = action_names(cls, self.retransmits) if mark is MethodRole.ACTION else methods_with_role(cls, mark)
+        lowered = [self._method(cls, name, owner, mark in _NONDETERMINISTIC_STEPS) for name in names]
         return tuple(function.name for function in lowered if function is not None)
 
     def _method(self, cls: type, name: str, owner: ir.Type, chooses: bool = False) -> ir.Function | None:

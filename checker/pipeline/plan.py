@@ -7,9 +7,13 @@ from pathlib import Path
 
 from ...models.language import Fifo, ModelError, Protocol
 from ...models.language.never import NEVER_PREFIX
+from ...models.language.protocol import substituted_processes
+from ...models.semantics.retransmissions import takes_retransmissions, with_retransmissions
+from ...traces import open_recording
 from ..core import Limits, Result, Scale
 from ..frontend import compile_model
 from ..ir.roles import network_bound_names
+from ..loading.trace_matching import takes_a_retransmission
 from ..strategies.exhaustive import Engine
 from ..strategies.problem import add_never_property, has_safety_properties
 from ..strategies.unbounded_network import has_messages
@@ -56,6 +60,7 @@ def plan(protocol: Protocol, request: CheckRequest) -> Plan:
     """Decide how to answer a request. Raises: `ModelError` for conflicting options or an invalid model."""
     validate(request)
     protocol, properties = add_never_property(protocol, select_unwaived(protocol, request), request.never)
+    protocol = with_retransmissions(protocol) if _adds_retransmissions(protocol, request) else protocol
     bounds, network = choose_bounds(request), choose_network(protocol, request)
     main = SearchPlan(
         bounds=bounds,
@@ -185,6 +190,16 @@ def hard_limits(request: CheckRequest) -> Limits:
     if request.walks or choose_bounds(request) is BoundsMode.FIXED:
         return _limits(request)
     return replace(_limits(request), seconds=watchdog_seconds(request))
+
+
+def _adds_retransmissions(protocol: Protocol, request: CheckRequest) -> bool:
+    """Return whether a bundled protocol takes the retransmissions that it omits at fixed bounds."""
+    model = type(protocol)
+    if takes_retransmissions(model) or substituted_processes(model):  # a mutant's counterexample needs none
+        return False
+    if choose_bounds(request) is BoundsMode.AUTOMATIC:
+        return True
+    return request.begin is not None and takes_a_retransmission(open_recording(request.begin), model)
 
 
 def _limits(request: CheckRequest) -> Limits:

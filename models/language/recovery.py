@@ -9,12 +9,13 @@ from enum import Enum
 from types import CodeType, FunctionType
 from typing import Any
 
-from .decorators import F
+from .decorators import F, method_role
 from .errors import ModelError, place_of
 from .values import Ref
 
 _GOAL = "__quorate_goal__"
 _ROLE = "__quorate_recovery_role__"
+_RETRANSMITS = "__quorate_retransmits__"
 
 TimerRule = Callable[[Any, Any, frozenset[Ref[Any]]], bool]
 """A predicate over the protocol, a process, and the processes that have an enabled action which sends to it."""
@@ -93,16 +94,23 @@ def operator_action(method: F) -> F:
 def retransmission(method: F) -> F:
     """Declare a process method that sends an earlier message again. Use it in place of `@action`.
 
-    It is a step only during recovery, and must not change a field. A safety search covers repeated messages as
-    duplicates, so this adds no states to it.
+    It is an action in every check and proof, so whatever it sends is checked. It must not change a field. Unlike
+    `@action`, it leaves the state space finite on a network without bounds, and `cost` does not count it.
     """
     vars(method)[_ROLE] = RecoveryRole.RETRANSMISSION
+    vars(method)[_RETRANSMITS] = True  # an outer @timer replaces the role
     return method
 
 
 def recovery_roles(cls: type) -> dict[str, RecoveryRole]:
     """Return the declared or inherited role of each marked method."""
     return _find_marks(cls, _ROLE)
+
+
+def retransmissions_of(cls: type) -> tuple[str, ...]:
+    """Return the methods that only `@retransmission` makes a step. An override inherits this."""
+    marked = _find_marks(cls, _RETRANSMITS)
+    return tuple(name for name in marked if not any(method_role(vars(base).get(name)) for base in cls.__mro__))
 
 
 def recovery_goals(cls: type) -> tuple[RecoveryGoal, ...]:
@@ -123,8 +131,7 @@ def _bind_goals(cls: type) -> Iterator[RecoveryGoal]:
 
 def recovery_functions(classes: Sequence[type]) -> list[FunctionType]:
     """Return the goals and retransmissions of a protocol and its processes, and the functions that they may call."""
-    roles = ((cls, name, role) for cls in classes for name, role in recovery_roles(cls).items())
-    resends = [getattr(cls, name) for cls, name, role in roles if role is RecoveryRole.RETRANSMISSION]
+    resends = [getattr(cls, name) for cls in classes for name in retransmissions_of(cls)]
     return _with_callees(
         [*resends, *(part for cls in classes for goal in _bind_goals(cls) for part in goal.parts)], classes
     )

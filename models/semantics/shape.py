@@ -18,10 +18,12 @@ from ..language.hints import type_hints
 from ..language.loop_limit import limit_loops
 from ..language.protocol import cluster_classes
 from ..language.records import MESSAGES, union_order
+from ..language.recovery import retransmissions_of
 from .cardinality import require_enumerable
 from .domains import NamedDomain, OutOfDomainError, RecordDomain, TupleDomain
 from .mutable import Converter, MessageConverter, freezing
 from .resolve import Resolver
+from .retransmissions import takes_retransmissions
 from .state import freeze_value
 
 
@@ -59,16 +61,14 @@ class ProcessShape:
     `restart` names its recovery method, if any.
     """
 
-    def __init__(self, cls: type[Process], resolver: Resolver) -> None:
+    def __init__(self, cls: type[Process], resolver: Resolver, retransmits: bool = True) -> None:
         self.cls = cls
         self.fields = fields_of(cls, cls._declared, resolver)
         self.initial = initial_of(cls, cls._declared, self.fields)
         keeping = [cls._declared[f.name].keeping for f in self.fields]
         self._volatile = tuple(each is StorageClass.VOLATILE for each in keeping)
         self._not_ghosts = tuple(each is not StorageClass.GHOST for each in keeping)
-        self.actions = tuple(
-            MethodShape(n, parameters_of(cls, n, resolver)) for n in methods_with_role(cls, MethodRole.ACTION)
-        )
+        self.actions = tuple(MethodShape(n, parameters_of(cls, n, resolver)) for n in action_names(cls, retransmits))
         self.handlers = {
             each.message.cls: each
             for n in methods_with_role(cls, MethodRole.RECEIVE)
@@ -104,11 +104,14 @@ class Shape:
         self.refs = tuple(Ref[Any](c, i) for c in self.classes for i in range(protocol.parameters[c]))
         self._members: dict[type[Process], tuple[Ref[Any], ...]] = {}
         self.resolver = Resolver(protocol.parameters, self.members)
-        self.shapes = {name: ProcessShape(process, self.resolver) for name, process in self.classes.items()}
+        retransmits = takes_retransmissions(cls)
+        self.shapes = {
+            name: ProcessShape(process, self.resolver, retransmits) for name, process in self.classes.items()
+        }
         self.fields = fields_of(cls, cls._declared, self.resolver)
         self.initial = initial_of(cls, cls._declared, self.fields)
         self.actions = tuple(
-            MethodShape(n, parameters_of(cls, n, self.resolver)) for n in methods_with_role(cls, MethodRole.ACTION)
+            MethodShape(n, parameters_of(cls, n, self.resolver)) for n in action_names(cls, retransmits)
         )
         self.initials = tuple(
             MethodShape(n, parameters_of(cls, n, self.resolver)) for n in methods_with_role(cls, MethodRole.INITIAL)
@@ -191,6 +194,11 @@ def methods_with_role(cls: type, mark: MethodRole) -> tuple[str, ...]:
     """Return the names of the methods with this role, base classes first. An override keeps its base's position."""
     names = dict.fromkeys(name for base in reversed(cls.__mro__) for name in vars(base) if _mark(cls, name))
     return tuple(name for name in names if _mark(cls, name) is mark)
+
+
+def action_names(cls: type, retransmits: bool) -> tuple[str, ...]:
+    """Return the names of the actions of a process or protocol, followed by its retransmissions if it takes them."""
+    return (*methods_with_role(cls, MethodRole.ACTION), *(retransmissions_of(cls) if retransmits else ()))
 
 
 def _mark(cls: type, name: str) -> MethodRole | None:

@@ -164,7 +164,7 @@ class Guarded(Resending):
 
 class ChangesState(Resending):
     def resend(self) -> None:
-        self.version = 0
+        self.version = 1
 
 
 class NeverResumes(Mirroring):

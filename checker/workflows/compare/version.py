@@ -10,6 +10,7 @@ from pathlib import Path
 
 from ....models.language import ModelError, Protocol
 from ....models.language.parameters import without_derived
+from ....models.semantics.retransmissions import takes_retransmissions, with_retransmissions
 from ...frontend import ModelErrors, compile_model
 from ...ir.roles import protocol_constants
 from ...loading.importing import ModuleScope
@@ -74,6 +75,11 @@ class Versions:
             candidate.model, {name: same[name] for name in same if name not in constants} | added
         )
         ignored = tuple(name for name in changed if name not in constants)
+        if takes_retransmissions(type(first)) != takes_retransmissions(type(second)):
+            with own.activate():  # only a bundled protocol omits them, which is no difference between the versions
+                first = with_retransmissions(first)
+            with others.activate():
+                second = with_retransmissions(second)
         return Version(self.base, first, own), Version(str(self), second, others, ignored)
 
     def seen(self, text: str) -> str:

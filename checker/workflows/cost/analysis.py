@@ -11,6 +11,7 @@ from ....models.language import ModelError, Protocol, Ref
 from ....models.language.decorators import MethodRole
 from ....models.language.protocol import cluster_classes
 from ....models.semantics import StepFailed, System
+from ....models.semantics.retransmissions import with_retransmissions
 from ....models.semantics.shape import methods_with_role
 from ....traces import Trace, verify
 from ...core import SelfCheckFailed
@@ -95,7 +96,7 @@ def measure_cost(protocol: Protocol, fixed: Collection[str] = (), model: str = "
 
     Raises: `ModelError` if the request and decision decorators are missing, or if no run reaches a decision.
     """
-    name = model or type(protocol).__name__
+    name, protocol = model or type(protocol).__name__, with_retransmissions(protocol, is_on=False)
     try:
         found = _CostAnalysis(protocol, CostBounds(protocol, fixed), model).measure(name, states)
     except StepFailed as failed:
