@@ -230,7 +230,7 @@ class DeclarationCollector:
                 self._report("not-a-record", record, name, record=record.__name__, problem=f"has the InitVar {name}")
         for field in dataclasses.fields(record):
             plain = field.compare and field.hash is None and field.init and not field.kw_only
-            if not plain or field.default_factory not in (dataclasses.MISSING, list, set, dict):
+            if not plain or field.default_factory not in (dataclasses.MISSING, list, set, dict, tuple, frozenset):
                 problem = f"sets dataclass options on the field {field.name}"
                 self._report("not-a-record", record, field.name, record=record.__name__, problem=problem)
 
