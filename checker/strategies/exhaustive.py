@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import partial
 from typing import Literal
 
 from ...models.language import ModelError
@@ -11,6 +12,7 @@ from ..engines.native.engine import NativeExplorer, NativeModel
 from ..engines.native.running import FALLBACK_CODES, run_natively
 from ..engines.reference import ReferenceExplorer, SubsumptionExplorer
 from ..runtime.supervisor import WorkerLost
+from .flooding import can_flood, explore_with_limit
 from .problem import CompiledProblem
 
 Engine = Literal["auto", "native", "reference"]
@@ -28,6 +30,12 @@ def make_reference_explorer(problem: Problem, options: Options) -> ReferenceExpl
 
 def explore(engine: Engine, compiled: CompiledProblem, options: Options) -> Result:
     """Explore a problem's state space in memory."""
+    if compiled.problem.reduction is None and can_flood(compiled.problem.system.protocol):
+        return explore_with_limit(compiled, options, partial(_explore, engine))
+    return _explore(engine, compiled, options)
+
+
+def _explore(engine: Engine, compiled: CompiledProblem, options: Options) -> Result:
     return run_on_engine(engine, compiled, options, make_reference_explorer, NativeExplorer).result()
 
 

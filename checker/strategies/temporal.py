@@ -45,6 +45,7 @@ from ..engines.native.running import FALLBACK_CODES, SLOTS
 from ..engines.reference.graph import ReferenceGraph
 from ..runtime.resources import available_memory
 from .exhaustive import FALLBACK_WARNING, Engine, aborted_run
+from .flooding import can_flood, limit_network
 from .problem import CompiledProblem
 
 
@@ -53,6 +54,8 @@ def check_temporal(engine: Engine, compiled: CompiledProblem, names: Sequence[st
 
     Raises: `ModelError`, `ModelFailed`, `SelfCheckFailed`.
     """
+    if can_flood(compiled.problem.system.protocol):
+        compiled, _ = limit_network(compiled, drops=False)
     search = _TemporalSearch(compiled, names, options)
     try:
         if engine != "reference":

@@ -1,0 +1,107 @@
+"""A bound for a network that declares none, and that retransmissions could therefore fill forever."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from dataclasses import replace
+from itertools import islice
+
+from ...models.language import Bag, Fifo, Protocol
+from ...models.language.protocol import as_instance_of
+from ...models.semantics import Outcome, PropertyEvaluator, PropertyFailed, State, System
+from ...models.semantics.retransmissions import declared_retransmissions, takes_retransmissions
+from ..core import Options, Result
+from ..ir import UnderWay, walk
+from .problem import CompiledProblem
+
+SAMPLE_STATES = 2_000
+"""The size of the searches that choose the bound."""
+
+MAX_LIMIT = 16
+"""The value above which the bound is not doubled, even if the state space is small."""
+
+
+def can_flood(protocol: Protocol) -> bool:
+    """Return whether a protocol retransmits over a network that holds any number of equal messages."""
+    model = type(protocol)
+    match model.network:
+        case Bag(copies=None, capacity=None) | Fifo(capacity=None):
+            return takes_retransmissions(model) and bool(declared_retransmissions(model))
+    return False
+
+
+def explore_with_limit(
+    compiled: CompiledProblem, options: Options, explore: Callable[[CompiledProblem, Options], Result]
+) -> Result:
+    """Explore a flooding protocol on a limited network. A pass covers every behaviour without a retransmission."""
+    # Dropping copies leaves far fewer states than a capacity, but could cause a false alarm if absence is observable.
+    drops = not options.deadlock and not any(
+        isinstance(n, UnderWay) for n in walk(*compiled.program.functions.values())
+    )
+    limited, is_enough = limit_network(compiled, drops)
+    result = explore(limited, options)
+    if is_enough or result.violations or not result.exhaustive:
+        return result
+    plain = _with_system(compiled, _without_retransmissions(compiled.problem.system))
+    rest = explore(plain, replace(options, deadlock=False))
+    return replace(rest, without=result.without) if rest.violations or not rest.exhaustive else result
+
+
+def limit_network(compiled: CompiledProblem, drops: bool) -> tuple[CompiledProblem, bool]:
+    """Return the problem on a bounded network, and whether all states without a retransmission are known to fit.
+
+    The bound is a capacity or, with `drops`, the copies of a `Bag`. It leaves room for at least one more copy of the
+    messages in flight, and for more if the state space is small.
+    """
+    system, network = compiled.problem.system, compiled.program.network
+    assert isinstance(network, Bag | Fifo)
+    counts_copies = drops and isinstance(network, Bag)
+
+    def load(state: State) -> int:
+        held = list(system.carrier.contents(state.network))
+        keys = held if counts_copies else [isinstance(network, Fifo) and (each.source, each.target) for each in held]
+        return max(Counter(keys).values(), default=0)
+
+    def limited(limit: int) -> System:
+        bounded = Bag(network.duplicates, network.loses, limit) if counts_copies else replace(network, capacity=limit)
+        model = type(system.protocol).with_network(bounded)
+        return System(as_instance_of(model, system.protocol), system.without, system.first)
+
+    sample = list(islice(_reachable(_without_retransmissions(system)), SAMPLE_STATES))
+    peak = max([1, *map(load, sample)])
+    limit = peak + (1 if counts_copies or isinstance(network, Fifo) else max(1, len(system.refs) - 1))
+    while 2 * limit <= MAX_LIMIT and next(islice(_reachable(limited(2 * limit)), SAMPLE_STATES, None), None) is None:
+        limit *= 2
+    scope = "copies of a message" if counts_copies else "messages" + " per channel" * isinstance(network, Fifo)
+    warning = (
+        f"retransmissions can fill the network, so they were checked with at most {limit} {scope} in flight; "
+        f"to choose the bound, give the network {'copies or ' * isinstance(network, Bag)}a capacity"
+    )
+    bounded = _with_system(compiled, limited(limit))
+    return bounded._replace(warnings=(*compiled.warnings, warning)), len(sample) < SAMPLE_STATES
+
+
+def _without_retransmissions(system: System) -> System:
+    titles = declared_retransmissions(type(system.protocol))
+    return System(system.protocol, dict.fromkeys((*system.without, *titles)), system.first)
+
+
+def _with_system(compiled: CompiledProblem, system: System) -> CompiledProblem:
+    model, judge = type(system.protocol), PropertyEvaluator(system, [p.name for p in compiled.problem.judge.properties])
+    program = compiled.program.replaced(cls=model, network=model.network)
+    return CompiledProblem(program, replace(compiled.problem, system=system, judge=judge), compiled.warnings)
+
+
+def _reachable(system: System) -> Iterator[State]:
+    """Yield states depth-first, so that a sample has deep ones. Failures are left for the real search to report."""
+    seen: set[State] = set()
+    todo: list[State | None] = [None]
+    while todo:
+        for _, tried in system.attempts(todo.pop()):
+            if isinstance(tried, Outcome) and tried.state not in seen:
+                seen.add(tried.state)
+                yield tried.state
+                with suppress(PropertyFailed):
+                    todo += [tried.state] if system.within(tried.state) else []
