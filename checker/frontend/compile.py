@@ -13,9 +13,10 @@ from ...models.language.hints import type_hints
 from ...models.language.proofs import premises_of
 from ...models.language.temporal import temporal_predicates
 from ...models.semantics.properties import interface
-from ...models.semantics.retransmissions import takes_retransmissions
+from ...models.semantics.retransmissions import retransmitting, takes_retransmissions
 from ...models.semantics.shape import action_names, methods_with_role
 from .. import ir
+from ..ir.facts import record_facts
 from ..ir.verify import verify
 from .blame import blame_overrides
 from .collect import DeclarationCollector, declared_fields, handled_messages
@@ -39,7 +40,7 @@ from .ghosts import check_ghosts
 from .guards import check_guards
 from .nesting import too_deep
 from .objects import declared as declared_value
-from .order import check_order_free
+from .order import check_order_free, symmetric_names
 from .proofs import check_premises, check_proof_histories
 from .scope import CompilationAborted
 from .source import SourceIndex, is_bundled_file, name_place
@@ -51,10 +52,33 @@ from .types import Annotations, origin_of
 def compile_model(model: Protocol | type[Protocol]) -> ir.Program:
     """Compile a protocol to an IR program.
 
+    If only its retransmissions cannot be compiled, the program lacks them and says so in `uncompiled`.
+
     Raises:
         ModelError: The first error in source order. A `ModelErrors` has the rest in `others`.
     """
     cls = model if isinstance(model, type) else type(model)
+    try:
+        program = _compile(cls)
+    except ModelErrors as error:
+        if (plain := retransmitting(cls, is_on=False)) is cls:
+            raise
+        program = _compile(plain)
+        gap = ir.Uncompiled(error.place or program.place, error.what, error.instead)
+        program = program.replaced(cls=cls, uncompiled=gap, notices=_every_asymmetry(program, gap))
+    record_facts(program)
+    return program
+
+
+def _every_asymmetry(program: ir.Program, gap: ir.Uncompiled) -> tuple[ir.Asymmetry, ...]:
+    """Return a notice for each cluster and symbol class in the state, since unknown code may treat any specially."""
+    types = [field.type for field in (*program.shared, *(f for each in program.processes for f in each.fields))]
+    types += [handler.message for each in program.processes for handler in each.handlers]
+    names = {each.name for each in program.clusters}.union(*(symmetric_names(program, each) for each in types))
+    return tuple(ir.Asymmetry(gap.place, name, "a retransmission is not compiled") for name in sorted(names))
+
+
+def _compile(cls: type[Protocol]) -> ir.Program:
     annotations, sources = Annotations(), SourceIndex()
     collector = DeclarationCollector(cls, annotations, sources)
     symbols = collector.symbols()

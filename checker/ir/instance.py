@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Any, cast
 
-from ...models.language import Process, Ref, Sent
+from ...models.language import ModelError, Process, Ref, Sent
 from ...models.semantics import domains as d
 from ...models.semantics.resolve import Resolver
 from . import types as t
@@ -28,10 +28,23 @@ class SentMessages(d.RecordDomain):
 
 @dataclass(frozen=True)
 class Instance:
-    """A program with parameter values. Cluster sizes are stored under the cluster names."""
+    """A program with parameter values. Cluster sizes are stored under the cluster names.
+
+    Raises: `ModelError` if the program lacks steps of its model, because a verdict about it would be worthless.
+    """
 
     program: Program
     parameters: Mapping[str, Any]
+
+    def __post_init__(self) -> None:
+        if gap := self.program.uncompiled:
+            raise ModelError(
+                "uncompiled-retransmission",
+                f"a retransmission cannot be compiled: {gap.what}",
+                place=gap.place,
+                because="only the reference engine can check it",
+                instead=gap.instead,
+            )
 
     @cached_property
     def refs(self) -> tuple[Ref[Any], ...]:

@@ -112,6 +112,13 @@ class Asymmetry(Node):
     why: str
 
 
+class Uncompiled(Node):
+    """The first error in a model's retransmissions, which only the reference engine can then run."""
+
+    what: str
+    instead: str
+
+
 class Program(Node):
     """A compiled model."""
 
@@ -136,6 +143,8 @@ class Program(Node):
     notices: tuple[Asymmetry, ...]
     temporal: tuple[Property, ...] = ()
     """The predicates of the temporal properties, by method name. Unlike other properties, they may have parameters."""
+    uncompiled: Uncompiled | None = None
+    """Set if the model has steps that this program lacks."""
 
     @property
     def steps(self) -> tuple[str, ...]:

@@ -8,7 +8,8 @@ from pathlib import Path
 from ...models.language import Fifo, ModelError, Protocol
 from ...models.language.never import NEVER_PREFIX
 from ...models.language.protocol import substituted_processes
-from ...models.semantics.retransmissions import takes_retransmissions, with_retransmissions
+from ...models.semantics.lineage import is_bundled_protocol
+from ...models.semantics.retransmissions import declared_retransmissions, takes_retransmissions, with_retransmissions
 from ...traces import open_recording
 from ..core import Limits, Result, Scale
 from ..frontend import compile_model
@@ -135,7 +136,9 @@ def is_exact(protocol: Protocol, request: CheckRequest) -> bool:
 
 
 def choose_network(protocol: Protocol, request: CheckRequest) -> NetworkMode:
-    """Leave messages unbounded unless the user bounded them."""
+    """Leave messages unbounded unless the user bounded them, or it is unknown what a retransmission sends."""
+    if _has_uncompiled_steps(protocol):
+        return NetworkMode.BOUNDED
     if request.network in (NetworkMode.BOUNDED, NetworkMode.UNBOUNDED):
         return request.network
     if names_message_bounds(protocol, request) or exact_options(request) or request.walks:
@@ -200,6 +203,12 @@ def _adds_retransmissions(protocol: Protocol, request: CheckRequest) -> bool:
     if choose_bounds(request) is BoundsMode.AUTOMATIC:
         return True
     return request.begin is not None and takes_a_retransmission(open_recording(request.begin), model)
+
+
+def _has_uncompiled_steps(protocol: Protocol) -> bool:
+    model = type(protocol)
+    may_have = not is_bundled_protocol(model) and declared_retransmissions(model)
+    return bool(may_have and compile_model(protocol).uncompiled)
 
 
 def _limits(request: CheckRequest) -> Limits:

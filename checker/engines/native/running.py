@@ -22,7 +22,7 @@ from .tiering import BackgroundOptimiser
 SLOTS = 16
 """Initial number of message slots for a network that declares no capacity."""
 
-FALLBACK_CODES = ("not-native", "no-layout", "no-llvm", "not-compiled")
+FALLBACK_CODES = ("not-native", "no-layout", "no-llvm", "not-compiled", "uncompiled-retransmission")
 """Error codes that allow a fallback to the reference engine."""
 
 
