@@ -19,6 +19,12 @@ def with_callees(functions: Mapping[str, ir.Function], *nodes: ir.Node) -> Itera
                 visited.update(node.functions)
 
 
+def read_names(functions: Mapping[str, ir.Function], *nodes: ir.Node) -> set[str]:
+    """Return the local variables that some expressions read, and the fields that they or their callees read."""
+    fields = {each.name for each in with_callees(functions, *nodes) if isinstance(each, ir.ReadField)}
+    return fields.union(*map(free_variables, nodes))
+
+
 def deferred_parts(node: ir.Node) -> list[ir.Node]:
     """Return the parts of a comprehension that are evaluated per item: all but its first iterable."""
     first = next(child for child in ir.children(node) if isinstance(child, ir.Generator))

@@ -187,7 +187,7 @@ def is_mutator(scope: LocalScope, node: ast.AST) -> bool:
         case ast.Call(func=ast.Attribute(value=ast.Call(func=ast.Name(id="super")))):
             return False
         case ast.Call(func=ast.Attribute(attr=name)):
-            return name == "setdefault" or any(name in own for own in _METHODS.values())
+            return name in MUTATORS
     return False
 
 
@@ -362,3 +362,6 @@ _METHODS: Mapping[type[ir.Type], Mapping[str, Callable[[_MethodCall], Block]]] =
         ir.MapT: {"pop": _pop_key, "popitem": _pop_any, "update": _update, "clear": _clear},
     }
 )
+
+MUTATORS = frozenset(("setdefault", *(name for own in _METHODS.values() for name in own)))
+"""The names of the methods that change a collection."""

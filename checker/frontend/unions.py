@@ -56,8 +56,9 @@ def _known_tests(scope: LocalScope, node: ast.expr) -> Iterator[tuple[tuple[ir.R
     """Yield the classes and result of each known `isinstance` test on an expression."""
     for fact in sorted(scope.narrowed):
         match ast.parse(fact, mode="eval").body:
-            case ast.Compare(left=value, ops=[op], comparators=[classes]) if ast.unparse(value) == ast.unparse(node):
-                yield _resolve_classes(scope, classes), isinstance(op, ast.In)
+            case ast.Compare(left=value, ops=[ast.In() | ast.NotIn() as op], comparators=[classes]):
+                if ast.unparse(value) == ast.unparse(node):
+                    yield _resolve_classes(scope, classes), isinstance(op, ast.In)
 
 
 def common_field(scope: LocalScope, node: ast.Attribute, records: Sequence[ir.RecordT]) -> ir.Type:

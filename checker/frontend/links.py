@@ -1,0 +1,194 @@
+"""Redirect a change through a second name, as in `acks = self.acks[k]` and `acks.add(x)`, to the collection's owner.
+
+A link is the fact that a variable holds the object at a path. It is kept with the narrowing facts, so it ends when the
+variable, the root of the path or one of its indices is assigned. The alias analysis checks the redirected code, and
+rejects a change through a variable that has lost its link.
+"""
+
+from __future__ import annotations
+
+import ast
+import copy
+from collections.abc import Iterator, Sequence
+from functools import lru_cache
+
+from ...models.language import ModelError
+from .. import ir
+from . import build
+from . import objects as ob
+from .evaluation import read_names
+from .locations import Location, locate
+from .mutation import MUTATORS
+from .orderings import walk_statements
+from .scope import LocalScope
+
+
+def find_links(scope: LocalScope, node: ast.stmt) -> frozenset[str]:
+    """Return the link that holds after a statement, if it assigns a path to a variable."""
+    match node:
+        case ast.Assign(targets=[ast.Name(id=name)], value=path) | ast.AnnAssign(
+            ast.Name(id=name), _, ast.expr() as path
+        ):
+            if not _changes_variables(scope.unit.definition):
+                return frozenset()
+        case _:
+            return frozenset()
+    match path:
+        case ast.Call(func=ast.Attribute(value=owner, attr="get"), args=[key], keywords=[]) if _root(owner):
+            if not isinstance(scope.inner().non_optional(owner).type, ir.MapT):
+                return frozenset()
+            path = build.subscript(owner, key, path)  # without the key, a change fails in both forms
+    location = _stable_location(scope, path)
+    if location is None or name in read_names(scope.compiler.functions, location.value):
+        return frozenset()
+    # The line keeps a nested function, which inherits facts but not all variables, from using the link.
+    return frozenset((f"{name} is ({ast.unparse(path)}, {scope.unit.definition.lineno})",))
+
+
+def redirect_change(scope: LocalScope, node: ast.stmt, lowered: Sequence[ir.Stmt]) -> list[ast.stmt] | None:
+    """Return the statements that make a change at the path of a linked variable, and then read the variable again.
+
+    `lowered` is the translation of the statement as a change of the variable alone.
+    """
+    variable = _changed_variable(node) if scope.narrowed else None
+    path = variable and dict(_links(scope, node)).get(variable.id)
+    if variable is None or path is None or scope.has_effects(*lowered):
+        return None
+    if isinstance(node, ast.AugAssign) and node.target is variable:
+        if not _is_declared_mutable(scope, path):
+            return None
+    elif not any(scope.compiler.origins.meaning(each) for each in walk_statements(lowered)):
+        return None  # a method of a record
+    taken = [each.id for each in getattr(node, "targets", ()) if isinstance(each, ast.Name)]
+    if not {variable.id, *read_names(scope.compiler.functions, scope.inner().expr(path))}.isdisjoint(taken):
+        return None
+    refresh = build.assign(variable.id, copy.deepcopy(path), node)
+    return [copy.deepcopy(node, {id(variable): path}), refresh]
+
+
+def lasting_links(facts: frozenset[str], loop: ir.For) -> frozenset[str]:
+    """Return the links that hold throughout a loop, given the facts that hold before and after its body."""
+    links = frozenset(fact for fact in facts if _parse(fact))
+    has_jumps = bool(links) and any(isinstance(each, ir.Break | ir.Continue) for each in walk_statements(loop.body))
+    return frozenset() if has_jumps else links
+
+
+def index_loop(scope: LocalScope, node: ast.For, loop: ir.For) -> ast.stmt | None:
+    """Return a loop over keys or indices that replaces `node`, if that changes the items of a collection in place."""
+    index: ast.expr = build.at(ast.Name(build.temporary(node, "index"), ast.Store()), node.target)
+    match node.iter, node.target:
+        case ast.Call(ast.Attribute(path, "values"), [], []), ast.Name() as item:
+            kind: type[ir.Type] = ir.MapT
+        case ast.Call(ast.Attribute(path, "items"), [], []), ast.Tuple([ast.Name() as index, ast.Name() as item]):
+            kind = ir.MapT
+        case ast.Call(args=[path], keywords=[]), ast.Tuple([ast.Name() as index, ast.Name() as item]) if isinstance(
+            loop.iterable, ir.Enumerate
+        ) and loop.iterable.place == scope.place(node.iter):
+            kind = ir.SeqT
+        case path, ast.Name() as item:
+            kind = ir.SeqT
+        case _:
+            return None
+    written = _written_names(scope, *loop.body)
+    location = _stable_location(scope, path) if item.id in written else None
+    if location is None or not isinstance(_present(location.value.type), kind):
+        return None
+    inputs = read_names(scope.compiler.functions, location.value)
+    if not inputs.isdisjoint(written | {each.id for each in ast.walk(node.target) if isinstance(each, ast.Name)}):
+        return None
+    keys = path if kind is ir.MapT else build.call("range", path, build.call("len", path, path))
+    fetch = build.assign(item, build.subscript(path, build.name(ast.unparse(index), index), path), item)
+    indexed = build.at(ast.For(index, keys, [fetch, *node.body], []), node)
+    return indexed if inputs & _written_names(scope, *scope.trial().block([indexed])) else None
+
+
+def _written_names(scope: LocalScope, *body: ir.Stmt) -> frozenset[str]:
+    loops = (each.target for each in walk_statements(body) if isinstance(each, ir.For))
+    own = {each.name for each in ir.walk(*body) if isinstance(each, ir.ToLocal)}
+    return scope.compiler.written_fields(*body) | own | {getattr(each, "name", "") for each in ir.walk(*loops)}
+
+
+def _stable_location(scope: LocalScope, path: ast.expr) -> Location | None:
+    """Resolve a path to a collection or record, unless a change at the path could change its indices."""
+    root = _root(path)
+    if root is None or root.id not in scope.locals:
+        return None
+    if not isinstance(_present(scope.inner().expr(path).type), ir.SeqT | ir.SetT | ir.MapT | ir.RecordT):
+        return None
+    try:
+        location = locate(scope.inner(), path)
+    except ModelError:  # a property, a slice or a field of another process
+        return None
+    functions = scope.compiler.functions
+    changed = read_names(functions, scope.inner().expr(location.root))
+    return None if changed & read_names(functions, *location.indices) or scope.has_effects(location.value) else location
+
+
+def _present(type_: ir.Type) -> ir.Type:
+    return type_.item if isinstance(type_, ir.OptionalT) else type_
+
+
+def _is_declared_mutable(scope: LocalScope, path: ast.expr) -> bool:
+    """Return whether a path leads to a list, set or dict in a field. An operator such as `|=` then changes it."""
+    links = dict(_links(scope, path))
+    while (root := _root(path)) and root.id in links:
+        path = copy.deepcopy(path, {id(root): links.pop(root.id)})
+    location = locate(scope.inner(), path)
+    field = scope.lower(scope.inner(), location.root, None)
+    if not isinstance(field, ir.ReadField):
+        return False
+    symbols = scope.compiler.symbols
+    value = ob.declared(symbols.fields[symbols.class_of(field.owner.type)[0]][field.name].hint, False)
+    for step in location.path:
+        value = ob.part(value, step)
+    return bool(value.kinds) and value.kinds <= ob.UNHASHABLE
+
+
+def _links(scope: LocalScope, source: ast.AST) -> Iterator[tuple[str, ast.expr]]:
+    """Yield each linked variable with its path, which gets the location of `source`."""
+    for name, text, line in filter(None, map(_parse, sorted(scope.narrowed))):
+        if line == scope.unit.definition.lineno:
+            path = ast.parse(text, mode="eval").body
+            for each in ast.walk(path):
+                ast.copy_location(each, source)
+            yield name, path
+
+
+@lru_cache(maxsize=1024)
+def _parse(fact: str) -> tuple[str, str, int] | None:
+    match ast.parse(fact, mode="eval").body:
+        case ast.Compare(ast.Name(id=name), [ast.Is()], [ast.Tuple([path, ast.Constant(int(line))])]):
+            return name, ast.unparse(path), line
+    return None
+
+
+def _root(path: ast.expr) -> ast.Name | None:
+    while isinstance(path, ast.Attribute | ast.Subscript):
+        path = path.value
+    return path if isinstance(path, ast.Name) else None
+
+
+def _changed_variable(node: ast.AST) -> ast.Name | None:
+    """Return the name at the start of the path that a statement may change in place."""
+    match node:
+        case ast.Assign([ast.Subscript() as target]) | ast.Delete([target]) | ast.AugAssign(target):
+            return _root(target)
+        case ast.Expr(value) | ast.Assign([ast.Name()], value) if isinstance(value, ast.Call):
+            is_change = isinstance(value.func, ast.Attribute) and value.func.attr in MUTATORS
+            return _root(value.func) if is_change else None
+    return None
+
+
+@lru_cache(maxsize=256)
+def _changes_variables(function: ast.FunctionDef) -> bool:
+    """Return whether a function may change a collection through a variable. Only then are links worth finding."""
+    for node in ast.walk(function):
+        match node:
+            case ast.Subscript(ctx=ast.Store() | ast.Del()) | ast.Attribute(ctx=ast.Load()) if (
+                isinstance(node, ast.Subscript) or node.attr in MUTATORS
+            ):
+                if (root := _root(node)) is None or root.id != "self":
+                    return True
+            case ast.AugAssign(target=ast.Name()):
+                return True
+    return False
