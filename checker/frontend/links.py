@@ -22,6 +22,15 @@ from .mutation import MUTATORS
 from .orderings import walk_statements
 from .scope import LocalScope
 
+_OPERATORS = {
+    ("list", ast.Add): "extend",
+    ("dict", ast.BitOr): "update",
+    ("set", ast.BitOr): "update",
+    ("set", ast.BitAnd): "intersection_update",
+    ("set", ast.Sub): "difference_update",
+    ("set", ast.BitXor): "symmetric_difference_update",
+}
+
 
 def find_links(scope: LocalScope, node: ast.stmt) -> frozenset[str]:
     """Return the link that holds after a statement, if it assigns a path to a variable."""
@@ -55,8 +64,10 @@ def redirect_change(scope: LocalScope, node: ast.stmt, lowered: Sequence[ir.Stmt
     if variable is None or path is None or scope.has_effects(*lowered):
         return None
     if isinstance(node, ast.AugAssign) and node.target is variable:
-        if not _is_declared_mutable(scope, path):
+        method = _method_of_operator(scope, node, path)
+        if method is None:
             return None
+        node = build.at(ast.Expr(ast.Call(ast.Attribute(variable, method, ast.Load()), [node.value], [])), node)
     elif not any(scope.compiler.origins.meaning(each) for each in walk_statements(lowered)):
         return None  # a method of a record
     taken = [each.id for each in getattr(node, "targets", ()) if isinstance(each, ast.Name)]
@@ -128,20 +139,30 @@ def _present(type_: ir.Type) -> ir.Type:
     return type_.item if isinstance(type_, ir.OptionalT) else type_
 
 
-def _is_declared_mutable(scope: LocalScope, path: ast.expr) -> bool:
-    """Return whether a path leads to a list, set or dict in a field. An operator such as `|=` then changes it."""
+def _method_of_operator(scope: LocalScope, node: ast.AugAssign, path: ast.expr) -> str | None:
+    """Return the method that does what an operator such as `|=` does to a path, unless it may create a new object."""
+    kind = _declared_kind(scope, path)
+    if kind == "set" and not isinstance(node.value, ast.Set | ast.SetComp):
+        # With a view of keys on the right, Python creates a new set. Fields never hold a view.
+        if not isinstance(scope.inner().non_optional(node.value), ir.ReadField | ir.RecordItem):
+            return None
+    return _OPERATORS.get((kind, type(node.op)))
+
+
+def _declared_kind(scope: LocalScope, path: ast.expr) -> str:
+    """Return the kind of object at a path into a field, or an empty string if the path starts elsewhere."""
     links = dict(_links(scope, path))
     while (root := _root(path)) and root.id in links:
         path = copy.deepcopy(path, {id(root): links.pop(root.id)})
     location = locate(scope.inner(), path)
     field = scope.lower(scope.inner(), location.root, None)
     if not isinstance(field, ir.ReadField):
-        return False
+        return ""
     symbols = scope.compiler.symbols
     value = ob.declared(symbols.fields[symbols.class_of(field.owner.type)[0]][field.name].hint, False)
     for step in location.path:
         value = ob.part(value, step)
-    return bool(value.kinds) and value.kinds <= ob.UNHASHABLE
+    return min(value.kinds) if len(value.kinds) == 1 else ""
 
 
 def _links(scope: LocalScope, source: ast.AST) -> Iterator[tuple[str, ast.expr]]:
