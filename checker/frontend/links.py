@@ -142,10 +142,12 @@ def _present(type_: ir.Type) -> ir.Type:
 def _method_of_operator(scope: LocalScope, node: ast.AugAssign, path: ast.expr) -> str | None:
     """Return the method that does what an operator such as `|=` does to a path, unless it may create a new object."""
     kind = _declared_kind(scope, path)
-    if kind == "set" and not isinstance(node.value, ast.Set | ast.SetComp):
-        # With a view of keys on the right, Python creates a new set. Fields never hold a view.
-        if not isinstance(scope.inner().non_optional(node.value), ir.ReadField | ir.RecordItem):
-            return None
+    if (
+        kind == "set"
+        and not isinstance(node.value, ast.Set | ast.SetComp)
+        and not isinstance(scope.inner().non_optional(node.value), ir.ReadField | ir.RecordItem)
+    ):
+        return None  # the operand may be a view of keys, for which Python creates a new set
     return _OPERATORS.get((kind, type(node.op)))
 
 
