@@ -101,12 +101,16 @@ def _widen(protocol: Protocol, program: Program, *, is_long: bool) -> Iterator[P
 
 
 def continues_with_recovery(result: Result, request: CheckRequest) -> bool:
-    """Return whether to check the next goal. A broken guarantee ends the check, but a broken design rule does not."""
+    """Return whether to check the next goal.
+
+    A broken guarantee ends the check, unless it is expected and recovery was requested. A broken design rule does not.
+    """
     if result.interrupted or (result.guarantees is not None and result.guarantees.interrupted):
         return False
     is_rule_only = result.guarantees is not None and all(v.name in result.design_rules for v in result.violations)
     is_open = result.recovery and (request.keep_going or request.expected)
-    return result.verdict is Verdict.HOLDS or is_rule_only or bool(is_open)
+    is_known = request.recovery and result.violations and all(v.name == request.expected for v in result.violations)
+    return result.verdict is Verdict.HOLDS or is_rule_only or bool(is_open or is_known)
 
 
 def merge_recovery(safety: Result | None, recovery: Result, request: CheckRequest) -> Result:
