@@ -90,6 +90,13 @@ def length_bounds(program: Program) -> set[str]:
     return _names(type_.most for type_ in types if isinstance(type_, SeqT))
 
 
+def counter_bounds(program: Program) -> set[str]:
+    """Return the parameters that a run can use up: they bound a field that is a number or a sequence, and no ghost."""
+    fields = (*program.shared, *(field for process in program.processes for field in process.fields))
+    direct = _names(bound for each in fields if each.keeping is not StorageClass.GHOST for bound in _bounds(each.type))
+    return {each.name for each in program.parameters if direct & dependent_parameters(program.cls, [each.name])}
+
+
 def round_bound(program: Program, candidates: Collection[str]) -> str | None:
     """Return the candidate that bounds the protocol's round number, such as a term, ballot, epoch or view.
 

@@ -9,6 +9,8 @@ import pytest
 
 from quorate import traces
 from quorate.checker import check, check_for, replay
+from quorate.checker.pipeline.execute import run_check
+from quorate.checker.pipeline.request import CheckRequest
 from quorate.checker.strategies.recovery import search
 from quorate.models.language import (
     Bag,
@@ -26,6 +28,7 @@ from quorate.models.language import (
     fits,
     from_client,
     ghost,
+    invariant,
     message,
     operator_action,
     parameter,
@@ -250,6 +253,35 @@ class ConstantInGuard(Pruned):
         super().order()
 
 
+class Batched(Office):
+    """A limit that no run uses up, and that the last step depends on."""
+
+    batch: int = 1
+    jammed: bool = shared(False)
+
+    @action
+    def jam(self) -> None:
+        self.jammed = True
+
+    @action
+    @from_client
+    def order(self, count: Annotated[int, Range(1, "batch")]) -> None:
+        require(count > 1 or not self.jammed)
+        self.sold += 1
+
+
+class Pool(Shop):
+    """Nothing gives a ticket back."""
+
+    taken: frozenset[Ticket] = shared(frozenset())
+
+    @action
+    @from_client
+    def order(self, ticket: Ticket) -> None:
+        require(ticket not in self.taken)
+        self.taken |= {ticket}
+
+
 class GuardedAndPausing(mirror.Pausing):
     versions: int = parameter("versions")
 
@@ -263,6 +295,8 @@ class GuardedAndPausing(mirror.Pausing):
     [
         (Unraisable, "(suspected: tickets may have limited the search)"),
         (ConstantInGuard, "(suspected: quota may have limited the search)"),
+        (Batched, "(suspected: batch may have limited the search)"),
+        (Pool, "(suspected: tickets may have limited the search)"),
         (changed(GuardedAndPausing), "(suspected: none with versions raised by 6)"),
     ],
 )
@@ -293,6 +327,17 @@ def test_recovery_and_replay_cannot_use_a_step_that_is_left_out(model, step):
     assert (stored.pop("without"), replay(text, model).outcome) == ([step], "reproduced")
     assert replay(json.dumps(stored), model).outcome == "fixed"
     assert replay(json.dumps({**stored, "without": ["renamed"]}), model).outcome == "stale"
+
+
+class ExpectedToLag(mirror.Lossy):
+    @invariant
+    def is_unwritten(self) -> bool:
+        return all(writer.version == 0 for writer in self.writers)
+
+
+def test_expected_violation_does_not_hide_a_stuck_state():
+    request = CheckRequest(exactly=True, recovery=True, engine="reference", expected="is_unwritten")
+    assert [each.name for each in run_check(ExpectedToLag(), request).violations] == ["is_unwritten", "catches_up"]
 
 
 @pytest.mark.exhaustive

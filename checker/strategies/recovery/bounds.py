@@ -5,7 +5,7 @@ from __future__ import annotations
 from ....models.language import Protocol
 from ....models.semantics.recovery import RecoveryBounds
 from ...ir import Program
-from ...ir.roles import ParameterRole
+from ...ir.roles import ParameterRole, counter_bounds
 from ..bounds import Bounds
 
 
@@ -16,8 +16,7 @@ def recovery_bounds(program: Program, protocol: Protocol) -> RecoveryBounds:
     limiting = uses.limiting_steps({each.subject for each in uses.all} - set(program.histories)) - clusters
     symbols = frozenset(name for name in bounds.order if bounds.roles[name] is ParameterRole.SYMBOLS)
     raisable = set(bounds.order) - set(bounds.clusters) - symbols
-    constants = limiting.intersection(bounds.roles) - set(bounds.order) - set(bounds.followers)
-    behind = frozenset(
-        (each.counted_as, each.parameter) for each in uses.all if each.counted_as and each.parameter in raisable
-    )
-    return RecoveryBounds(limiting & raisable, constants, symbols, behind)
+    silent = limiting.intersection(bounds.roles) - set(bounds.followers)
+    dependent = (each for each in uses.all if each.counted_as in (*clusters, *bounds.followers))
+    behind = frozenset((each.counted_as, each.parameter) for each in dependent if each.parameter in raisable)
+    return RecoveryBounds(silent, silent & raisable & counter_bounds(program), symbols, behind)

@@ -127,24 +127,30 @@ class RecoveryChecker:
             return None
         if raised != self._raised:
             return self._confirm(state, down, budget)
-        pruned = set(far.system.pruned)
-        trap = self._find_trap(near, far, near_start)
-        known = self.scope.bounds
-        limits = (set() if trap else pruned or raised) | silent | (known.silent | known.constants if known else set())
-        widest = self._search_with(2 * HEADROOM, silent if recovers is False else ()).system.system.protocol.parameters
-        given = self.system.protocol.parameters
-        tried = {name for name in limits if name in given and widest[name] >= given[name] + 2 * HEADROOM}
+        widest = self._search_with(2 * HEADROOM, silent) if recovers is False else far
+        return self._build_evidence(down, near_start, widest)
+
+    def _build_evidence(self, down: Down, start: Point, widest: RecoverySearch) -> Stuck:
+        """Describe the complete searches from `start` that found no goal, of which `widest` had the highest bounds."""
+        near, far, known = self._search_with(HEADROOM), self._search_with(2 * HEADROOM), self.scope.bounds
+        pruned = set(far.system.pruned) or self._raised
+        trap = self._find_trap(near, far, start)
+        limits = {*(() if trap else pruned), *self._silent_bounds(near), *(known.silent if known else ())}
+        given, highest = self.system.protocol.parameters, widest.system.system.protocol.parameters
+        tried = {name for name in limits if name in given and highest[name] >= given[name] + 2 * HEADROOM}
         is_certain = trap is not None and known is not None and not limits
         names = tuple(sorted(tried)), tuple(sorted(limits - tried))
-        return Stuck(down, is_certain, 2 * HEADROOM, *names, near.system, near.dead_end(trap or near_start))
+        return Stuck(down, is_certain, 2 * HEADROOM, *names, near.system, near.dead_end(trap or start))
 
     def _silent_bounds(self, search: RecoverySearch) -> frozenset[str]:
-        """Return the bounds that are not raised yet, and may have limited a search without pruning a step."""
+        """Return the bounds that a search may have used up without pruning a step, and that are not raised yet."""
         known = self.scope.bounds
         if known is None:
             return frozenset()
+        # a goal that names its bounds leaves the others out on purpose
+        counters = frozenset() if self.goal.headroom else known.counters
         # a request may have no effect only because every value is stored already
-        return (known.silent | known.symbols if search.system.has_idle_request else known.silent) - self._raised
+        return (counters | known.symbols if search.system.has_idle_request else counters) - self._raised
 
     def _recovers_with(self, silent: Collection[str], state: State, down: Down, budget: int) -> bool | None:
         """Return whether a state recovers with these bounds raised too, or None if the budget does not decide that."""
@@ -157,12 +163,12 @@ class RecoveryChecker:
                 start = search.system.start(state, down)
                 if start is None:
                     answer = None
-                elif search.finds_goal_quickly(start) or (
-                    budget and answer is False and search.can_recover(start, budget)
-                ):
+                    continue
+                is_thorough = budget > 0 and answer is False
+                if search.finds_goal_quickly(start) or (is_thorough and search.can_recover(start, budget)):
                     self.needed.update(silent)
                     return True
-                elif budget and self._raise_also(search.system.pruned):
+                if is_thorough and self._raise_also(search.system.pruned):
                     return None
             except (Undecided, ModelError, PropertyFailed):  # the model need not support the larger instance
                 answer = None

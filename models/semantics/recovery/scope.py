@@ -9,13 +9,13 @@ class RecoveryBounds(NamedTuple):
     """The parameters that can hinder recovery, as an analysis of the model's IR finds them."""
 
     silent: frozenset[str]
-    """The bounds that can disable or change a step without pruning it, as in a guard or the range of an argument."""
-    constants: frozenset[str]
-    """The integer parameters that can do the same, but are never raised because they may be protocol constants."""
+    """The integer parameters that can disable or change a step without pruning it, as in a guard or an argument."""
+    counters: frozenset[str]
+    """Those that bound a counter or a log. Raising another, such as the size of a batch or a pool, could hide a bug."""
     symbols: frozenset[str]
     """The numbers of symbols."""
     behind: frozenset[tuple[str, str]]
-    """Pairs of the name under which a pruned step is counted and another bound that contributes to pruning it."""
+    """Pairs of a cluster or derived bound under which pruned steps are counted, and a bound to raise for it."""
 
 
 class RecoveryScope(NamedTuple):
