@@ -166,7 +166,8 @@ class SubsumptionExplorer(ReferenceExplorer):
         move = ControlTransition(mask([step.envelope] if step.envelope else ()), end, mask(outcome.sent))
         if not is_send_only(parent, end):
             control.moves.append(move)
-            self._check_step_invariants(without_messages(parent), step, end)
+            for p in self._evaluator.of_step(without_messages(parent), step, end):
+                self._report(Finding("step invariant", p.name, parent, end))
         elif step.process is not None:
             replies = control.replies[self._system.number(step.process)]
             replies[move.needs] = replies.get(move.needs, 0) | move.sent
