@@ -29,7 +29,7 @@ from .result import (
 )
 from .send_only import send_only_steps
 from .statistics import Statistics
-from .vacuity import explain_no_transitions, explain_vacuity
+from .vacuity import describe_idle, describe_vacuous, explain_no_transitions, explain_vacuity
 
 
 class Runner(Protocol):
@@ -197,10 +197,7 @@ class FinishedRun:
             return []
         # With a start state, an action may have been needed only in the trace prefix.
         idle = [name for name, times in self._actions().items() if not times and not self.problem.beginning]
-        return [
-            *(f"{name} was never taken" for name in idle),
-            *(f"{name} is vacuous: no reachable state exercises it" for name in self.problem.judge.vacuous()),
-        ]
+        return [*map(describe_idle, idle), *map(describe_vacuous, self.problem.judge.vacuous())]
 
 
 def _disk_loss_warnings(system: System, violations: Sequence[Violation]) -> Iterator[str]:

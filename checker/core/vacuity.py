@@ -13,6 +13,18 @@ from .statistics import Statistics
 MAX_INCREASE = 8
 """The largest increase of a bound that is tried when suggesting a value that enables a step."""
 
+ALL_VACUOUS = "every property is vacuous"
+
+
+def describe_idle(step: str) -> str:
+    """Return the warning for a step that no reachable state enables."""
+    return f"{step} was never taken"
+
+
+def describe_vacuous(name: str) -> str:
+    """Return the warning for a property whose witness no reachable state satisfies."""
+    return f"{name} is vacuous: no reachable state exercises it"
+
 
 def explain_no_transitions(system: System, depth: int) -> str:
     """Explain why no transition leaves the initial states; return an empty string if one does."""
@@ -47,7 +59,7 @@ def explain_vacuity(problem: Problem, statistics: Statistics) -> str:
         return ""
     known = problem.system.protocol.parameters
     larger = " or ".join(f"-p {name}={known[name] + 1}" for name, _ in statistics.cut.most_common() if name in known)
-    return "every property is vacuous" + (f"; try {larger}" if larger else "")
+    return ALL_VACUOUS + (f"; try {larger}" if larger else "")
 
 
 def _blockers(system: System) -> list[str] | None:

@@ -1,4 +1,4 @@
-"""Checking on an unbounded network, with counterexamples concretised for the protocol's own network."""
+"""Checking on an unbounded network, with counterexamples and witnesses concretised for the protocol's own network."""
 
 from __future__ import annotations
 
@@ -34,6 +34,7 @@ from ..ir.roles import message_only_bounds
 from ..reduction.abstraction import abstract_network, concretise_trace
 from ..reduction.builder import build_reduction
 from .exhaustive import aborted_run
+from .idle_handlers import count_idle_handlers
 from .problem import CompiledProblem
 
 
@@ -87,8 +88,8 @@ def check_unbounded_with_fallback(
 def check_unbounded(compiled: CompiledProblem, run: Callable[[CompiledProblem], Result], options: Options) -> Result:
     """Call `run` on a network that delivers each message any number of times, or never.
 
-    Message bounds are `ANY` in a passing result, and have the required values in a counterexample. Symmetry reduction
-    is always on.
+    Message bounds are `ANY` in a passing result, and have the required values in a counterexample. Steps and
+    vacuity witnesses count as reached only if the protocol's own network allows that. Symmetry reduction is always on.
 
     Raises: `NotReducible` if messages must be bounded or a counterexample is spurious; exceptions of `run`.
     """
@@ -129,7 +130,10 @@ def _run_unbounded(compiled: CompiledProblem, run: Callable[[CompiledProblem], R
     except (LimitExceeded, KeyboardInterrupt) as end:
         return aborted_run("auto", compiled, end).result()
     try:
-        return run(unbounded)
+        result = run(unbounded)
+        if options.is_target:  # the caller wants the states, and makes no claim about steps or properties
+            return result
+        return count_idle_handlers(result, unbounded, options)
     except NotSymmetric as difference:
         # the reduction assumes that interchangeable processes behave alike
         raise NotReducible(str(difference)) from difference

@@ -106,6 +106,8 @@ class Walker:
     def _enter(self, step: Step, state: State) -> None:
         self._path.append(state)
         self._visited.add(state)
+        if self._options.is_target:
+            self._options.is_target(state)
         self.statistics.distinct = len(self._visited)
         self.statistics.generated += 1
         if len(self._path) > 1:

@@ -83,12 +83,16 @@ class LevelSearch(ABC):
         Raises: `LimitExceeded`, `StopSearch`, `FallbackRequired`, `SelfCheckFailed`, or the argument of `stop`.
         """
         with self._pool:
-            while self._level:
-                self._descend()
-                self._check(self._level)
-                self._test_targets()
-                self._work(self._level, self._expand)
-                self._level = [item for worker in self._workers for item in worker.found()]
+            try:
+                while self._level:
+                    self._descend()
+                    self._check(self._level)
+                    self._test_targets()
+                    self._work(self._level, self._expand)
+                    self._level = [item for worker in self._workers for item in worker.found()]
+            except LimitExceeded:
+                self._confirm_witnesses()  # a partial search also shows that a property is not vacuous
+                raise
             self._selfcheck.finish()
             self._confirm_witnesses()
 

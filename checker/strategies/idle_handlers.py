@@ -1,0 +1,57 @@
+"""Count the handlers that a search on the unbounded network skipped, because their messages were dead."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from itertools import islice
+
+from ...models.semantics import Step, System
+from ...models.semantics.state import Locals
+from ..core import Options, Reduction, Result, StopReason, Verdict
+from ..core.vacuity import describe_idle
+from .probes import Targets, exhaustive_probes, pursue
+from .problem import CompiledProblem
+
+MAX_DELIVERIES = 20_000
+"""The number of dead messages to try on a handler before assuming that it may accept one."""
+
+
+def count_idle_handlers(result: Result, unbounded: CompiledProblem, options: Options) -> Result:
+    """Return a passing result in which a handler that runs without an effect counts as taken.
+
+    A second search keeps the messages of the handlers that were never taken, and stops once all of them are.
+    """
+    system, reduction = unbounded.problem.system, unbounded.problem.reduction
+    if result.verdict is not Verdict.HOLDS or reduction is None or all(result.actions.values()):
+        return result
+    masks = {name: 0 for name, times in result.actions.items() if not times}
+    for envelope in reduction.envelopes:
+        if (title := system.moves.delivery_step(system.number(envelope.target), envelope).title) in masks:
+            masks[title] |= reduction.mask([envelope])
+    masks = {name: mask for name, mask in masks.items() if _may_accept_dead(system, reduction, mask)}
+    kept, targets = sum(masks.values()), Targets(list(masks), [])
+    dead = tuple({fields: mask & ~kept for fields, mask in each.items()} for each in reduction.dead) if masks else ()
+    problem = replace(unbounded.problem, reduction=replace(reduction, dead=dead))
+    stop = pursue(targets, unbounded._replace(problem=problem), exhaustive_probes(result.engine), options, ())
+    taken = {name: targets.taken[name] for name in masks if targets.taken[name]}
+    unknown = [] if targets.is_exhausted else targets.steps
+    outdated = set(map(describe_idle, (*taken, *unknown)))
+    warnings = [text for text in result.warnings if text not in outdated]
+    warnings += [f"{name} never had an effect" for name in unknown]
+    interrupted = stop.reason is StopReason.INTERRUPTED
+    return replace(result, actions={**result.actions, **taken}, warnings=tuple(warnings), interrupted=interrupted)
+
+
+def _may_accept_dead(system: System, reduction: Reduction, mask: int) -> bool:
+    """Return whether the guards of a handler may accept one of these messages in a local state where it is dead."""
+    deliveries = _dead_deliveries(system, reduction, mask)
+    accepts = any(system.moves.execute(*each) is not None for each in islice(deliveries, MAX_DELIVERIES))
+    return accepts or next(deliveries, None) is not None
+
+
+def _dead_deliveries(system: System, reduction: Reduction, mask: int) -> Iterator[tuple[Step, int, Locals]]:
+    for number, dead in enumerate(reduction.dead if mask else ()):
+        for fields, ignored in dead.items():
+            for envelope in reduction.messages(ignored & mask):
+                yield system.moves.delivery_step(number, envelope), number, fields

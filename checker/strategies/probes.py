@@ -1,0 +1,114 @@
+"""Auxiliary searches for steps and vacuity witnesses, whose effort is counted and not timed."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import dataclass, field, replace
+from functools import partial
+from typing import NamedTuple
+
+from ...models.semantics import PropertyEvaluator, State
+from ...models.semantics.steps import DUPLICATE
+from ..core import (
+    COMPLETED,
+    FinishedRun,
+    LimitExceeded,
+    Options,
+    Statistics,
+    Stop,
+    StopReason,
+    UnsoundReduction,
+    WalkOptions,
+)
+from ..engines.native.engine import NativeExplorer, NativeWalker
+from ..engines.reference import Walker
+from .exhaustive import Engine, make_reference_explorer, run_on_engine
+from .problem import CompiledProblem
+
+WALKS = WalkOptions(walks=10**9, steps=200)
+"""The random walks of a probe, which only its effort limit ends."""
+
+
+class Probe(NamedTuple):
+    """A breadth-first search or random walks, which give up after generating so many states."""
+
+    engine: Engine
+    generated: int
+    walks: bool = False
+
+
+def exhaustive_probes(engine: str) -> tuple[Probe, Probe]:
+    """Return a search that is too small to be worth compiling, and a large one on the engine of the main search."""
+    return Probe("reference", 3_000), Probe("reference", 100_000) if engine == "reference" else Probe("auto", 3_000_000)
+
+
+@dataclass
+class Targets:
+    """The steps to take, and the properties whose witnesses to satisfy. Each is removed once it is reached."""
+
+    steps: list[str]
+    witnesses: list[str]
+    condition: Callable[[State], bool] | None = None
+    """A further predicate to satisfy. Only probes on the reference engine can afford to test it."""
+    taken: Counter[str] = field(default_factory=Counter)
+    is_exhausted: bool = False
+    """Whether a complete search has shown that the remaining ones are unreachable."""
+
+    def __bool__(self) -> bool:
+        return bool(self.steps or self.witnesses or self.condition)
+
+    def observe(self, state: State) -> bool:
+        """Test the condition in a state. Return False, since no path to the state is needed."""
+        if self.condition and self.condition(state):
+            self.condition = None
+        return False
+
+
+def pursue(
+    targets: Targets, compiled: CompiledProblem, probes: Iterable[Probe], options: Options, violated: Sequence[str]
+) -> Stop:
+    """Run probes until the targets are decided, and return the user's limit or the interrupt that came first, if any.
+
+    Raises: `UnsoundReduction` if a probe finds a violation besides those that the main search found `violated`.
+    """
+    for probe in probes:
+        if not targets or targets.is_exhausted:
+            break
+        run = _run(probe, targets, compiled, options)
+        if missed := [each.name for each in run.findings if each.name not in violated]:
+            run.result()  # raises if the finding is a model error
+            raise UnsoundReduction(f"the search on the unbounded network missed a violation of {missed[0]}")
+        targets.taken += _by_step(run.statistics)
+        targets.steps = [name for name in targets.steps if not targets.taken[name]]
+        targets.witnesses = list(run.problem.judge.vacuous())
+        targets.is_exhausted = run.statistics.complete
+        if targets and run.ended.reason not in (StopReason.COMPLETED, StopReason.STATES):
+            return run.ended
+    return COMPLETED
+
+
+def _run(probe: Probe, targets: Targets, compiled: CompiledProblem, options: Options) -> FinishedRun:
+    judge = PropertyEvaluator(compiled.problem.system, targets.witnesses)
+
+    def stop_if_done(statistics: Statistics) -> None:
+        is_reached = not judge.vacuous() and _by_step(statistics).keys() >= set(targets.steps)
+        if (is_reached and not targets.condition) or statistics.generated >= probe.generated:
+            raise LimitExceeded(Stop.at_states(probe.generated))
+
+    limits = replace(options.limits, depth=None, states=None)
+    observe = targets.observe if targets.condition else None
+    options = replace(options, limits=limits, progress=stop_if_done, brief=True, sharded=False, is_target=observe)
+    compiled = compiled._replace(problem=replace(compiled.problem, judge=judge))
+    if probe.walks:
+        walkers = partial(Walker, walks=WALKS), partial(NativeWalker, walks=WALKS)
+        return run_on_engine(probe.engine, compiled, options, *walkers, walks=True)
+    return run_on_engine(probe.engine, compiled, options, make_reference_explorer, NativeExplorer)
+
+
+def _by_step(statistics: Statistics) -> Counter[str]:
+    """Return the positive counts of steps, in which the delivery of a duplicate counts for its handler."""
+    counts: Counter[str] = Counter()
+    for title, times in statistics.actions.items():
+        counts[title.removesuffix(DUPLICATE)] += times
+    return +counts
