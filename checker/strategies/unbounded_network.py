@@ -36,6 +36,7 @@ from ..reduction.builder import build_reduction
 from .exhaustive import aborted_run
 from .idle_handlers import count_idle_handlers
 from .problem import CompiledProblem
+from .witnesses import confirm_witnesses
 
 
 class UnconfirmedTrace(NotReducible):
@@ -133,7 +134,7 @@ def _run_unbounded(compiled: CompiledProblem, run: Callable[[CompiledProblem], R
         result = run(unbounded)
         if options.is_target:  # the caller wants the states, and makes no claim about steps or properties
             return result
-        return count_idle_handlers(result, unbounded, options)
+        return confirm_witnesses(count_idle_handlers(result, unbounded, options), compiled, options)
     except NotSymmetric as difference:
         # the reduction assumes that interchangeable processes behave alike
         raise NotReducible(str(difference)) from difference

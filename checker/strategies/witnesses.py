@@ -1,0 +1,130 @@
+"""Confirm on the protocol's own network what a search on the unbounded network reached.
+
+The unbounded network has more executions, which is sound for *holds*. It is not sound for the claims that a step was
+taken or that a property is not vacuous, so each of these needs a concrete execution.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import replace
+from functools import partial
+from itertools import combinations
+
+from ...models.language import Bag, MessageSet, ModelError, Protocol
+from ...models.language.recovery import RecoveryGoal
+from ...models.semantics import PropertyEvaluator, State, System
+from ...models.semantics.recovery.predicates import GoalPredicates
+from ..core import Options, Problem, Result, Stop, StopReason, Verdict, explain_no_transitions, symmetry_of
+from ..core.vacuity import ALL_VACUOUS, MAX_INCREASE, describe_idle, describe_vacuous
+from ..ir.roles import message_only_bounds
+from .probes import Probe, Targets, exhaustive_probes, pursue
+from .problem import CompiledProblem
+
+SHORT_WALKS, LONG_WALKS = Probe("reference", 500, walks=True), Probe("reference", 20_000, walks=True)
+
+
+def confirm_witnesses(result: Result, compiled: CompiledProblem, options: Options) -> Result:
+    """Return an exhaustive result of the unbounded network without the steps and witnesses that `compiled` lacks.
+
+    As for a counterexample, the parameters that bound messages may be raised. Raises: `SelfCheckFailed`.
+    """
+    is_decided = result.exhaustive and result.verdict is not Verdict.INCONCLUSIVE
+    concrete = _concrete_problem(compiled) if is_decided else None
+    if concrete is None:
+        return result
+    given, system = compiled.problem, concrete.problem.system
+    if result.verdict is Verdict.HOLDS and (reason := explain_no_transitions(system, depth=1)):
+        return _undecided(result, reason)
+    steps = [name for name in system.step_names() if result.actions.get(name)]
+    exercised = [p.name for p in given.judge.properties if p.witness and result.properties[p.name] is Verdict.HOLDS]
+    targets = Targets(steps, exercised)
+    probes = SHORT_WALKS, *exhaustive_probes(result.engine), LONG_WALKS
+    violated = [violation.name for violation in result.violations]
+    stop = pursue(targets, concrete, probes, options, violated)
+    if stop and not violated:
+        return _stopped(result, stop)
+    is_raised = system.protocol.parameters != given.system.protocol.parameters
+    result = replace(result, interrupted=result.interrupted or stop.reason is StopReason.INTERRUPTED)
+    return _without(result, targets, is_certain=targets.is_exhausted and not is_raised)
+
+
+def confirm_precondition(result: Result, compiled: CompiledProblem, goal: RecoveryGoal, options: Options) -> Result:
+    """Return a goal's result, made inconclusive if only states of the unbounded network met its precondition."""
+    # Sampled states come from the protocol's own network.
+    is_abstract = result.any_messages and not any(each.sampled for each in result.recovery)
+    concrete = _concrete_problem(compiled) if result and is_abstract and goal.when else None
+    if concrete is None:
+        return result
+    system = concrete.problem.system
+    targets = Targets([], [], partial(_meets_precondition, system, GoalPredicates(system, goal), goal.down))
+    if stop := pursue(targets, concrete, (SHORT_WALKS, *exhaustive_probes("reference"), LONG_WALKS), options, ()):
+        return _stopped(result, stop)
+    reason = f"no execution found on the protocol's own network meets the precondition of {goal.name}"
+    return replace(_undecided(result, reason), exhaustive=False) if targets else result
+
+
+def _meets_precondition(system: System, predicates: GoalPredicates, most_down: int, state: State) -> bool:
+    already = tuple(ref for ref in system.refs if system.is_down(state, ref))
+    others = [ref for ref in system.refs if ref not in already]
+    counts = range(max(0, most_down - len(already)) + 1)
+    choices = ((*already, *more) for count in counts for more in combinations(others, count))
+    return any(True for _ in predicates.select_applicable(state, choices))
+
+
+def _concrete_problem(compiled: CompiledProblem) -> CompiledProblem | None:
+    """Return the problem at higher message bounds, or None if it has every execution of the unbounded network."""
+    given = compiled.problem.system
+    if isinstance(type(given.protocol).network, MessageSet):
+        return None
+    protocol, is_unlimited = _raise_bounds(given.protocol, message_only_bounds(compiled.program))
+    if is_unlimited:
+        return None
+    system = System(protocol, given.without)
+    symmetry = symmetry_of(system, compiled.program.asymmetric)
+    return compiled._replace(problem=Problem(system, PropertyEvaluator(system, ()), symmetry))
+
+
+def _raise_bounds(protocol: Protocol, bounds: Sequence[str]) -> tuple[Protocol, bool]:
+    """Return the protocol with higher message bounds, and whether nothing but such parameters limits its network.
+
+    In that case every execution on the unbounded network is one of the protocol, at some values of the parameters.
+    """
+    network, free = type(protocol).network, set()
+    assert isinstance(network, Bag)
+    for name in bounds:
+        for increase in range(MAX_INCREASE, 0, -1):
+            with suppress(ModelError):  # the parameter may have a range of its own
+                protocol = protocol.with_parameters(**{name: protocol.parameters[name] + increase})
+                free |= {name} if increase == MAX_INCREASE else set()
+                break
+    return protocol, network.duplicates in free and (network.capacity is None or network.capacity in free)
+
+
+def _without(result: Result, missed: Targets, *, is_certain: bool) -> Result:
+    """Withdraw the claims that no probe confirmed."""
+    properties = {**result.properties, **dict.fromkeys(missed.witnesses, Verdict.INCONCLUSIVE)}
+    result = replace(result, properties=properties, actions={**result.actions, **dict.fromkeys(missed.steps, 0)})
+    if result.verdict is not Verdict.HOLDS:
+        return result
+    if is_certain:
+        warnings = [*map(describe_idle, missed.steps), *map(describe_vacuous, missed.witnesses)]
+    else:
+        tail = "on the unbounded network, but in no execution found within the literal bounds of the protocol's network"
+        warnings = [f"{name} may never be taken: it was {tail}" for name in missed.steps]
+        warnings += [f"{name} may be vacuous: it was exercised {tail}" for name in missed.witnesses]
+    result = replace(result, warnings=(*result.warnings, *warnings))
+    if missed.witnesses and Verdict.HOLDS not in properties.values():
+        return _undecided(result, ALL_VACUOUS if is_certain else "every property may be vacuous")
+    return result
+
+
+def _stopped(result: Result, stop: Stop) -> Result:
+    result = _undecided(result, f"{stop} before vacuity was ruled out on the protocol's own network")
+    return replace(result, exhaustive=False, stop_reason=stop.reason, interrupted=stop.reason is StopReason.INTERRUPTED)
+
+
+def _undecided(result: Result, reason: str) -> Result:
+    properties = dict.fromkeys(result.properties, Verdict.INCONCLUSIVE)
+    return replace(result, verdict=Verdict.INCONCLUSIVE, reason=reason, properties=properties)
