@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import dis
+import os
 import sys
 from collections.abc import Iterable, Iterator
 from types import CodeType, FunctionType, ModuleType
@@ -26,8 +27,18 @@ def model_functions(classes: Iterable[type]) -> list[FunctionType]:
 
 def _is_own(definition: type | FunctionType) -> bool:
     module = definition.__module__ or ""
-    return module.partition(".")[0] not in sys.stdlib_module_names and not module.startswith(_LANGUAGE)
+    return not module.startswith(_LANGUAGE) and not _is_standard(module)
 
+
+def _is_standard(module: str) -> bool:
+    """Return whether a module is in the standard library. A user's file may have the name of one, such as `queue`."""
+    if module.partition(".")[0] not in sys.stdlib_module_names:
+        return False
+    file = getattr(sys.modules.get(module), "__file__", None)
+    return file is None or file.startswith(_STANDARD_FOLDERS) or not file.endswith(".py")
+
+
+_STANDARD_FOLDERS = tuple({os.path.dirname(each.__file__ or "") for each in (os, dis)})
 
 _LANGUAGE = __name__.rpartition(".")[0]
 
@@ -49,8 +60,13 @@ def _referents(value: object) -> Iterator[object]:
 
 def _named_by(function: FunctionType) -> Iterator[object]:
     names = {name for code in nested_code(function.__code__) for name in code.co_names}
-    for value in (function.__globals__[name] for name in names & function.__globals__.keys()):
-        yield from (vars(value).get(name) for name in names) if isinstance(value, ModuleType) else (value,)
+    scopes = [function.__globals__]
+    for scope in scopes:  # grows while it is read
+        for value in (scope[name] for name in names & scope.keys()):
+            if not isinstance(value, ModuleType):
+                yield value
+            elif all(vars(value) is not known for known in scopes):
+                scopes.append(vars(value))
     for cell in function.__closure__ or ():
         try:
             yield cell.cell_contents
@@ -59,7 +75,7 @@ def _named_by(function: FunctionType) -> Iterator[object]:
 
 
 def assigns_items(functions: Iterable[FunctionType]) -> bool:
-    """Return whether some function contains `x[key] = value`. Without one, no `Map` is changed in place."""
+    """Return whether some function contains `x[key] = value`. The front end rejects one that this misses."""
     return any(_STORE_ITEM in _opcodes(code) for each in functions for code in nested_code(each.__code__))
 
 
