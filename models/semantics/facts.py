@@ -22,6 +22,8 @@ class ModelFacts(NamedTuple):
 
     calls_sent: bool
     """Whether a step, property or other method that the checker runs can call `sent`."""
+    overridden_calls: frozenset[tuple[str, str]] = frozenset()
+    """The overridden methods that such code still calls, as with `super()`: their names and those of their classes."""
     error: str = ""
     """The first compile error, if the facts come from only a part of the model."""
 

@@ -14,6 +14,7 @@ from ..language.decorators import MethodRole, is_design_rule, method_role
 from ..language.errors import place_of
 from ..language.hints import annotated_names, type_hints
 from ..language.inheritance import most_derived
+from .facts import facts_of
 from .shape import Shape, methods_with_role
 from .views import View
 
@@ -108,8 +109,8 @@ def _reject_hidden(protocol: type[Protocol], visible: Property) -> None:
     owners = most_derived([base for base in protocol.__mro__ if name in vars(base)])
     for first, second in pairwise(owners):
         hiding, hidden = vars(first)[name], vars(second)[name]
-        calls_super = inspect.isfunction(hiding) and {"super", name} <= set(hiding.__code__.co_names)
-        if method_role(hidden) and hiding is not hidden and not calls_super:
+        is_hidden = method_role(hidden) and hiding is not hidden
+        if is_hidden and (name, second.__name__) not in facts_of(protocol).overridden_calls:
             raise ModelError(
                 "two-properties",
                 f"{protocol.__name__} inherits {name} from both {first.__name__} and {second.__name__}",

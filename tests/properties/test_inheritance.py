@@ -4,7 +4,7 @@ import pytest
 
 from quorate.checker.strategies.problem import compile_problem
 from quorate.invariants import at_most_once, quorum_log, read_confirmed, read_current
-from quorate.models.language import ModelError, Protocol, invariant
+from quorate.models.language import Cluster, ModelError, Process, Protocol, cluster, durable, invariant
 from quorate.models.raft import Raft, RequestVote, Server
 from quorate.models.raft.clients import ClientsRaft
 from quorate.models.raft.membership import MembershipRaft
@@ -52,6 +52,44 @@ class Strict(Protocol):
 def test_two_inherited_properties_of_one_name_are_an_error():
     with pytest.raises(ModelError) as raised:
         PropertyEvaluator(System(type("Combined", (Lenient, Strict), {})()))
+    assert raised.value.code == "two-properties"
+
+
+class Extending(Protocol):
+    @invariant
+    def safe(self) -> bool:
+        return super().safe()
+
+
+class Flagged(Process):
+    safe: bool = durable(True)
+
+
+class Base(Protocol):
+    nodes: Cluster[Flagged] = cluster(1)
+
+    def is_ready(self) -> bool:
+        return True
+
+
+class Mentioning(Base):
+    @invariant
+    def safe(self) -> bool:
+        return super().is_ready() and all(node.safe for node in self.nodes)
+
+
+class Extended(Extending, Strict, Base):
+    pass
+
+
+class Hiding(Mentioning, Strict):
+    pass
+
+
+def test_inherited_property_must_really_be_called():
+    assert [each.name for each in PropertyEvaluator(System(Extended())).properties] == ["safe"]
+    with pytest.raises(ModelError) as raised:
+        PropertyEvaluator(System(Hiding()))
     assert raised.value.code == "two-properties"
 
 

@@ -283,4 +283,6 @@ def test_call_that_cannot_be_compiled_raises():
 @pytest.mark.long
 def test_bundled_protocols_have_the_assumed_facts():
     models = {each.model for each in (*bundled.everything(), *bundled.mutants())}
-    assert {translate_for_facts(model) for model in models} == {BUNDLED_FACTS}
+    assert {(each.calls_sent, each.error) for each in map(translate_for_facts, models)} == {
+        (BUNDLED_FACTS.calls_sent, "")
+    }
