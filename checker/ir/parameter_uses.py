@@ -71,8 +71,10 @@ class ParameterUses:
     def __init__(self, program: Program) -> None:
         self._names = {each.name for each in program.parameters} | {each.name for each in program.clusters}
         rules = {p.name: names_in(p.default.rule) for p in program.parameters if isinstance(p.default, Derived)}
-        self.direct = frozenset([*_declared_uses(program), *_CodeUses(program).find(), *_derivations(rules)])
-        found, new = set(self.direct), set(self.direct)
+        # code that could not be compiled may read any parameter
+        unknown = [ParameterUse(each.name, Use.GUARD, "") for each in program.parameters if program.uncompiled]
+        found = {*_declared_uses(program), *_CodeUses(program).find(), *_derivations(rules), *unknown}
+        new = set(found)
         while new := {each._replace(parameter=name) for each in new for name in rules.get(each.parameter, ())} - found:
             found |= new
         self.all = frozenset(found)

@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 from ...language import ModelError, Ref
 from ...language.decorators import CostRole, has_cost_role
 from ...language.errors import place_of
-from ...language.recovery import RecoveryGoal, RecoveryRole, recovery_roles
+from ...language.recovery import RecoveryGoal, RecoveryRole, recovery_roles, retransmissions_of
 from ..choices import combinations
 from ..shape import MethodShape, parameters_of
 from ..steps import Kind, Step
@@ -44,7 +44,7 @@ def list_recovery_steps(system: System, goal: RecoveryGoal) -> list[list[Recover
 
 def _process_steps(system: System, ref: Ref[Any]) -> Iterator[Step]:
     cls, actions = system.shape.classes[ref.cluster], system.shape.shapes[ref.cluster].actions
-    names = [name for name, role in recovery_roles(cls).items() if role is RecoveryRole.RETRANSMISSION]
+    names = retransmissions_of(cls)  # an unchanged bundled protocol may omit them from its actions
     resends = [MethodShape(name, parameters_of(cls, name, system.shape.resolver)) for name in names]
     for method in {each.name: each for each in (*actions, *resends)}.values():
         for arguments in combinations([each.domain for each in method.parameters]):

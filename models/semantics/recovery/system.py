@@ -234,7 +234,7 @@ class RecoverySystem:
             "retransmission-changes-state",
             f"the retransmission {step.name} changes a field",
             place=place_of(method),
-            because="the safety search does not take this step, so it would miss the new state",
+            because="a retransmission only sends a message again",
             instead="declare it with @action",
         )
 
