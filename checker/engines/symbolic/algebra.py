@@ -54,6 +54,8 @@ def choose(test: Formula, then: Value, other: Value) -> Value:
 def _dispatch(table: Mapping[type, Callable[..., Any]], one: Value, other: Value) -> Callable[..., Any]:
     """Return the handler for a pair of values. Raises: `ModelError` if there is none, as for an unbounded size."""
     kind = _dispatch_key(one, other)
+    if kind not in table and kind in (v.SymTotalMap, v.SymEntryList):
+        raise ModelError("no-symbolic-meaning", "cannot compare or merge these maps, whose keys are unbounded")
     if kind not in table:
         raise ModelError("no-symbolic-meaning", "cannot store the size of an unbounded collection")
     return table[kind]
@@ -68,6 +70,8 @@ def _dispatch_key(one: Value, other: Value) -> type:
         return v.SymPredicateSet if v.SymPredicateSet in (type(one), type(other)) else v.SymListSet
     if isinstance(one, v.Cases) and isinstance(other, v.Cases):
         return v.Cases
+    if isinstance(one, v.SymTotalMap) or isinstance(other, v.SymTotalMap):
+        return v.SymTotalMap
     if isinstance(other, v.SymCardinality | v.SymCount | v.SymEntryList):
         return type(other)
     if isinstance(one, v.Cases | z3.ExprRef):
@@ -158,8 +162,27 @@ def drop_certain(present: Mapping[Any, Formula]) -> dict[Any, Formula]:
     return {key: has for key, has in present.items() if has is not True}
 
 
-def _choose_total(test: Formula, then: v.SymTotalMap, other: v.SymTotalMap) -> v.SymTotalMap:
-    return v.SymTotalMap(lambda k: choose(test, then.at(k), other.at(k)))
+def _choose_total(test: Formula, then: Value, other: Value) -> v.SymTotalMap:
+    one, two = as_total(then), as_total(other)
+    return v.SymTotalMap(lambda k: choose(test, one.at(k), two.at(k)), choose(test, one.keys, two.keys))
+
+
+def as_total(value: v.SymTable | v.SymEntryList | v.SymTotalMap) -> v.SymTotalMap:
+    """Convert any map to the unbounded representation."""
+    if isinstance(value, v.SymTotalMap):
+        return value
+    entries = map_entries(value)
+    return v.SymTotalMap(
+        lambda k: merge_values((item, conj(guard, equal(key, k))) for guard, key, item in entries),
+        v.SymListSet(tuple((guard, key) for guard, key, _ in entries)),
+    )
+
+
+def map_entries(value: v.SymTable | v.SymEntryList) -> tuple[tuple[Formula, Value, Value], ...]:
+    """Return the (guard, key, value) triples of a finite map. Later entries override earlier ones."""
+    if isinstance(value, v.SymEntryList):
+        return value.items
+    return tuple((value.has(key), value.lift(key), item) for key, item in value.of.items())
 
 
 def _choose_actor(test: Formula, then: v.SymProcess, other: v.SymProcess) -> v.SymProcess:

@@ -61,9 +61,8 @@ def iterate_items(f: SymbolicFrame, value: Value, type_: t.Type) -> Iterator[v.G
             yield from (v.GuardedItem(True, item) for item in items)
         case v.SymTable(of, lift_key):
             yield from (v.GuardedItem(value.has(key), lift_key(key)) for key in of)
-        case v.SymTotalMap():
-            assert isinstance(type_, t.MapT)
-            yield from enumerate_domain(f.context, type_.key)
+        case v.SymTotalMap(keys=keys):
+            yield from iterate_items(f, keys, type_)
         case v.SymEntryList(entries):
             yield from iterate_items(f, v.SymListSet(tuple((guard, key) for guard, key, _ in entries)), type_)
         case v.SymListSet():
@@ -215,6 +214,8 @@ def _contains(f: SymbolicFrame, e: ir.Contains) -> Formula:
     item, value = f.value(e.item), f.value(e.collection)
     if is_set(value):
         return contains(value, item)
+    if isinstance(value, v.SymTotalMap):
+        return contains(value.keys, item)
     found = iterate_items(f, value, e.collection.type)
     return any_of(exists(r.variables, conj(r.guard, equal(r.item, item))) for r in found)
 

@@ -22,6 +22,7 @@ from .frame import SymbolicFrame, unsupported_error
 from .logic import Formula, all_of, any_of, as_term, conj, disj, exists, forall, implies, neg, substitute
 from .maps import build_map
 from .scalars import apply_arithmetic, less, placeholder, plus, require_countable
+from .skeletons import key_set
 from .values import Value
 
 
@@ -265,7 +266,7 @@ def _total_map(f: SymbolicFrame, e: ir.MapOf) -> v.SymTotalMap:
         inner.bind(first.target, key)
         return inner.value(e.value)
 
-    return v.SymTotalMap(at)
+    return v.SymTotalMap(at, key_set(f.context, first.target.type))
 
 
 COMPREHENSIONS: MappingProxyType[type[ir.Expr], Callable[[SymbolicFrame, Any], Value]] = MappingProxyType(

@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+import ast
 import itertools
+import operator
 from collections import Counter
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
@@ -12,16 +15,24 @@ import z3
 
 from ....models.language import ModelError, Ref
 from ....models.language.arithmetic import names_in
+from ....models.language.parsing import parse_python
 from ...ir import types as t
 from ...ir.fits import parts
 from ...ir.instance import Instance
 from ...ir.routes import Route, find_routes
 from . import order
+from .map_keys import key_ranges
 from .ranges import RangeFacts
-from .values import mixed_clusters_error
+from .values import Set, mixed_clusters_error
 
 MAX_DOMAIN_SIZE = 20_000
 """The largest domain to enumerate. Formulas for larger ones would not fit in memory."""
+
+_ARITHMETIC: Mapping[type, Callable[[Any, Any], Any]] = {
+    ast.Add: operator.add,
+    ast.Sub: operator.sub,
+    ast.Mult: operator.mul,
+}
 
 
 @dataclass(frozen=True)
@@ -58,6 +69,39 @@ class EncodingContext(Instance):
     def bound(self, bound: t.Bound) -> int | None:
         """Return the value of a bound, or None if it is absent or unbounded."""
         return None if bound is None or self.free.intersection(names_in(bound)) else self.evaluate_bound(bound)
+
+    @cached_property
+    def key_ranges(self) -> tuple[t.Int, ...]:
+        """The unbounded ranges in the keys of maps. See `map_keys`."""
+        return tuple(filter(self.is_unbounded, dict.fromkeys(key_ranges(self.program)))) if self.free else ()
+
+    @cached_property
+    def symbolic(self) -> frozenset[str]:
+        """The unbounded parameters that are unknown integers. The bounds of the others are simply dropped."""
+        bounds = (bound for each in self.key_ranges for bound in (each.lo, each.hi) if bound is not None)
+        return self.free.intersection(name for bound in bounds for name in names_in(bound))
+
+    def symbolic_bound(self, bound: t.Bound) -> z3.ExprRef | None:
+        """Return the term for a bound that depends on a symbolic parameter, and None for any other."""
+        if not self.symbolic or not isinstance(bound, str) or self.symbolic.isdisjoint(names_in(bound)):
+            return None
+        return self._bound_term(parse_python(bound.strip(), mode="eval").body)
+
+    def _bound_term(self, node: ast.expr) -> z3.ExprRef:
+        if not self.numbers.eq(order.SORT):
+            if (known := self.bound(ast.unparse(node))) is not None:
+                return z3.IntVal(known)
+            if isinstance(node, ast.BinOp) and type(node.op) in _ARITHMETIC:
+                return _ARITHMETIC[type(node.op)](self._bound_term(node.left), self._bound_term(node.right))
+        text = ast.unparse(node)
+        if text not in self.unknowns:
+            self.unknowns[text] = z3.Const(self.unique_name(text), self.numbers)
+        return self.unknowns[text]
+
+    @cached_property
+    def unknowns(self) -> dict[str, z3.ExprRef]:
+        """The constant for each symbolic parameter used so far, and for each bound that is not computed from them."""
+        return {}
 
     @cached_property
     def sizes(self) -> frozenset[str]:
@@ -167,6 +211,11 @@ class EncodingContext(Instance):
                 raise too_many_values_error(type_)
             self._values[type_] = found
         return self._values[type_]
+
+    @cached_property
+    def key_sets(self) -> dict[t.Type, Set]:
+        """The cache of `skeletons.key_set`."""
+        return {}
 
     @cached_property
     def _values(self) -> dict[t.Type, tuple[Any, ...]]:

@@ -2,18 +2,20 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Any, NamedTuple
 
 import z3
 
 from ....models.language.arithmetic import names_in
 from ...ir import types as t
+from . import order
 from . import values as v
-from .algebra import as_array, int_less
+from .algebra import as_array, as_total, contains, int_less, set_items, subset
 from .context import EncodingContext
-from .lifting import lift
+from .lifting import lift, lifter, make_bit_set
 from .logic import Formula, any_of, conj, disj, exists, neg
-from .skeletons import enumerate_domain
+from .skeletons import key_set
 from .values import Value
 
 
@@ -55,8 +57,10 @@ def check_domain(context: EncodingContext, type_: t.Type, value: Value) -> Domai
             return _bits(context, item, value)
         case t.SetT(item=item), v.SymListSet(items):
             return _listing(context, item, items)
-        case t.MapT(), v.SymTable():
+        case t.MapT(key=key), v.SymTable() if not context.is_unbounded(key):
             return _table(context, type_, value)
+        case t.MapT(), _:
+            return _total(context, type_, as_total(value))
         case t.SeqT(item=item), v.SymArray() | v.SymRange():
             whole, index = as_array(value), z3.FreshInt("index")
             each = v.GuardedItem(conj(index >= 0, int_less(index, whole.length)), whole.at(index), (index,))
@@ -64,9 +68,6 @@ def check_domain(context: EncodingContext, type_: t.Type, value: Value) -> Domai
             return _combine_in_order(value, [size, _any_item(context, item, each)])
         case t.SetT(item=item), v.SymPredicateSet():
             return _combine(value, [_any_item(context, item, each) for each in value.elements()])
-        case t.MapT(key=key, value=item), v.SymTotalMap(at):
-            elements = (v.GuardedItem(r.guard, at(r.item), r.variables) for r in enumerate_domain(context, key))
-            return _combine(value, [_any_item(context, item, each) for each in elements])
     return DomainCheck(value)
 
 
@@ -101,10 +102,20 @@ def _number(context: EncodingContext, type_: t.Int, value: Value) -> DomainCheck
     if not isinstance(value, v.Cases) and context.ranges.entails((), neg(low)):
         low = False
     high = False if hi is None else int_less(v.constant(hi), value)
+    if (least := _symbolic_bound(context, type_.lo, value)) is not None:
+        low = int_less(value, least)
+    if (most := _symbolic_bound(context, type_.hi, value)) is not None:
+        high = int_less(most, value)
     sides = ((low, type_.lo), (high, type_.hi))
     cut = any_of(side for side, bound in sides if _uses_parameter(bound))
     failed = any_of(side for side, bound in sides if not _uses_parameter(bound))
     return DomainCheck(_prune_cases(value, lo, hi), cut, failed)
+
+
+def _symbolic_bound(context: EncodingContext, bound: t.Bound, value: Value) -> z3.ExprRef | None:
+    """Return a symbolic bound if the value is comparable with it. A length is not with an abstracted integer."""
+    term = context.symbolic_bound(bound)
+    return None if order.is_ordered(term) and isinstance(value, z3.ArithRef) else term
 
 
 def _uses_parameter(bound: t.Bound) -> bool:
@@ -154,6 +165,37 @@ def _table(context: EncodingContext, type_: t.MapT, value: v.SymTable) -> Domain
     parts = {key: check_domain(context, type_.value, value.of.get(key)) for key in keys}
     whole = v.SymTable({key: part.value for key, part in parts.items()}, value.lift)
     return _combine_in_order(whole, [lacks, extra_keys, *parts.values()])
+
+
+def _total(context: EncodingContext, type_: t.MapT, value: v.SymTotalMap) -> DomainCheck:
+    """Check a map in the unbounded representation, and give it the keys of its domain."""
+    is_dict, is_bounded = isinstance(type_, t.DictT), not context.is_unbounded(type_.key)
+    known = context.values(type_.key) if is_bounded else ()
+    keys = make_bit_set(context, type_.key, ((k, True) for k in known)) if is_bounded else key_set(context, type_.key)
+
+    def at(key: Value) -> Value:
+        item = value.at(key)
+        if not is_dict or value.keys is keys:
+            return item
+        return (
+            v.SymOptional(False, None)
+            if item is None
+            else replace(item, present=conj(contains(value.keys, key), item.present))
+        )
+
+    parts: list[DomainCheck] = []
+    if value.keys is not keys and is_dict:
+        used = (replace(r, guard=conj(r.guard, value.at(r.item).present)) for r in set_items(value.keys))
+        parts += [_any_item(context, type_.key, each) for each in used]
+    elif value.keys is not keys:
+        parts.append(DomainCheck(None, failed=neg(conj(subset(keys, value.keys), subset(value.keys, keys)))))
+    if is_bounded:
+        table = _table(
+            context, type_, v.SymTable({k: at(lift(context, type_.key, k)) for k in known}, lifter(context, type_.key))
+        )
+        return _combine_in_order(table.value, [*parts, table])
+    items = [_any_item(context, type_.value, replace(r, item=at(r.item))) for r in set_items(keys)]
+    return _combine_in_order(value if value.keys is keys else v.SymTotalMap(at, keys), [*parts, _combine(None, items)])
 
 
 def _bits(context: EncodingContext, item: t.Type, value: v.SymBitSet) -> DomainCheck:

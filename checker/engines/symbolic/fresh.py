@@ -18,9 +18,10 @@ from . import values as v
 from .algebra import occurs_in
 from .context import EncodingContext
 from .deadline import check_deadline
+from .domain_checks import check_domain
 from .lifting import lifter, make_bit_set
-from .logic import Formula, any_of, apply_function, as_term, conj, forall, neg, substitute
-from .skeletons import Hole, fill_holes, has_skeletons, holes, in_range, match_skeleton, skeletons, sort_of
+from .logic import Formula, any_of, apply_function, as_term, conj, forall, implies, neg, substitute
+from .skeletons import Hole, fill_holes, has_skeletons, holes, in_range, key_set, match_skeleton, skeletons, sort_of
 from .unions import join_variants
 from .values import Value
 
@@ -40,7 +41,9 @@ class VariableFactory:
 
     def value(self, type_: t.Type, label: str) -> Value:
         """Return a new arbitrary value of a type. The label only makes formulas readable."""
-        return self._value(type_, self.context.unique_name(label), ())
+        made = self._value(type_, self.context.unique_name(label), ())
+        self._respect_symbolic_bounds(type_, made, (), True)
+        return made
 
     def members(self, item: t.Type, label: str) -> v.Set:
         """Return a new arbitrary set."""
@@ -52,10 +55,18 @@ class VariableFactory:
         return self._cases(choices, self.context.unique_name(label), ())
 
     def function(
-        self, type_: t.Type, label: str, at: Sequence[z3.ExprRef], place: z3.ExprRef
+        self, type_: t.Type, label: str, at: Sequence[z3.ExprRef], place: z3.ExprRef, is_used: Formula = True
     ) -> Callable[[z3.ExprRef], Value]:
-        """Return a new arbitrary function of `place`."""
-        return self._function(type_, self.context.unique_name(label), at, place)
+        """Return a new arbitrary function of `place`, whose values matter only where `is_used` holds."""
+        made = self._function(type_, self.context.unique_name(label), at, place)
+        if self.context.symbolic:
+            self._respect_symbolic_bounds(type_, made(place), (*at, place), is_used)
+        return made
+
+    def _respect_symbolic_bounds(self, type_: t.Type, value: Value, at: Sequence[z3.ExprRef], is_used: Formula) -> None:
+        # A symbolic range may be empty, so this must not constrain absent parts, such as the payload of a None.
+        if self.context.symbolic:
+            self._constrain(implies(is_used, neg(check_domain(self.context, type_, value).cut)), at)
 
     def _value(self, type_: t.Type, name: str, at: Sequence[z3.ExprRef]) -> Value:
         """Return an arbitrary value. The same name and arguments give the same value."""
@@ -151,7 +162,7 @@ class VariableFactory:
             return v.SymTable(entries, lifter(self.context, key))
         sort = sort_of(self.context, key)
         item = self._function(value, f"{name}.item", at, z3.FreshConst(sort, "key"))
-        return v.SymTotalMap(lambda k: item(v.to_term(k, sort)))
+        return v.SymTotalMap(lambda k: item(v.to_term(k, sort)), key_set(self.context, key))
 
     def _function(
         self, type_: t.Type, name: str, at: Sequence[z3.ExprRef], place: z3.ExprRef

@@ -83,7 +83,8 @@ class Induction:
     def _first(self) -> tuple[SymbolicState, list[Formula]]:
         """An arbitrary state, with its domain constraints and the quorum axioms."""
         source = VariableFactory(self.context)
-        return arbitrary_state(self.context, source), [*source.known, *quorums.axioms(self.context)]
+        state = arbitrary_state(self.context, source)
+        return state, [*source.known, *quorums.axioms(self.context), *self.moves.parameter_facts]
 
     @cached_property
     def _path(self) -> tuple[tuple[SymbolicState, ...], list[Formula]]:

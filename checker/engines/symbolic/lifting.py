@@ -9,7 +9,6 @@ from typing import Any
 import z3
 
 from ....models.language import Map, Sent
-from ....models.language.values import MapDefault
 from ...ir import types as t
 from . import values as v
 from .algebra import has_index
@@ -47,18 +46,8 @@ def lift(context: EncodingContext, type_: t.Type, concrete: Any) -> Value:
         case t.SetT(item=item):
             return make_bit_set(context, item, ((p, True) for p in concrete))
         case t.MapT(key=key, value=value):
-            return _lift_map(context, key, value, concrete)
+            return v.SymTable({k: lift(context, value, concrete[k]) for k in concrete}, lifter(context, key))
     return v.constant(concrete)
-
-
-def _lift_map(context: EncodingContext, key: t.Type, value: t.Type, concrete: Any) -> v.SymTable | v.SymTotalMap:
-    if isinstance(concrete, MapDefault):
-        every = lift(context, value, concrete.value)
-        if context.is_unbounded(key):
-            return v.SymTotalMap(lambda k: every)
-        concrete = Map({k: concrete.value for k in context.values(key)})
-    entries = {k: lift(context, value, concrete[k]) for k in concrete}
-    return v.SymTable(entries, lifter(context, key))
 
 
 def lifter(context: EncodingContext, type_: t.Type) -> Callable[[Any], Value]:

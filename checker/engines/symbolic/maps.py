@@ -9,14 +9,25 @@ from typing import Any
 from ... import ir
 from ...ir import types as t
 from . import values as v
-from .algebra import choose, drop_certain, equal, joint_lift, merge_values
-from .collections import append_if, from_items
+from .algebra import (
+    as_total,
+    choose,
+    contains,
+    distinct,
+    drop_certain,
+    equal,
+    joint_lift,
+    map_entries,
+    merge_values,
+    set_items,
+)
+from .collections import append_if, from_items, union
 from .context import EncodingContext
 from .frame import SymbolicFrame, unsupported_error
 from .lifting import enumerate_concrete, is_enumerable, lifter
-from .logic import Formula, any_of, conj, disj, implies
+from .logic import Formula, any_of, conj, disj, implies, neg
 from .scalars import placeholder
-from .skeletons import enumerate_domain, in_range
+from .skeletons import key_set
 from .values import Value
 
 Entry = tuple[Formula, Value, Value]
@@ -63,17 +74,15 @@ def check_keys(f: SymbolicFrame, base: Value, entries: Value) -> None:
 def _map_update(f: SymbolicFrame, e: ir.MapUpdate) -> Value:
     assert isinstance(e.type, t.MapT)
     base, more = f.value(e.value), f.value(e.entries)
-    if isinstance(base, v.SymTotalMap) and not isinstance(more, v.SymTotalMap):
-        for guard, key, _ in _entries(more):
-            with f.under(guard):
-                f.fail_out_of_range(in_range(f.context, e.type.key, key))
-    elif (
+    if isinstance(base, v.SymTotalMap) or isinstance(more, v.SymTotalMap):
+        return _update_total(f, as_total(base), more)
+    if (
         isinstance(base, v.SymTable)
         and isinstance(more, v.SymEntryList)
         and not isinstance(e.type, t.DictT)
         and (base.present or f.context.is_unbounded(e.type.key))
     ):
-        base = v.SymEntryList(_entries(base))
+        base = v.SymEntryList(map_entries(base))
     check_keys(f, base, more)
     result = update_map(base, more)
     if isinstance(e.type, t.DictT) and isinstance(result, v.SymTable) and not f.context.is_unbounded(e.type.key):
@@ -85,22 +94,12 @@ def _map_update(f: SymbolicFrame, e: ir.MapUpdate) -> Value:
 
 
 def update_map(base: Value, more: Value) -> Value:
-    """Encode `base | more`."""
+    """Encode `base | more` for finite maps."""
     if isinstance(base, v.SymTable) and isinstance(more, v.SymTable):
         return _overlay(base, more)
-    if isinstance(more, v.SymTotalMap):
-        return more
-    if isinstance(base, v.SymTotalMap):
-        return _update_total(base, _entries(more))
     if isinstance(base, v.SymEntryList):
-        return v.SymEntryList((*base.items, *_entries(more)))
-    return _update_table(base, _entries(more))
-
-
-def _entries(value: v.SymTable | v.SymEntryList) -> tuple[Entry, ...]:
-    if isinstance(value, v.SymEntryList):
-        return value.items
-    return tuple((value.has(key), value.lift(key), item) for key, item in value.of.items())
+        return v.SymEntryList((*base.items, *map_entries(more)))
+    return _update_table(base, map_entries(more))
 
 
 def _overlay(base: v.SymTable, more: v.SymTable) -> v.SymTable:
@@ -125,21 +124,42 @@ def _is_key(table: v.SymTable, concrete: Any, key: Value) -> Formula:
     return key.of.get(concrete, False) if isinstance(key, v.Cases) else equal(table.lift(concrete), key)
 
 
-def _update_total(base: v.SymTotalMap, entries: tuple[Entry, ...]) -> v.SymTotalMap:
+def _update_total(f: SymbolicFrame, base: v.SymTotalMap, more: Value) -> v.SymTotalMap:
+    """Encode `base | more`. A key outside the range extends the map, until it is stored."""
+    if isinstance(more, v.SymTotalMap):
+        if more.keys is base.keys:
+            return more
+        return v.SymTotalMap(
+            lambda key: choose(contains(more.keys, key), more.at(key), base.at(key)), union(base.keys, more.keys)
+        )
+    entries, new = map_entries(more), list[tuple[Formula, Value]]()
+    for guard, key, _ in entries:
+        with f.under(guard):
+            new += [(guard, key)] * (_has_key(f, base, key) is not True)
+
     def at(key: Value) -> Value:
         found = base.at(key)
         for guard, own, value in entries:
             found = choose(conj(guard, equal(own, key)), value, found)
         return found
 
-    return v.SymTotalMap(at)
+    return v.SymTotalMap(at, union(base.keys, v.SymListSet(tuple(new))) if new else base.keys)
+
+
+def _has_key(f: SymbolicFrame, value: v.SymTotalMap, key: Value) -> Formula:
+    """Encode `key in value` on the current path."""
+    return neg(f.simplify(neg(contains(value.keys, key))))
 
 
 def _map_item(f: SymbolicFrame, e: ir.MapItem) -> Value:
     value, key = f.value(e.value), f.value(e.key)
     if isinstance(value, v.SymTotalMap):
-        f.fail_out_of_range(in_range(f.context, ir.parts(e.value.type)[0], key))
-        return value.at(key)
+        has, found = _has_key(f, value, key), value.at(key)
+        found = placeholder(f, e.type) if found is None else found
+        if isinstance(e.value.type, t.DictT):
+            return v.SymOptional(conj(has, found.present), found.item)
+        f.fail_unless(has)
+        return found
     here = [(item, guard) for guard, item in _lookup(value, key) if guard is not False]
     f.fail_unless(any_of(guard for _, guard in here))
     return merge_values(here) if here else placeholder(f, e.type)
@@ -154,43 +174,42 @@ def _lookup(value: v.SymTable | v.SymEntryList, key: Value) -> Iterator[tuple[Fo
         yield conj(value.has(concrete), _is_key(value, concrete, key)), item
 
 
-def _map_entries(f: SymbolicFrame, e: ir.Expr, function: Callable[[Value, Value], Value]) -> Value:
+def _each_entry(f: SymbolicFrame, e: ir.Expr, function: Callable[[Value, Value], Value]) -> Value:
     """Apply `function` to each key and value of a map."""
     value = f.value(e)
     if isinstance(value, v.SymEntryList):
         raise unsupported_error(e.place, "cannot iterate over a partial map", instead="look up its keys individually")
-    if isinstance(value, v.SymTotalMap):
-        return _image(f, e.type, lambda key: function(key, value.at(key)))
+    if not isinstance(value, v.SymTotalMap):
+        entries = map_entries(value)
+    elif isinstance(value.keys, v.SymPredicateSet):
+        return _image(value.keys, lambda key: function(key, value.at(key)))
+    else:
+        entries = tuple((guard, key, value.at(key)) for guard, key in distinct(value.keys))
     sequence = v.SymSequence(v.constant(0), ())
-    for key, item in value.of.items():
-        sequence = append_if(sequence, value.has(key), function(value.lift(key), item))
+    for guard, key, item in entries:
+        sequence = append_if(sequence, guard, function(key, item))
     return sequence
 
 
 def _map_values(f: SymbolicFrame, e: ir.MapValues) -> Value:
-    return _map_entries(f, e.value, lambda key, item: item)
+    return _each_entry(f, e.value, lambda key, item: item)
 
 
 def _map_pairs(f: SymbolicFrame, e: ir.MapPairs) -> Value:
-    return _map_entries(f, e.value, lambda key, item: v.SymTuple((key, item)))
+    return _each_entry(f, e.value, lambda key, item: v.SymTuple((key, item)))
 
 
-def _image(f: SymbolicFrame, type_: t.Type, function: Callable[[Value], Value]) -> v.Set:
+def _image(keys: v.Set, function: Callable[[Value], Value]) -> v.Set:
     """Apply `function` to each key of an unbounded map. The result is a multiset, with one item per key."""
-    assert isinstance(type_, t.MapT)
-    key = type_.key
-
-    def generate() -> Iterator[v.GuardedItem]:
-        return (v.GuardedItem(r.guard, function(r.item), r.variables) for r in enumerate_domain(f.context, key))
-
-    return from_items(generate)
+    return from_items(lambda: (v.GuardedItem(r.guard, function(r.item), r.variables) for r in set_items(keys)))
 
 
 def _every(f: SymbolicFrame, e: ir.Every) -> Value:
     assert isinstance(e.type, t.MapT)
     every = f.value(e.value)
     if f.context.is_unbounded(e.type.key):
-        return v.SymTotalMap(lambda key: every)
+        keys = v.SymListSet(()) if isinstance(e.type, t.DictT) else key_set(f.context, e.type.key)
+        return v.SymTotalMap(lambda key: every, keys)
     return v.SymTable(dict.fromkeys(f.context.values(e.type.key), every), lifter(f.context, e.type.key))
 
 

@@ -14,12 +14,13 @@ from ...ir.callgraph import walk_reachable
 from ...ir.routes import Route
 from . import faults, groups, networks
 from . import values as v
-from .algebra import equal
+from .algebra import contains, equal
 from .context import EncodingContext
 from .domain_checks import check_domain
 from .frame import Effects
 from .fresh import VariableFactory
 from .logic import Formula, conj, disj, neg
+from .skeletons import key_set
 from .statements import run
 from .states import default
 from .symbolic_state import Fields, SymbolicState
@@ -79,10 +80,26 @@ class TransitionRelation:
     def initial(self, blank: SymbolicState) -> Iterator[Transition]:
         """Yield the transitions that choose an initial state. They run no history methods."""
         unseen = TransitionRelation(self.context, ())
-        if not self.context.program.initial:
-            yield unseen._complete(blank, blank, Effects(), VariableFactory(self.context))
-        for name in self.context.program.initial:
-            yield unseen._protocol_action(name)(blank, "initial ")
+        found = [unseen._protocol_action(name)(blank, "initial ") for name in self.context.program.initial]
+        for first in found or [unseen._complete(blank, blank, Effects(), VariableFactory(self.context))]:
+            yield replace(first, facts=[*first.facts, *self.parameter_facts])
+
+    @cached_property
+    def parameter_facts(self) -> list[Formula]:
+        """What is assumed of the symbolic parameters: defaults are within their bounds, and maps keep a key."""
+        context, program = self.context, self.context.program
+        if not context.symbolic:
+            return []
+        fields = (*program.shared, *(each for ref in context.refs for each in context.class_of(ref).fields))
+        facts = [neg(check_domain(context, each.type, default(context, each)).cut) for each in fields]
+        for each in context.key_ranges:
+            assert each.lo is not None
+            assert each.hi is not None
+            if context.evaluate_bound(each.lo) <= context.evaluate_bound(each.hi):
+                fixed = context.bound(each.lo)
+                first = context.symbolic_bound(each.lo) if fixed is None else v.constant(fixed)
+                facts.append(contains(key_set(context, each), first))
+        return facts
 
     def _short_name(self, function: str) -> str:
         return function.rpartition(".")[2]

@@ -65,6 +65,8 @@ def per_process(actor: v.SymProcess, function: Callable[[v.SymProcess], Value]) 
 def _parameter(f: SymbolicFrame, e: ir.Parameter) -> Value:
     if e.name in f.context.any_clusters:
         return v.SymCount(counting.TOTAL, e.name, None)
+    if e.name in f.context.symbolic:
+        return f.context.symbolic_bound(e.name)
     if e.name in f.context.free:
         raise unsupported_error(
             e.place,

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import itertools
-from collections.abc import Iterator
-from dataclasses import dataclass
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
 from typing import Any
 
 import z3
@@ -16,7 +16,7 @@ from . import values as v
 from .algebra import coerce_like, equal, int_less
 from .context import EncodingContext
 from .lifting import lift
-from .logic import Formula, all_of, conj, neg
+from .logic import Formula, all_of, any_of, conj, neg
 from .unions import inject_variant
 from .values import Value
 
@@ -33,6 +33,15 @@ def in_range(context: EncodingContext, type_: t.Type, term: Any) -> Formula:
     lo, hi = context.bound(type_.lo), context.bound(type_.hi)
     low = True if lo is None else neg(int_less(term, v.constant(lo)))
     return conj(low, True if hi is None else neg(int_less(v.constant(hi), term)))
+
+
+def in_exact_range(context: EncodingContext, type_: t.Type, term: Any) -> Formula:
+    """Encode that a term satisfies the remaining and the symbolic bounds of its type."""
+    if not isinstance(type_, t.Int):
+        return True
+    lo, hi = context.symbolic_bound(type_.lo), context.symbolic_bound(type_.hi)
+    low, high = lo is None or neg(int_less(term, lo)), hi is None or neg(int_less(hi, term))
+    return conj(in_range(context, type_, term), low, high)
 
 
 @dataclass(frozen=True)
@@ -131,6 +140,32 @@ def match_skeleton(skeleton: Any, value: Value, terms: list[z3.ExprRef], context
                 return False
             return conj(fits, *[match_skeleton(a, b, terms, context) for a, b in zip(items, value.items, strict=False)])
     return equal(skeleton, value)
+
+
+def key_set(context: EncodingContext, type_: t.Type) -> v.Set:
+    """Return the keys of a stored map over an unbounded type. Equal types give the same object."""
+
+    def within(skeleton: Any, terms: Sequence[Any]) -> Formula:
+        return all_of(in_exact_range(context, h.type, term) for h, term in zip(holes(skeleton), terms, strict=True))
+
+    def matches(skeleton: Any, key: Value) -> Formula:
+        terms: list[Any] = []
+        fits = match_skeleton(skeleton, key, terms, context)
+        return fits is not False and conj(fits, within(skeleton, terms))
+
+    def contains(key: Value) -> Formula:
+        if isinstance(type_, t.Int) and isinstance(key, v.Cases):  # this folds the comparisons with constants
+            return in_exact_range(context, type_, key)
+        return any_of(matches(skeleton, key) for skeleton in shapes)
+
+    def elements() -> Iterator[v.GuardedItem]:
+        for skeleton, each in zip(shapes, enumerate_domain(context, type_), strict=True):
+            yield replace(each, guard=within(skeleton, each.variables))
+
+    if type_ not in context.key_sets:
+        shapes = list(skeletons(context, type_))
+        context.key_sets[type_] = v.SymPredicateSet(contains, elements)
+    return context.key_sets[type_]
 
 
 def enumerate_domain(context: EncodingContext, type_: t.Type) -> Iterator[v.GuardedItem]:

@@ -155,9 +155,10 @@ class SymEntryList:
 
 @dataclass(frozen=True, slots=True)
 class SymTotalMap:
-    """A total map over an unbounded sort."""
+    """A map over an unbounded type. `at` is unspecified outside `keys`, which the static type does not determine."""
 
     at: Callable[[Value], Value]
+    keys: Set
 
 
 @dataclass(frozen=True, slots=True)

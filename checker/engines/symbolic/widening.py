@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import partial
 
+from ....models.language import ModelError
 from ... import ir
 from ...ir import types as t
 from . import values as v
@@ -55,7 +56,9 @@ def _widen_items(value: Value, widen: Callable[[Value], Value]) -> Value:
 def _widen_map(value: v.SymTable | v.SymEntryList | v.SymTotalMap, from_: t.MapT, to: t.MapT) -> Value:
     key, item = partial(widen_value, from_=from_.key, to=to.key), partial(widen_value, from_=from_.value, to=to.value)
     if isinstance(value, v.SymTotalMap):
-        return v.SymTotalMap(lambda k: item(value.at(k)))
+        if ir.plain(from_.key) != ir.plain(to.key):
+            raise ModelError("no-symbolic-meaning", "cannot convert the keys of an unbounded map to another type")
+        return v.SymTotalMap(lambda k: item(value.at(k)), value.keys)
     if isinstance(value, v.SymEntryList):
         return v.SymEntryList(tuple((guard, key(k), item(x)) for guard, k, x in value.items))
     return v.SymTable(

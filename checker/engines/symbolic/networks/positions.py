@@ -64,7 +64,8 @@ class PositionEncoding(SymbolicNetwork):
             ]
             spans[ends] = Span(ZERO, tail)
             for number, route in enumerate(routes):
-                message = source.function(route.message, f"{name}{route}", (), position)
+                is_used = _is_queued(tail, kind, number, position)
+                message = source.function(route.message, f"{name}{route}", (), position, is_used)
                 held[route] = from_items(partial(_queued, tail, kind, number, message))
         return replace(self, held=held, spans=spans)
 
@@ -144,11 +145,15 @@ class PositionEncoding(SymbolicNetwork):
         raise AssertionError("only bounded states are decoded")
 
 
+def _is_queued(tail: z3.ArithRef, kind: z3.FuncDeclRef, number: int, position: z3.ArithRef) -> Formula:
+    return conj(neg(int_less(position, ZERO)), int_less(position, tail), kind(position) == number)
+
+
 def _queued(
     tail: z3.ArithRef, kind: z3.FuncDeclRef, number: int, message: Callable[[z3.ExprRef], Value]
 ) -> list[v.GuardedItem]:
     position = z3.FreshInt("position")
-    guard = conj(neg(int_less(position, ZERO)), int_less(position, tail), kind(position) == number)
+    guard = _is_queued(tail, kind, number, position)
     return [v.GuardedItem(guard, v.SymTuple((position, message(position))), (position,))]
 
 
