@@ -15,7 +15,7 @@ import z3
 
 from ...ir import types as t
 from . import values as v
-from .algebra import occurs_in
+from .algebra import merge_values, occurs_in
 from .context import EncodingContext
 from .deadline import check_deadline
 from .domain_checks import check_domain
@@ -160,18 +160,27 @@ class VariableFactory:
             known = enumerate(self.context.values(key))
             entries = {k: self._value(value, f"{name}.{number}", at) for number, k in known}
             return v.SymTable(entries, lifter(self.context, key))
-        sort = sort_of(self.context, key)
-        item = self._function(value, f"{name}.item", at, z3.FreshConst(sort, "key"))
-        return v.SymTotalMap(lambda k: item(v.to_term(k, sort)), key_set(self.context, key))
+        functions = []
+        for number, skeleton in enumerate(skeletons(self.context, key)):
+            places = [z3.FreshConst(sort_of(self.context, hole.type), "key") for hole in holes(skeleton)]
+            functions.append((skeleton, self._function(value, f"{name}.{number}", at, *places)))
+
+        def candidates(wanted: Value) -> Iterator[tuple[Value, Formula]]:
+            for skeleton, function in functions:
+                terms: list[Any] = []
+                if (fits := match_skeleton(skeleton, wanted, terms, self.context)) is not False:
+                    yield function(*terms), fits
+
+        return v.SymTotalMap(lambda wanted: merge_values(candidates(wanted)), key_set(self.context, key))
 
     def _function(
-        self, type_: t.Type, name: str, at: Sequence[z3.ExprRef], place: z3.ExprRef
-    ) -> Callable[[z3.ExprRef], Value]:
-        """Return an arbitrary function of `place`. Its domain constraints are recorded once, quantified."""
+        self, type_: t.Type, name: str, at: Sequence[z3.ExprRef], *places: z3.ExprRef
+    ) -> Callable[..., Value]:
+        """Return an arbitrary function of `places`. Its domain constraints are recorded once, quantified."""
         if self.notes:
-            self._value(type_, name, (*at, place))
+            self._value(type_, name, (*at, *places))
         quiet = replace(self, notes=False)
-        return lambda where: quiet._value(type_, name, (*at, where))
+        return lambda *where: quiet._value(type_, name, (*at, *where))
 
 
 def _variable(name: str, sort: z3.SortRef, at: Sequence[z3.ExprRef]) -> Any:
