@@ -237,7 +237,7 @@ def coerce_like(value: Value, other: Value) -> Value:
     """Coerce `value` to the representation of `other` for a comparison, such as an item to an optional."""
     if isinstance(other, v.SymOptional) and not isinstance(value, v.SymOptional):
         return v.SymOptional(True, value)
-    if isinstance(other, v.SymSequence) and isinstance(value, v.SymTuple):
+    if isinstance(other, v.SymSequence | v.SymArray | v.SymRange) and isinstance(value, v.SymTuple):
         return v.SymSequence(v.constant(len(value.items)), value.items)
     return value
 
@@ -342,7 +342,7 @@ def as_array(value: Value) -> v.SymArray:
     if isinstance(value, v.SymArray):
         return value
     if isinstance(value, v.SymRange):
-        return _range_to_array(v.to_term(value.lo), v.to_term(value.hi))
+        return _range_to_array(*v.to_terms(value.lo, value.hi))
 
     def at(index: Value) -> Value:
         found: Value = None
@@ -357,7 +357,7 @@ def _range_to_array(lo: z3.ArithRef, hi: z3.ArithRef) -> v.SymArray:
     """Convert a range to an array. Raises: `ModelError` under the order abstraction, which has no successor."""
     if order.is_ordered(lo) or order.is_ordered(hi):
         raise ModelError("no-symbolic-meaning", "cannot store a range of integers that are abstracted to a total order")
-    return v.SymArray(z3.If(lo < hi, hi - lo, 0), lambda i: lo + v.to_term(i))
+    return v.SymArray(z3.If(lo < hi, hi - lo, 0), lambda i: lo + v.to_term(i, lo.sort()))
 
 
 def contains(collection: v.Set, item: Value) -> Formula:

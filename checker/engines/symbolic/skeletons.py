@@ -13,7 +13,7 @@ from ....models.language import ModelError
 from ...ir import types as t
 from ...ir.fits import parts
 from . import values as v
-from .algebra import coerce_like, equal, int_less
+from .algebra import as_array, coerce_like, equal, int_less
 from .context import EncodingContext
 from .lifting import lift
 from .logic import Formula, all_of, any_of, conj, neg
@@ -117,6 +117,8 @@ def fill_holes(skeleton: Any, terms: Iterator[z3.ExprRef]) -> Value:
 
 def match_skeleton(skeleton: Any, value: Value, terms: list[z3.ExprRef], context: EncodingContext) -> Formula:
     """Encode that `value` matches `skeleton`, and append the contents of the holes to `terms`."""
+    if value is None:  # an absent slot
+        return False
     value = coerce_like(value, skeleton)
     if isinstance(value, v.SymOptional) and not isinstance(skeleton, v.SymOptional):
         return value.present is not False and conj(value.present, match_skeleton(skeleton, value.item, terms, context))
@@ -135,6 +137,9 @@ def match_skeleton(skeleton: Any, value: Value, terms: list[z3.ExprRef], context
         case v.SymTuple(items):
             return all_of([match_skeleton(a, b, terms, context) for a, b in zip(items, value.items, strict=True)])
         case v.SymSequence(length, items):
+            if not isinstance(value, v.SymSequence):
+                whole = as_array(value)
+                value = v.SymSequence(whole.length, tuple(whole.at(v.constant(i)) for i in range(len(items))))
             fits = len(items) <= len(value.items) and equal(value.length, length)
             if fits is False:
                 return False
