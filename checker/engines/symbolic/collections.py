@@ -55,7 +55,7 @@ def iterate_items(f: SymbolicFrame, value: Value, type_: t.Type) -> Iterator[v.G
         case v.SymGroup():
             yield from groups.processes(value, apart=f.effects.in_history)
         case v.SymRange(lo, hi):
-            number = z3.FreshConst(f.context.numbers, "number")
+            number = z3.FreshConst(f.number_sort((lo, hi)), "number")
             yield v.GuardedItem(conj(neg(int_less(number, lo)), int_less(number, hi)), number, (number,))
         case v.SymTuple(items):
             yield from (v.GuardedItem(True, item) for item in items)

@@ -177,7 +177,7 @@ def _skolemize_extreme(
     """Return a Skolem term axiomatised as the minimum or maximum. It exists because a model's sets are finite."""
     if not isinstance(e.type, t.Int):
         raise unsupported_error(e.place, "min and max of an unbounded collection are supported only for integers")
-    best = f.skolem("extreme")
+    best = f.skolem("extreme", (value for _, value in found))
     is_one = any_of(exists(r.variables, conj(r.guard, equal(best, value))) for r, value in found)
     none = all_of(forall(r.variables, neg(r.guard)) for r, _ in found)
     worse = less if e.extreme is ir.Extreme.LEAST else (lambda a, b: less(b, a))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from functools import partial
@@ -101,7 +101,11 @@ class SymbolicFrame:
         check_deadline()
         if isinstance(expr, ir.Conditional):
             self.effects.tests.add(id(expr.test))
-        value = self.expressions[type(expr)](self, expr)
+        try:
+            value = self.expressions[type(expr)](self, expr)
+        except ModelError as error:
+            error.place = error.place or expr.place  # operations on values do not know the source
+            raise
         if id(expr) in self.effects.tests:
             self._record_branch((id(expr), True), value)
             self._record_branch((id(expr), False), neg(value))
@@ -149,14 +153,14 @@ class SymbolicFrame:
         """Return False if the path rules out a comparison of unbounded integers, and otherwise the comparison."""
         return False if self.context.free and self.context.ranges.entails(self.path, neg(comparison)) else comparison
 
-    def skolem(self, name: str) -> z3.ExprRef:
-        """Return a fresh integer that may depend on the bound variables."""
-        sorts = [variable.sort() for variable in self.variables]
-        return (
-            z3.FreshFunction(*sorts, self.context.numbers)(*self.variables)
-            if sorts
-            else z3.FreshConst(self.context.numbers, name)
-        )
+    def skolem(self, name: str, like: Iterable[Value] = ()) -> z3.ExprRef:
+        """Return a fresh integer that may depend on the bound variables, and is comparable with those in `like`."""
+        sorts, own = [variable.sort() for variable in self.variables], self.number_sort(like)
+        return z3.FreshFunction(*sorts, own)(*self.variables) if sorts else z3.FreshConst(own, name)
+
+    def number_sort(self, like: Iterable[Value]) -> z3.SortRef:
+        """Return the sort of some integers. Lengths and indices are exact even if the others are abstracted."""
+        return next((each.sort() for each in like if isinstance(each, z3.ExprRef)), self.context.numbers)
 
     def define(self, fact: Formula) -> None:
         """Add an axiom for a fresh term, universally quantified over the bound variables."""
@@ -225,7 +229,11 @@ class SymbolicFrame:
                 self.effects.tests.add(id(stmt.test))
             if i == 0:
                 self._record_branch(id(stmt), True)
-            self.statements[type(stmt)](self, stmt)
+            try:
+                self.statements[type(stmt)](self, stmt)
+            except ModelError as error:
+                error.place = error.place or stmt.place
+                raise
             exited = any_of((self.returned, self.broken, self.continued))
             if exited is True:
                 return

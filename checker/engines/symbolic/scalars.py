@@ -189,13 +189,7 @@ def _arithmetic(f: SymbolicFrame, e: ir.Arithmetic) -> Value:
         one, other, count = counting.operands(left, right, e.place)
         return replace(count, term=_ON_TERMS[e.op](one, other))
     left, right = require_countable(f, left, e.place), require_countable(f, right, e.place)
-    if order.is_ordered(left) or order.is_ordered(right):
-        raise unsupported_error(
-            e.place,
-            "cannot do arithmetic on an integer that is abstracted to a total order",
-            because="with --any, unbounded integers support only comparison",
-            instead="omit --any, or compare the integers directly",
-        )
+    _require_arithmetic(left, right)
     if e.op in _DIVISIONS:
         right = _divisor(f, left, right, e.place)
     return apply_arithmetic(e.op, left, right)
@@ -210,7 +204,18 @@ def apply_arithmetic(op: ir.ArithmeticOp, left: Value, right: Value) -> Value:
         return left
     if op is ir.ArithmeticOp.ADD and isinstance(left, v.Cases) and left.constant == 0:
         return right
+    _require_arithmetic(left, right)
     return _ON_TERMS[op](v.to_term(left), v.to_term(right))
+
+
+def _require_arithmetic(*operands: Value) -> None:
+    if any(map(order.is_ordered, operands)):
+        raise unsupported_error(
+            None,
+            "cannot do arithmetic on an integer that is abstracted to a total order",
+            because="with --any, unbounded integers support only comparison",
+            instead="omit --any, or compare the integers directly",
+        )
 
 
 def _divisor(f: SymbolicFrame, divided: Value, value: Value, place: Place) -> Value:
@@ -254,6 +259,7 @@ def plus(value: Value, more: int) -> Value:
 
 def _absolute(f: SymbolicFrame, e: ir.Absolute) -> Value:
     value = require_countable(f, f.value(e.value), e.place)
+    _require_arithmetic(value)
     return value.map(abs) if isinstance(value, v.Cases) else z3.If(value < 0, -value, value)
 
 
