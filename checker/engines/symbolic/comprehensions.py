@@ -195,7 +195,7 @@ def _skolemize_extreme(
 
 def _set_of(f: SymbolicFrame, e: ir.SetOf) -> Value:
     item = item_of(e.type) or t.Never()
-    if _is_filter(e) and not _has_extreme(f, e.generators[0].conditions):
+    if _is_filter(e) and not _has_skolem_term(f, e.generators[0].conditions):
         source = f.value(e.generators[0].iterable)
         if isinstance(source, v.SymPredicateSet):
             return _filter_predicate(f, e, source)
@@ -213,9 +213,14 @@ def _is_filter(e: ir.SetOf) -> bool:
     return one and isinstance(e.body, ir.Local) and e.body.name == e.generators[0].target.name
 
 
-def _has_extreme(f: SymbolicFrame, exprs: Sequence[ir.Expr]) -> bool:
-    """Return whether the expressions use min or max, whose Skolem term depends on the bound variables."""
-    return any(isinstance(node, ir.ExtremeOf) for node in walk_reachable(f.context.program, *exprs))
+def _has_skolem_term(f: SymbolicFrame, exprs: Sequence[ir.Expr]) -> bool:
+    """Return whether the expressions may need a Skolem term, which must depend on the bound variables."""
+
+    def is_count(node: ir.Node) -> bool:
+        return isinstance(node, ir.Sum) or (isinstance(node, ir.Length) and isinstance(node.value.type, t.SetT))
+
+    nodes = walk_reachable(f.context.program, *exprs)
+    return any(isinstance(node, ir.ExtremeOf) or (f.effects.in_history and is_count(node)) for node in nodes)
 
 
 def _filter_predicate(f: SymbolicFrame, e: ir.SetOf, source: v.SymPredicateSet) -> v.SymPredicateSet:
@@ -256,8 +261,8 @@ def _total_map(f: SymbolicFrame, e: ir.MapOf) -> v.SymTotalMap:
     simple = len(e.generators) == 1 and not first.conditions and isinstance(first.iterable, ir.Domain | ir.Members)
     if not simple or not isinstance(e.key, ir.Local) or e.key.name != first.target.name:
         raise unsupported_error(e.place, "a map comprehension with unbounded keys must cover the whole key domain")
-    if _has_extreme(f, [e.value]):
-        raise unsupported_error(e.place, "cannot encode min or max in a map comprehension with unbounded keys")
+    if _has_skolem_term(f, [e.value]):
+        raise unsupported_error(e.place, "cannot encode min, max or a count in a map comprehension with unbounded keys")
     for frame, _ in _bind_generators(f, e.generators):
         frame.value(e.value)
 
