@@ -137,6 +137,8 @@ class VariableFactory:
         return v.SymSequence(length, tuple(self._value(type_.item, f"{name}.{i}", at) for i in range(most)))
 
     def _members(self, item: t.Type, name: str, at: Sequence[z3.ExprRef]) -> v.Set:
+        if not self.context.is_inhabited(item):  # the constraint on a member would be unsatisfiable
+            return make_bit_set(self.context, item, ())
         if not self.context.is_unbounded(item):
             known = enumerate(self.context.values(item))
             pairs = ((concrete, _variable(f"{name}.{number}", z3.BoolSort(), at)) for number, concrete in known)
