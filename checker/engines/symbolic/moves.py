@@ -346,9 +346,22 @@ def _can_raise(program: ir.Program, guards: Container[Place]) -> bool:
                 return True
             case ir.Unwrap() | ir.OnlyOf() | ir.ExtremeOf(default=None) | ir.Zip(strict=True):
                 return True
-            case ir.MapItem(key=key) if not isinstance(key.type, ir.SymbolT):
+            case ir.MapItem(value=value, key=key) if not (isinstance(key.type, ir.SymbolT) and _is_stored(value)):
+                return True
+            case ir.Recast() | ir.MapItem(key=ir.Nth()):
+                return True
+            case ir.Range(step=step) if not (isinstance(step, ir.Literal) and step.value):
+                return True
+            case ir.Majority() | ir.ProcessAt() if len(program.clusters) > 1:
                 return True
     return False
+
+
+def _is_stored(value: ir.Expr) -> bool:
+    """Return whether a map is part of the state, and so has every key of its type."""
+    if isinstance(value, ir.MapItem | ir.RecordItem | ir.TupleItem):
+        return _is_stored(value.value)
+    return isinstance(value, ir.ReadField)
 
 
 def _replace_fault(state: SymbolicState, number: int, kept: Any) -> SymbolicState:

@@ -63,6 +63,8 @@ def per_process(actor: v.SymProcess, function: Callable[[v.SymProcess], Value]) 
 
 
 def _parameter(f: SymbolicFrame, e: ir.Parameter) -> Value:
+    if e.owner is not None:
+        f.value(e.owner)  # it may fail
     if e.name in f.context.any_clusters:
         return v.SymCount(counting.TOTAL, e.name, None)
     if e.name in f.context.symbolic:
