@@ -17,7 +17,7 @@ from ...ir.callgraph import walk_reachable
 from ...ir.fits import item_of
 from . import values as v
 from .algebra import choose, contains, equal
-from .collections import append_if, collect_set, iterate_items
+from .collections import append_if, collect_set, from_items, iterate_items
 from .frame import SymbolicFrame, unsupported_error
 from .logic import Formula, all_of, any_of, as_term, conj, disj, exists, forall, implies, neg, substitute
 from .maps import build_map
@@ -194,17 +194,15 @@ def _skolemize_extreme(
 
 
 def _set_of(f: SymbolicFrame, e: ir.SetOf) -> Value:
-    item = item_of(e.type) or t.Never()
     if _is_filter(e) and not _has_skolem_term(f, e.generators[0].conditions):
         source = f.value(e.generators[0].iterable)
         if isinstance(source, v.SymPredicateSet):
             return _filter_predicate(f, e, source)
+    return collect_set(f, item_of(e.type) or t.Never(), _items(f, e), partial(f.defer(_items), e))
 
-    def generate(outer: SymbolicFrame) -> list[v.GuardedItem]:
-        found = _bind_generators(outer, e.generators)
-        return [v.GuardedItem(r.guard, frame.value(e.body), r.variables) for frame, r in found]
 
-    return collect_set(f, item, generate(f), f.defer(generate))
+def _items(f: SymbolicFrame, e: ir.SetOf | ir.SeqOf) -> list[v.GuardedItem]:
+    return [replace(element, item=frame.value(e.body)) for frame, element in _bind_generators(f, e.generators)]
 
 
 def _is_filter(e: ir.SetOf) -> bool:
@@ -241,9 +239,13 @@ def _filter_predicate(f: SymbolicFrame, e: ir.SetOf, source: v.SymPredicateSet) 
 
 
 def _seq_of(f: SymbolicFrame, e: ir.SeqOf) -> Value:
-    sequence = v.SymSequence(v.constant(0), ())
-    for frame, guard in _unroll(f, e):
-        sequence = append_if(sequence, guard, frame.value(e.body))
+    sequence, items = v.SymSequence(v.constant(0), ()), _items(f, e)
+    if any(each.variables for each in items):
+        if not isinstance(e.type, t.BagT):
+            raise _unrolling_error(e)
+        return from_items(partial(f.defer(_items), e))  # the values or items of a dict, which have no order
+    for each in items:
+        sequence = append_if(sequence, each.guard, each.item)
     return sequence
 
 
