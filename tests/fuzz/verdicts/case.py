@@ -34,10 +34,13 @@ class Case:
         return self._search(tuple(System(self.plain, given).parameters.items()))
 
     def raised(self, bounds, names, by):
-        """Return the bounds with some of them higher. Derived parameters follow, unless they are named."""
+        """Return the bounds with some of them higher. A derived parameter changes as much as the result of its rule."""
         values = System(self.plain, {name: value for name, value in bounds.items() if type(value) is int}).parameters
-        own = {name: values[name] for name in (*self.numbers, *self.sizes)}
-        return own | {name: own[name] + by for name in names if name in own}
+        old = {name: values[name] for name in (*self.numbers, *self.sizes)}
+        new = old | {name: old[name] + by for name in names if name in old}
+        before, after = (System(self.plain, each).parameters for each in (old, new))
+        overridden = [name for name in values if values[name] != before[name]]
+        return new | {name: values[name] + after[name] - before[name] for name in overridden}
 
     def fits(self, bounds):
         system = System(self.plain, bounds)
