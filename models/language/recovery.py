@@ -11,6 +11,7 @@ from typing import Any
 
 from .decorators import F, method_role
 from .errors import ModelError, place_of
+from .parameters import parameter_type
 from .values import Ref
 
 _GOAL = "__quorate_goal__"
@@ -53,10 +54,10 @@ def recovery_goal(
 
     `when(protocol)` is the precondition: states in which it is false need not recover. Up to `down` processes may stay
     down for good; use `is_down` in the precondition to say which. With `probe`, each process is offered one new request
-    through its `@from_client` action, and the goal counts only after one was accepted.
+    through its `@from_client` action, and the goal counts only after one has changed a field.
 
-    Bounds that prune a step are raised during recovery. `headroom` names further bounds to raise, such as those in a
-    guard or in the range of an argument. `resets_timer(protocol, process, senders)` disables the `@timer` actions of a
+    Bounds that prune a step are raised during recovery. So are those in a guard or in the range of an argument, with a
+    warning unless `headroom` names them. `resets_timer(protocol, process, senders)` disables the `@timer` actions of a
     process while it is true; `senders` are the processes that have an enabled action which sends to it. Messages in
     flight are lost when recovery starts, unless the network is a `Fifo` or `reliable` is set.
 
@@ -176,7 +177,7 @@ def _validate(goal: RecoveryGoal, cls: Any) -> RecoveryGoal:
         raise reject("is declared in a process", "move it to the protocol, which sees all processes")
     if not inspect.isfunction(goal.method) or len(inspect.signature(goal.method).parameters) != 1:
         raise reject("is not a method without arguments", f"write def {goal.name}(self) -> bool")
-    bounds = [name for name, value in cls._defaults.items() if type(value) is int]
+    bounds = [name for name, value in cls._defaults.items() if parameter_type(value) is int]
     if not isinstance(goal.headroom, tuple) or not set(goal.headroom) <= set(bounds):
         raise reject(f"has headroom={goal.headroom!r}", f"give a tuple of integer parameters: {tuple(bounds)!r}")
     if type(goal.down) is not int or goal.down < 0 or (goal.down and goal.when is None):
