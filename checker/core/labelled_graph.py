@@ -46,16 +46,35 @@ class PredicateFailed(Exception):
         self.failure = failure
 
 
-class LabelledGraph(ABC):
-    """The reachable states and the steps that change them, without any reduction.
+class Edges(ABC):
+    """The part of a state graph that the cycle search reads.
 
-    Nodes are numbered in breadth-first order, starting with the `initial` ones. The edges of node `n` are
-    `edges[offsets[n]:offsets[n + 1]]`, and their labels index `steps`. `poll` raises an exception to cancel the work.
+    The first nodes are the `initial` ones. The edges of node `n` are `edges[offsets[n]:offsets[n + 1]]`, and their
+    labels index `steps`.
     """
 
+    specification: TemporalSpecification
+    steps: dict[int, Step]
+    initial: int
     offsets: Cells
     edges: Cells
     marks: Cells
+
+    @abstractmethod
+    def __len__(self) -> int:
+        """Return the number of nodes."""
+
+    def edges_of(self, node: int) -> list[tuple[int, int]]:
+        """Return the label and target of each edge of a node."""
+        edges = (self.edges[number] for number in range(self.offsets[node], self.offsets[node + 1]))
+        return [(edge >> LABEL_AT, edge & PRUNED) for edge in edges]
+
+
+class LabelledGraph(Edges):
+    """The reachable states and the steps that change them, without any reduction.
+
+    Nodes are numbered in breadth-first order. `poll` raises an exception to cancel the work.
+    """
 
     def __init__(
         self, specification: TemporalSpecification, statistics: Statistics, findings: Findings, poll: Callable[[], None]
@@ -63,14 +82,10 @@ class LabelledGraph(ABC):
         self.specification = specification
         self.system = specification.system
         self.statistics = statistics
-        self.steps: dict[int, Step] = {}
+        self.steps = {}
         self.initial = 0
         self._findings = findings
         self._poll = poll
-
-    @abstractmethod
-    def __len__(self) -> int:
-        """Return the number of nodes."""
 
     @abstractmethod
     def state(self, node: int) -> State:
@@ -154,11 +169,6 @@ class LabelledGraph(ABC):
             return self.specification.holds(atom, self.state(node))
         except PropertyFailed as failure:
             raise PredicateFailed(node, failure) from failure
-
-    def edges_of(self, node: int) -> list[tuple[int, int]]:
-        """Return the label and target of each edge of a node."""
-        edges = (self.edges[number] for number in range(self.offsets[node], self.offsets[node + 1]))
-        return [(edge >> LABEL_AT, edge & PRUNED) for edge in edges]
 
     def path_to(self, node: int) -> list[int]:
         """Return the nodes of a shortest path from an initial state."""

@@ -26,6 +26,8 @@ class TemporalCoverage:
     """The reason for each property that is inconclusive."""
     finished: bool
     """Whether the search got as far as a verdict, as opposed to stopping at a limit or a failed assertion."""
+    suspect: bool = False
+    """Whether a property is undecided because of a loop or stall at the bounds."""
 
     @property
     def reason(self) -> str:

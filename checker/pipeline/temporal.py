@@ -78,18 +78,19 @@ def _without_temporal(request: CheckRequest, names: Sequence[str]) -> CheckReque
 def _check(planned: Plan, program: ir.Program, names: Sequence[str], share: float, progress: Progress) -> Result:
     """Check temporal properties in memory, on a bounded network and without symmetry, whatever the plan uses."""
     from ..strategies.temporal import check_temporal
-    from ..strategies.temporal_bounds import check_with_increasing_bounds
+    from ..strategies.temporal_bounds import FOLLOWED_STATES, check_with_increasing_bounds
 
     request, limits, begin = planned.request, planned.main.limits, TracePrefix.of(planned.request.begin)
     model, keep_going = type(planned.protocol), request.keep_going or bool(request.expected)
-    if request.never is not None:
+    if model is not program.cls:
         program = compile_model(model)
 
     def check(parameters: Parameters, selected: Sequence[str], within: Limits) -> Result:
         protocol = planned.protocol if parameters == planned.protocol.parameters else model(**parameters)
         compiled = build_problem(program, protocol, (), without=request.without, begin=begin, temporal=True)
         options = Options(within, go_on=keep_going, progress=progress, cached=not request.no_cache)
-        return check_temporal(request.engine, compiled, selected, options)
+        follows_up_to = None if protocol is planned.protocol else FOLLOWED_STATES
+        return check_temporal(request.engine, compiled, selected, options, follows_up_to)
 
     if planned.main.bounds is BoundsMode.FIXED:
         result = check(planned.protocol.parameters, names, limits)

@@ -33,7 +33,7 @@ from ..core.labelled_graph import GOAL, PREMISE, LabelledGraph, PredicateFailed
 from ..core.limits import memory_used
 from ..core.temporal import VACUOUS, TemporalCoverage
 from ..engines.native.contract import FallbackRequired
-from ..engines.native.engine.cycles import CycleSearch, Pattern
+from ..engines.native.engine.cycles import Pattern
 from ..engines.native.engine.graph import NativeGraph
 from ..engines.native.engine.memory import RegionAllocator
 from ..engines.native.engine.program import Kernel
@@ -46,21 +46,27 @@ from ..engines.reference.graph import ReferenceGraph
 from ..runtime.resources import available_memory
 from .exhaustive import FALLBACK_WARNING, Engine, aborted_run
 from .flooding import can_flood, limit_network
+from .formulas import FormulaJudge, Judgement
 from .problem import CompiledProblem
 
 
-def check_temporal(engine: Engine, compiled: CompiledProblem, names: Sequence[str], options: Options) -> Result:
+def check_temporal(
+    engine: Engine, compiled: CompiledProblem, names: Sequence[str], options: Options, follows_up_to: int | None = None
+) -> Result:
     """Check the named temporal properties. The problem must have no reductions and no other properties.
+
+    In a graph of more than `follows_up_to` states, behaviours that leave the bounds are not followed, which is slow,
+    and leave their property undecided.
 
     Raises: `ModelError`, `ModelFailed`, `SelfCheckFailed`.
     """
     if can_flood(compiled.problem.system.protocol):
         compiled, _ = limit_network(compiled, drops=False)
-    search = _TemporalSearch(compiled, names, options)
+    search = _TemporalSearch(compiled, names, options, follows_up_to)
     try:
         if engine != "reference":
             try:
-                return _check_natively(compiled, names, options)
+                return _check_natively(compiled, names, options, follows_up_to)
             except ModelError as error:
                 if engine == "native" or error.code not in FALLBACK_CODES:
                     raise
@@ -72,10 +78,12 @@ def check_temporal(engine: Engine, compiled: CompiledProblem, names: Sequence[st
         return search.result(run.engine, run.ended)
 
 
-def _check_natively(compiled: CompiledProblem, names: Sequence[str], options: Options) -> Result:
+def _check_natively(
+    compiled: CompiledProblem, names: Sequence[str], options: Options, follows_up_to: int | None
+) -> Result:
     slots = SLOTS
     while True:
-        search = _TemporalSearch(compiled, names, options)
+        search = _TemporalSearch(compiled, names, options, follows_up_to)
         atoms = search.atoms()
         try:
             with compile_graph_kernels(compiled.program, compiled.problem, options, atoms, slots) as (code, kernels):
@@ -91,8 +99,11 @@ def _check_natively(compiled: CompiledProblem, names: Sequence[str], options: Op
 class _TemporalSearch:
     """One run, as a `CancellableTask`."""
 
-    def __init__(self, compiled: CompiledProblem, names: Sequence[str], options: Options) -> None:
-        self._problem, self._options = compiled.problem, options
+    def __init__(
+        self, compiled: CompiledProblem, names: Sequence[str], options: Options, follows_up_to: int | None
+    ) -> None:
+        self._problem, self._program, self._options = compiled.problem, compiled.program, options
+        self._follows_up_to = follows_up_to
         self._specification = TemporalSpecification(compiled.problem.system)
         self._formulas = {name: list(self._specification.formulas(name)) for name in names}
         self._statistics = Statistics()
@@ -100,7 +111,8 @@ class _TemporalSearch:
         self._verdicts: dict[str, Verdict] = {}
         self._undecided: dict[str, str] = {}
         self._kernels: Mapping[str, Kernel] | None = None
-        self._cycles: CycleSearch | None = None
+        self._judge: FormulaJudge | None = None
+        self._is_suspect = False
         self._cancellation: BaseException | None = None
         self.memory = RegionAllocator(options.limits.memory)
         self.warnings = list(compiled.warnings)
@@ -129,8 +141,8 @@ class _TemporalSearch:
 
     def stop(self, why: BaseException) -> None:
         self._cancellation = why
-        if self._cycles:
-            self._cycles.cancel(why)
+        if self._judge:
+            self._judge.cancel(why)
 
     def _poll(self) -> None:
         if self._cancellation is not None:
@@ -142,39 +154,35 @@ class _TemporalSearch:
             with suppress(StopSearch):
                 self._graph.build(replace(limits, memory=limits.memory or memory_used() + available_memory()))
                 if self._statistics.depth:
-                    self._cycles = CycleSearch(self._graph, self.memory, self._kernels)
+                    follows = self._follows_up_to is None or len(self._graph) <= self._follows_up_to
+                    engine = self.memory, self._kernels
+                    self._judge = FormulaJudge(self._graph, self._program, *engine, self._poll, follows)
                     for name in self._formulas:
-                        self._check(name, self._cycles)
+                        self._check(name, self._judge)
                     self._statistics.complete = True
         except PredicateFailed as failed:
             name, cause = failed.failure.name, failed.failure.cause
             raise ModelFailed(self._trace("error", name, self._graph.path_to(failed.node)), cause, name) from cause
 
-    def _check(self, name: str, cycles: CycleSearch) -> None:
-        nodes, is_exercised, is_cut_off, is_pruned = range(len(self._graph)), False, False, False
+    def _check(self, name: str, judge: FormulaJudge) -> None:
+        nodes, found = range(len(self._graph)), list[Judgement]()
         for formula in self._formulas[name]:
             self._graph.mark(formula.goal, nodes, GOAL)
             is_raised = formula.premise is None or self._graph.mark(formula.premise, nodes, PREMISE)
             is_pending = self._is_pending_at_start(formula)
-            if not (is_raised or is_pending):
-                continue
-            is_exercised = True
-            pattern = Pattern.violating(formula.operator, formula.premise is not None, is_pending)
-            if lasso := cycles.find_lasso(pattern):
-                self._report(name, self._trace("temporal", name, *lasso))
-                return
-            # Without pruning, every path can be extended to a fair behaviour.
-            if self._statistics.cut and (pattern.trigger or pattern.entry):
-                is_pruned = is_pruned or cycles.is_pruned_while_pending(pattern)
-                is_cut_off = is_cut_off or not cycles.has_fair_behaviour(pattern)
-        bounds = " or ".join(sorted(self._statistics.cut))
-        if is_cut_off:
-            self._undecided[name] = f"every fair behaviour that exercises it exceeds {bounds}"
-        elif not is_exercised:
-            self._undecided[name] = VACUOUS
-        elif is_pruned:
-            self.warnings.append(f"{name} is not checked on the behaviours that exceed {bounds} before they satisfy it")
-        self._verdicts[name] = Verdict.INCONCLUSIVE if name in self._undecided else Verdict.HOLDS
+            if is_raised or is_pending:
+                pattern = Pattern.violating(formula.operator, formula.premise is not None, is_pending)
+                found.append(judge.judge(formula.goal, pattern))
+                if found[-1].lasso:
+                    break
+        worst = max(found, key=lambda each: tuple(map(bool, each)), default=Judgement(undecided=VACUOUS))
+        self.warnings += [f"{name} {worst.warning}"] if worst.warning else []
+        if worst.lasso:
+            self._report(name, self._trace("temporal", name, *worst.lasso))
+            return
+        self._undecided |= {name: worst.undecided} if worst.undecided else {}
+        self._is_suspect |= worst.is_suspect
+        self._verdicts[name] = Verdict.INCONCLUSIVE if worst.undecided else Verdict.HOLDS
 
     def _report(self, name: str, trace: Trace) -> None:
         self._verdicts[name] = Verdict.VIOLATED
@@ -221,7 +229,9 @@ class _TemporalSearch:
         undecided = {name: self._undecided.get(name, str(result.reason)) for name in open_names}
         fairness = tuple(map(str, self._specification.fairness))
         scope = fairness, result.parameters, result.distinct_states
-        coverage = TemporalCoverage(tuple(verdicts), *scope, undecided, finished=bool(self._cycles and not stop))
+        coverage = TemporalCoverage(
+            tuple(verdicts), *scope, undecided, bool(self._judge and not stop), self._is_suspect
+        )
         result = replace(result, properties=verdicts, temporal=coverage)
         if result.verdict is not Verdict.HOLDS:
             return result

@@ -14,6 +14,9 @@ from .bounds import Bounds
 FIRST_ROUND_STATES = 500_000
 """State limit while each bound is raised for the first time. This round does not depend on the machine's speed."""
 
+FOLLOWED_STATES = 20_000
+"""The largest graph at raised bounds in which behaviours that leave the bounds are followed."""
+
 TemporalCheck = Callable[[Parameters, Sequence[str], Limits], Result]
 """Check the named properties at the given bounds."""
 
@@ -46,7 +49,7 @@ def check_with_increasing_bounds(
             elif result is not None and result.interrupted:
                 return replace(best, interrupted=True, stop_reason=result.stop_reason)
             elif result is not None and result.exhaustive and not best.violations:
-                best = result if _count_decided(result) >= _count_decided(best) else best
+                best = result if _replaces(result, best) else best
             if result is not None and result.exhaustive and result.parameters != last.parameters:
                 last = result
             else:
@@ -68,6 +71,14 @@ def _remaining(limits: Limits, now: float) -> float:
 
 def _is_over(limits: Limits) -> bool:
     return _remaining(limits, time.monotonic()) <= 0
+
+
+def _replaces(result: Result, best: Result) -> bool:
+    """Return whether a result at higher bounds says more. A suspected violation stands until they show a pass."""
+    if result.temporal and result.temporal.suspect:
+        return True
+    is_suspect = best.temporal is not None and best.temporal.suspect
+    return bool(result) if is_suspect else _count_decided(result) >= _count_decided(best)
 
 
 def _count_decided(result: Result) -> tuple[bool, int]:

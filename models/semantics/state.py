@@ -36,6 +36,13 @@ class State(NamedTuple):
     sent: frozenset[Envelope]
 
 
+def pad_maps(value: Any, blank: Any) -> Any:
+    """Give a map over a raised range the entries that `blank`, the field's default, has for its new keys."""
+    if not (isinstance(value, Map) and isinstance(blank, Map)):
+        return value
+    return Map({**blank, **{key: pad_maps(item, blank.get(key)) for key, item in value.items()}})
+
+
 def freeze_value(value: T) -> T:
     """Replace mutable sets in a value by frozensets. A hashable value is returned unchanged."""
     try:

@@ -13,6 +13,7 @@ from hypothesis import strategies as st
 
 from quorate.checker import check
 from quorate.checker.core import Options, Problem, symmetry_of
+from quorate.checker.frontend import compile_model
 from quorate.checker.strategies.problem import CompiledProblem
 from quorate.checker.strategies.temporal import check_temporal
 from quorate.models.semantics import PropertyEvaluator, System
@@ -102,38 +103,58 @@ class Model:
         graph.remove_nodes_from([SIZE, self.excluded])
         return graph.subgraph(reachable(graph, self.starts))
 
-    def is_fair(self, states):
+    @property
+    def steps(self):
+        """The steps that change the state, as (source, action, argument, target)."""
+        return [(source, name, to, to) for source, name, to in self.edges if source != to]
+
+    def continued_steps(self, pending):
+        """Return the same, but one that leaves the bounds leads to each pending state that agrees about the goal."""
+        inside = set(self.graph)
+
+        def stand_ins(to):
+            return [to] if to in inside else [s for s in pending if (s in self.goal) == (to in self.goal)] or [to]
+
+        return [(source, name, to, target) for source, name, to, _ in self.steps for target in stand_ins(to)]
+
+    def is_fair(self, states, steps):
         """Return whether a behaviour that takes every step within `states` forever is fair."""
         for strong, names, per in self.fairness:
-            for targets in [[each] for each in range(SIZE + 1)] if per else [range(SIZE + 1)]:
-                steps = [
-                    (s, t) for s, name, t in self.edges if name in names and s in states and s != t and t in targets
-                ]
-                enabled = {source for source, _ in steps}
-                if (enabled if strong else enabled == states) and not any(target in states for _, target in steps):
+            for arguments in [[each] for each in range(SIZE + 1)] if per else [range(SIZE + 1)]:
+                ends = [(s, t) for s, name, to, t in steps if name in names and s in states and to in arguments]
+                enabled = {source for source, _ in ends}
+                if (enabled if strong else enabled == states) and not any(target in states for _, target in ends):
                     return False
         return True
 
+    def limits(self, graph, steps):
+        subsets = (set(each) for size in range(1, SIZE + 2) for each in itertools.combinations(graph, size))
+        return [s for s in subsets if networkx.is_strongly_connected(graph.subgraph(s)) and self.is_fair(s, steps)]
+
+    def pending(self, name, graph, raised):
+        stays = name in ("eventually_always", "stabilises")
+        return reachable(graph if stays else graph.subgraph(set(graph) - self.goal), raised)
+
+    def is_violated(self, name, graph, steps, raised):
+        return any(each - self.goal for each in self.limits(graph.subgraph(self.pending(name, graph, raised)), steps))
+
     def verdicts(self):
         graph = self.graph
-        subsets = (set(each) for size in range(1, SIZE + 1) for each in itertools.combinations(graph, size))
-        limits = [
-            each for each in subsets if networkx.is_strongly_connected(graph.subgraph(each)) and self.is_fair(each)
-        ]
-        missing = graph.subgraph(set(graph) - self.goal)
+        limits = self.limits(graph, self.steps)
         premise = self.premise & set(graph)
-        triggers = {"eventually": self.starts, "leads_to": premise, "stabilises": premise}
+        triggers = {"eventually": self.starts & set(graph), "leads_to": premise, "stabilises": premise}
         verdicts = {}
         for name in DECORATORS:
             raised = triggers.get(name, set(graph))
-            if name in ("eventually_always", "stabilises"):
-                is_violated = any(each <= reachable(graph, raised) and each - self.goal for each in limits)
-            else:
-                is_violated = any(each <= reachable(missing, raised) for each in limits)
+            is_violated = self.is_violated(name, graph, self.steps, raised)
+            steps = self.continued_steps(self.pending(name, graph, raised))
+            is_suspect = self.is_violated(name, networkx.DiGraph((s, t) for s, *_, t in steps), steps, raised)
+            if name not in ("eventually_always", "stabilises"):
                 raised = raised - self.goal or raised
             is_exercised = len(graph) > len(self.starts) or any(s != t for s, t in graph.edges)
             is_exercised = is_exercised and any(each <= reachable(graph, raised) for each in limits)
-            verdicts[f"is_{name}"] = "violated" if is_violated else "holds" if is_exercised else "inconclusive"
+            holds = is_exercised and not is_suspect
+            verdicts[f"is_{name}"] = "violated" if is_violated else "holds" if holds else "inconclusive"
         return verdicts
 
 
@@ -181,11 +202,12 @@ def folder(tmp_path_factory):
 
 
 def compare_with_oracle(model, folder):
-    # The reference engine needs no IR, and compiling would take most of the time.
     system = System(load(model, folder))
     problem = Problem(system, PropertyEvaluator(system), symmetry_of(system, frozenset(), False))
     names = [f"is_{name}" for name in DECORATORS]
-    result = check_temporal("reference", CompiledProblem(None, problem, ()), names, Options(go_on=True))
+    result = check_temporal(
+        "reference", CompiledProblem(compile_model(system.protocol), problem, ()), names, Options(go_on=True)
+    )
     assert result.properties == model.verdicts()
     assert result.distinct_states == len(model.graph)
 

@@ -10,7 +10,8 @@ from typing import NamedTuple
 from .....models.language.temporal import Operator
 from .....models.semantics.temporal import Condition
 from ....core import SelfCheckFailed
-from ....core.labelled_graph import GOAL, OUTSIDE, PREMISE, PRUNED, LabelledGraph
+from ....core.labelled_graph import GOAL, OUTSIDE, PREMISE, PRUNED, Edges
+from .extended_graph import ExtendedGraph
 from .graph import NativeGraph
 from .kernels import components as kernels
 from .kernels.components import ALLOWED, ANY_ACCEPTING, GIVEN_NODE, STRONG, TALLY_CELLS, WAS_PENDING, WAS_PRUNED
@@ -52,7 +53,7 @@ class LassoPath(NamedTuple):
 class CycleSearch:
     """Queries on a complete graph. They run in `program`, or as Python if the reference engine built the graph."""
 
-    def __init__(self, graph: LabelledGraph, memory: RegionAllocator, program: Mapping[str, Kernel] | None) -> None:
+    def __init__(self, graph: Edges, memory: RegionAllocator, program: Mapping[str, Kernel] | None) -> None:
         self._graph, self._memory, self._program = graph, memory, program
         rows: dict[Condition, int] = {}
         self._rows_of = [
@@ -82,9 +83,15 @@ class CycleSearch:
         self._cancellation = why
         self._control.cells[kernels.CANCELLED] = 1
 
+    def close(self) -> None:
+        """Free the memory of the queries."""
+        regions = self._conditions, self._tallies, self._control, self._component, self._seen, self._work
+        for region in filter(None, (*regions, self._any_fair)):
+            self._memory.free(region, _PURPOSE)
+
     def _call(self, kernel: Kernel, *arguments: Region | int) -> int:
         graph = self._graph
-        if self._program is not None and isinstance(graph, NativeGraph):
+        if self._program is not None and isinstance(graph, NativeGraph | ExtendedGraph):
             result = self._program[kernel.__name__](self._control, *graph.regions.values(), *arguments)
         else:
             arrays = (each.cells if isinstance(each, Region) else each for each in arguments)
@@ -111,6 +118,16 @@ class CycleSearch:
         prefix = [each >> 1 for each in self._predecessors(item)]
         edges = [*self._edges_along(prefix), *self._find_cycle(prefix[-1])]
         return LassoPath([prefix[0], *(to for _, to in edges)], [label for label, _ in edges], len(prefix) - 1)
+
+    def fair_nodes(self) -> list[int]:
+        """Return the nodes of the fair components that the last `find_lasso` found."""
+        return [node for node in range(len(self._graph)) if self._component.cells[node] > 0]
+
+    def pending_nodes(self, pattern: Pattern) -> list[int]:
+        """Return the nodes that a behaviour reaches with its obligation pending. This discards the fair components."""
+        self._component.cells[:] = memoryview(array("q", [0]) * len(self._graph))
+        self._find_prefix(pattern, self._component)
+        return [node for node in range(len(self._graph)) if self._seen.cells[2 * node + 1]]
 
     def is_pruned_while_pending(self, pattern: Pattern) -> bool:
         """Return whether a behaviour leaves the bounds with its obligation pending. `find_lasso` must have failed."""

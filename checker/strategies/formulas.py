@@ -1,0 +1,160 @@
+"""The verdict on one temporal formula in a complete state graph, allowing for the effects of its bounds."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable, Mapping
+from contextlib import closing
+from functools import cached_property
+from typing import NamedTuple
+
+from ...models.semantics import Step
+from ...models.semantics.temporal import Atom
+from ..core.labelled_graph import PRUNED, LabelledGraph
+from ..engines.native.engine.cycles import CycleSearch, LassoPath, Pattern
+from ..engines.native.engine.extended_graph import ExtendedGraph
+from ..engines.native.engine.memory import RegionAllocator
+from ..engines.native.engine.program import Kernel
+from ..ir import Program
+from ..ir.parameter_uses import Use
+from ..ir.roles import ParameterRole
+from .beyond_bounds import BeyondBounds, Continuation
+from .bounds import Bounds
+
+
+class Judgement(NamedTuple):
+    """The outcome for a formula, which holds unless it has a `lasso` or is `undecided`. Graver fields come first."""
+
+    lasso: LassoPath | None = None
+    is_suspect: bool = False
+    """Whether it is undecided because of a loop or stall, which a pass at lower bounds does not outweigh."""
+    undecided: str = ""
+    warning: str = ""
+    """A caveat, to follow the property's name."""
+
+
+class FormulaJudge:
+    """Judge of the formulas of one graph. Behaviours that leave its bounds are followed only if `follows` is set."""
+
+    def __init__(
+        self,
+        graph: LabelledGraph,
+        program: Program,
+        memory: RegionAllocator,
+        kernels: Mapping[str, Kernel] | None,
+        poll: Callable[[], None],
+        follows: bool,
+    ) -> None:
+        self._graph, self._program, self._memory, self._kernels = graph, program, memory, kernels
+        self._poll, self._follows = poll, follows
+        self._cycles = CycleSearch(graph, memory, kernels)
+        self._views: dict[frozenset[str], BeyondBounds] = {}
+
+    def cancel(self, why: BaseException) -> None:
+        """Make the current query, which may run in another thread, raise `why`."""
+        self._cycles.cancel(why)
+
+    def judge(self, goal: Atom, pattern: Pattern) -> Judgement:
+        """Decide whether a fair behaviour matches the pattern. The graph must have the marks of its formula."""
+        if lasso := self._cycles.find_lasso(pattern):
+            return Judgement(lasso)
+        # Without pruning, every path can be extended to a fair behaviour.
+        if not (self._graph.statistics.cut and (pattern.trigger or pattern.entry)):
+            return Judgement()
+        bounds = " or ".join(sorted(self._graph.statistics.cut))
+        if not self._cycles.has_fair_behaviour(pattern):
+            return Judgement(undecided=f"every fair behaviour that exercises it exceeds {bounds}")
+        if not self._cycles.is_pruned_while_pending(pattern):
+            return Judgement()
+        match self._loops_beyond(goal, pattern, ()):
+            case True:
+                why = f"a fair behaviour may repeat its steps forever without satisfying it, but exceeds {bounds}"
+                return Judgement(undecided=why, is_suspect=True)
+            case None:
+                return Judgement(undecided=f"some behaviours exceed {bounds} before they satisfy it")
+        return Judgement(warning=f"is not checked on the behaviours that exceed {bounds} before they satisfy it")
+
+    def _judge_lasso(self, goal: Atom, pattern: Pattern, lasso: LassoPath) -> Judgement:
+        """Prefer a lasso that is still fair at higher bounds. Do not report one that only a bound explains."""
+        bounds = self._bounds_among(self._limiting)
+        steps = self._blocked(bounds, lasso)
+        if not any(map(self._was_fair, steps)):
+            names, steps = (bounds, steps) if steps else (self._limiting, self._blocked(self._limiting, lasso))
+            return Judgement(lasso, warning=f"is violated {self._describe(names, steps)}" if steps else "")
+        beyond, edges = self._view(bounds), {}
+        for node in self._cycles.fair_nodes():
+            edges[node] = [
+                *beyond.edges(node),
+                *((step, PRUNED) for step in filter(self._was_fair, beyond.blocked(node))),
+            ]
+        if other := self._find_lasso(Continuation([], edges), pattern):
+            return Judgement(other)
+        stall = self._describe(bounds, steps)
+        if self._loops_beyond(goal, pattern, bounds):
+            return Judgement(lasso, warning=f"is violated {stall}")
+        return Judgement(undecided=f"it is violated only {stall}", is_suspect=True)
+
+    def _loops_beyond(self, goal: Atom, pattern: Pattern, unblocked: Collection[str]) -> bool | None:
+        """Return whether a violating loop appears when the behaviours continue past the bounds, or None if unknown."""
+        if not self._follows:
+            return None
+        beyond = self._view({*unblocked, *self._integers(self._bounds.uses.behind(self._graph.statistics.cut))})
+        found = beyond.follow(goal, pattern.allowed, self._cycles.pending_nodes(pattern), unblocks=bool(unblocked))
+        return None if found is None else self._find_lasso(found, pattern) is not None
+
+    def _find_lasso(self, added: Continuation, pattern: Pattern) -> LassoPath | None:
+        with (
+            closing(ExtendedGraph(self._graph, added.marks, added.edges, self._memory)) as graph,
+            closing(CycleSearch(graph, self._memory, self._kernels)) as cycles,
+        ):
+            original, self._cycles = self._cycles, cycles
+            try:
+                self._poll()
+                return cycles.find_lasso(pattern)
+            finally:
+                self._cycles = original
+
+    @cached_property
+    def _bounds(self) -> Bounds:
+        return Bounds.of(self._program, self._graph.system.protocol)
+
+    @cached_property
+    def _limiting(self) -> frozenset[str]:
+        """The parameters that can disable a step without pruning it."""
+        return self._integers(self._bounds.uses.limiting_steps())
+
+    def _integers(self, names: Iterable[str]) -> frozenset[str]:
+        roles = self._bounds.roles
+        return frozenset(name for name in names if roles.get(name, ParameterRole.CLUSTER) is not ParameterRole.CLUSTER)
+
+    def _bounds_among(self, names: frozenset[str]) -> frozenset[str]:
+        """Leave out protocol constants, and the keys of maps, which may number the participants."""
+        bounds = frozenset(name for name in names if self._bounds.roles[name] is ParameterRole.BOUND)
+        return bounds - self._bounds.uses.used_as([Use.MAP_KEY])
+
+    def _view(self, names: Collection[str]) -> BeyondBounds:
+        if (key := frozenset(names)) not in self._views:
+            self._views[key] = BeyondBounds(self._graph, self._program, key, self._poll)
+        return self._views[key]
+
+    def _blocked(self, names: Collection[str], lasso: LassoPath) -> list[Step]:
+        """Return the fair steps that higher values would enable in a loop, and that it does not take."""
+        conditions = self._graph.specification.conditions
+        taken = {each for label in lasso.labels[lasso.loop :] for each in conditions(self._graph.steps[label])}
+        steps = (step for node in lasso.nodes[lasso.loop :] if names for step in self._view(names).blocked(node))
+        return [step for step in steps if not taken.issuperset(conditions(step))]
+
+    def _was_fair(self, step: Step) -> bool:
+        """Return whether a step belongs to a fairness condition that is not just that of a new argument."""
+        conditions = self._graph.specification.conditions(step)
+        return any(not each.declaration.per or each in self._conditions for each in conditions)
+
+    @cached_property
+    def _conditions(self) -> set[object]:
+        return {each for step in self._graph.steps.values() for each in self._graph.specification.conditions(step)}
+
+    def _describe(self, names: frozenset[str], steps: Collection[Step]) -> str:
+        methods, given = {step.name for step in steps}, self._graph.system.protocol.parameters
+        functions = [name for name in self._program.steps if name.rpartition(".")[2] in methods]
+        used = names & self._bounds.uses.limiting_steps(functions) or names
+        values = " or ".join(f"{name}={given[name]}" for name in sorted(used))
+        return f"where {values} disables the fair step {' and '.join(sorted({step.title for step in steps}))}"
