@@ -56,7 +56,7 @@ class FormulaJudge:
     def judge(self, goal: Atom, pattern: Pattern) -> Judgement:
         """Decide whether a fair behaviour matches the pattern. The graph must have the marks of its formula."""
         if lasso := self._cycles.find_lasso(pattern):
-            return Judgement(lasso)
+            return self._judge_lasso(goal, pattern, lasso)
         # Without pruning, every path can be extended to a fair behaviour.
         if not (self._graph.statistics.cut and (pattern.trigger or pattern.entry)):
             return Judgement()
