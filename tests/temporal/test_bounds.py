@@ -1,0 +1,83 @@
+"""A bound neither hides a loop nor looks like a stall."""
+
+import pytest
+
+from quorate.checker import Verdict, check, check_for
+from quorate.checker.strategies import beyond_bounds
+
+from . import bounded
+
+CUT_OFF = [
+    bounded.GhostCounter(),
+    bounded.RealCounter(),
+    bounded.RealCounter(most=0),
+    bounded.CounterInGoal(),
+    bounded.Logbook(),
+    bounded.Constrained(),
+    bounded.Office(),
+    bounded.Office(room=1),
+]
+CORRECT = [bounded.FairJunction(), bounded.Follower(), bounded.FairOffice(), bounded.FairOffice(room=1)]
+STALLED = [bounded.Auction(), bounded.GuardedAuction(), bounded.DerivedAuction()]
+
+
+def name(protocol):
+    return type(protocol).__name__
+
+
+def explore(protocol, engine="reference"):
+    return check(protocol, exactly=True, engine=engine)
+
+
+@pytest.mark.represented_by("GhostCounter", "Constrained")
+@pytest.mark.parametrize("protocol", CUT_OFF, ids=name)
+def test_a_loop_that_a_bound_cuts_off_is_no_pass(protocol):
+    result = explore(protocol)
+    assert (result.verdict, result.temporal.suspect) == (Verdict.INCONCLUSIVE, True)
+
+
+@pytest.mark.represented_by("FairJunction", "Follower")
+@pytest.mark.parametrize("protocol", CORRECT, ids=name)
+def test_behaviours_that_leave_the_bounds_without_a_loop_give_a_warning(protocol):
+    result = explore(protocol)
+    assert (result.verdict, any("exceed" in warning for warning in result.warnings)) == (Verdict.HOLDS, True)
+
+
+@pytest.mark.exhaustive
+def test_behaviours_that_cannot_be_followed_are_no_pass(monkeypatch):
+    monkeypatch.setattr(beyond_bounds, "MAX_NEW_STATES", 0)
+    assert explore(bounded.FairOffice(room=1)).verdict is Verdict.INCONCLUSIVE
+
+
+@pytest.mark.parametrize("protocol", STALLED, ids=name)
+def test_a_stall_at_a_bound_is_no_violation(protocol):
+    result = explore(protocol)
+    assert (result.verdict, "most=" in result.temporal.undecided["wins"]) == (Verdict.INCONCLUSIVE, True)
+
+
+@pytest.mark.parametrize("protocol", [bounded.EndlessAuction(), bounded.AuctionPerPrice()], ids=name)
+def test_a_lasso_that_stalls_at_a_bound_names_it(protocol):
+    result = explore(protocol)
+    assert (result.verdict, any("most=2" in warning for warning in result.warnings)) == (Verdict.VIOLATED, True)
+
+
+def test_a_lasso_that_no_bound_explains_is_preferred():
+    result = explore(bounded.AuctionWithWalkout())
+    assert (result.violation.trace.moments[-1].step.name, result.warnings) == ("walk_out", ())
+
+
+@pytest.mark.exhaustive
+@pytest.mark.long_except("Office0", "AuctionWithWalkout")
+@pytest.mark.parametrize("protocol", [*CUT_OFF, *CORRECT, *STALLED, bounded.AuctionWithWalkout()], ids=name)
+def test_engines_agree(protocol):
+    native, reference = explore(protocol, "native"), explore(protocol)
+    assert (native.verdict, native.temporal, native.warnings) == (
+        reference.verdict,
+        reference.temporal,
+        reference.warnings,
+    )
+
+
+@pytest.mark.long
+def test_automatic_bounds_do_not_pass_a_loop_that_they_cut_off():
+    assert check_for(bounded.GhostCounter(), 3).verdict is Verdict.INCONCLUSIVE
