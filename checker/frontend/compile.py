@@ -35,6 +35,7 @@ from .declarations import (
 )
 from .effects import check_effects, check_parameter_constraints, check_quorums
 from .errors import ModelErrors, make_error
+from .flags import check_flags
 from .functions import FunctionCompiler, has_interface
 from .ghosts import check_ghosts
 from .guards import check_guards
@@ -113,7 +114,7 @@ CHECKS = (
         check_parameter_constraints,
     ),
     *(check_members, check_ghosts, check_guards, check_identities, check_order_free),
-    *(check_proof_histories, check_premises),
+    *(check_flags, check_proof_histories, check_premises),
 )
 """Whole-program checks, which run on the functions that have been type-checked."""
 
