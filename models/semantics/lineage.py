@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import sys
+
 from ..language import Network, Protocol
 from ..language.inheritance import most_derived
 from ..language.protocol import source_class, substituted_processes
@@ -22,7 +24,10 @@ def is_bundled_protocol(model: type[Protocol]) -> bool:
 def has_only_bundled_code(model: type[Protocol]) -> bool:
     """Return whether a protocol is bundled, and nothing was added to it, such as a `--never` expression or a proof."""
     changes = (vars(base)["_change"] for base in model.__mro__ if "_change" in vars(base))
-    return is_bundled_protocol(model) and all(isinstance(change, type | Network) for change in changes)
+    source = source_class(model)
+    # A class made with `type(...)` may borrow the module and name of its base.
+    is_declared = getattr(sys.modules.get(source.__module__), source.__name__, None) is source
+    return is_declared and is_bundled_protocol(model) and all(isinstance(each, type | Network) for each in changes)
 
 
 def before_network_change(model: type[Protocol]) -> type[Protocol]:

@@ -36,6 +36,7 @@ from quorate.models.language import (
 )
 from quorate.models.semantics import System
 from quorate.models.semantics.facts import BUNDLED_FACTS
+from quorate.models.two_phase_sites import Prepare, TwoPhaseSites
 
 
 @message
@@ -251,6 +252,14 @@ def test_history_does_not_depend_on_the_order_of_imports():
         "assert System(with_never(model, NeverInvariant('len(self.sent(Prepare)) > 1'))()).keeps_sent"
     )
     subprocess.run([sys.executable, "-P", "-c", program], check=True)
+
+
+def test_subclass_with_the_name_of_a_bundled_protocol_is_not_taken_for_it():
+    def is_quiet(p: Protocol) -> bool:
+        return not p.sent(Prepare)
+
+    names = {"__module__": TwoPhaseSites.__module__, "__qualname__": TwoPhaseSites.__qualname__}
+    assert System(type("TwoPhaseSites", (TwoPhaseSites,), {**names, "invariants": (is_quiet,)})()).keeps_sent
 
 
 def test_never_expression_enables_the_history():
