@@ -111,7 +111,7 @@ def _without(result: Result, missed: Targets, *, is_certain: bool) -> Result:
     if is_certain:
         warnings = [*map(describe_idle, missed.steps), *map(describe_vacuous, missed.witnesses)]
     else:
-        tail = "on the unbounded network, but in no execution found within the literal bounds of the protocol's network"
+        tail = "on the unbounded network, but in no execution that was found on the protocol's own network"
         warnings = [f"{name} may never be taken: it was {tail}" for name in missed.steps]
         warnings += [f"{name} may be vacuous: it was exercised {tail}" for name in missed.witnesses]
     result = replace(result, warnings=(*result.warnings, *warnings))
