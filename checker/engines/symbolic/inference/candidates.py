@@ -32,6 +32,9 @@ RESAMPLE_STEPS = 200
 RIVALS = 30
 """The simplest of up to this many clauses of one cost is chosen."""
 
+MAX_UNCONNECTED_LITERALS = 2
+"""The longest clause that does not relate its variables, as in "if a client has the lock, the server has lent it"."""
+
 DECLARED_COST = 2
 """The model's invariants are tried before clauses of this cost."""
 
@@ -135,17 +138,25 @@ class Candidates:
             for clause in sorted(rivals, key=lambda each: each.size):
                 self.clauses[clause.text] = clause
                 yield clause.text
+        # Unconnected clauses often hold by coincidence, and so come last.
+        for cost in range(1, MAX_UNCONNECTED_LITERALS + 2):
+            found = (each for each in self._clauses(view, cost, rows, False) if each.text not in self.dropped)
+            for clause in sorted(itertools.islice(found, RIVALS), key=lambda each: each.size):
+                self.clauses[clause.text] = clause
+                yield clause.text
         for clause in postponed:
             self.clauses[clause.text] = clause
             yield clause.text
 
-    def _clauses(self, view: View, cost: int, rows: dict[Template, list[Row]]) -> Iterator[Clause]:
-        for template in self._templates:
+    def _clauses(
+        self, view: View, cost: int, rows: dict[Template, list[Row]], connected: bool = True
+    ) -> Iterator[Clause]:
+        for template in (each for each in self._templates if connected or each.cost):
             if 0 <= (length := cost - template.cost) <= template.longest:
                 if template not in rows:
                     rows[template] = template.rows(view.protocol)
                 for row in rows[template]:
-                    found = template.separate(row, length, self._tables)
+                    found = template.separate(row, length, self._tables, connected)
                     # A seed has broken once, so try a cautious guard first: `is not LEADER` before `is FOLLOWER`.
                     yield from sorted(itertools.islice(found, RIVALS), key=_positives) if template.fixed else found
 

@@ -103,8 +103,11 @@ class Template:
         digits = "0" + "".join([_DIGITS.get(values[number], "?") for number in atoms])
         return Row(int(digits.translate(_TRUE), 2), int(digits.translate(_FALSE), 2))
 
-    def separate(self, row: Row, length: int, samples: Sequence[Table]) -> Iterator[Clause]:
-        """Yield clauses of up to `length` further literals that are false on a row and true in all samples."""
+    def separate(self, row: Row, length: int, samples: Sequence[Table], connected: bool = True) -> Iterator[Clause]:
+        """Yield clauses of up to `length` further literals that are false on a row and true in all samples.
+
+        Under two independent quantifiers, only `connected` clauses are yielded, or else only the others.
+        """
         fixed = (1 << self.fixed) - 1
         if row.true & fixed:
             return
@@ -125,7 +128,7 @@ class Template:
             if binding is not None:
                 self._rows.append(self._row(binding))
                 late.append(difference(self._rows[-1]))
-            elif not self.cost or clause.is_connected:
+            elif (not self.cost or clause.is_connected) == connected:
                 yield clause
 
 
