@@ -104,8 +104,10 @@ class Grammar:
     def _global_terms(self) -> list[Term]:
         fields = [self._own(field.name, field.type) for field in self.program.shared if field.name not in self.hidden]
         helpers = [f for f in self._helpers(ir.ProtocolT(self.program.cls)) if not f.parameters]
-        sets = [self._own(f"{_method(f)}()", f.returns) for f in helpers if isinstance(f.returns, ir.SetT)]
-        return [part for each in (*fields, *sets) for part in self._components(each)]
+        results = [self._own(f"{_method(f)}()", f.returns) for f in helpers]
+        sets = [each for each in results if isinstance(each.type, ir.SetT)]
+        records = [each for each in results if isinstance(each.type, ir.RecordT)]
+        return [*(part for each in (*fields, *sets) for part in self._components(each)), *records]
 
     def _helpers(self, owner: ir.Type) -> list[ir.Function]:
         return [function for function in self._useful_functions if function.owner == owner]
@@ -234,6 +236,7 @@ class Grammar:
                 yield atom("{0} is None", "{0} is not None", one)
             case ir.Int(lo=int(lo), hi=hi):
                 # The values of a small constant range are usually states, like those of an enum.
+                hi = hi if self.context.free else self.context.bound(hi)  # a clause may fit bounds that all stay
                 is_small = isinstance(hi, int) and hi - lo <= MAX_CONSTANTS
                 for value in range(lo, int(hi or 0)) if is_small else [lo] * ((_family(one.type), lo) in self._blanks):
                     yield atom(f"{{0}} > {value}", f"{{0}} {'==' if value == lo else '<='} {value}", one)
@@ -245,6 +248,15 @@ class Grammar:
                     yield atom(f"{member} in {{0}}", f"{member} not in {{0}}", one)
             case ir.SetT(item=item) if not self.context.is_unbounded(item):
                 yield atom("len({0}) > 0", "len({0}) == 0", one)
+            case ir.SeqT(item=ir.Bool() | ir.Int()):
+                for start in self._constant_sequences(one):
+                    yield atom(f"{{0}} == {start!r}", f"{{0}} != {start!r}", one)
+
+    def _constant_sequences(self, one: Term) -> Iterator[object]:
+        """Yield the default of a field that starts as a sequence of constants, such as a script or a table."""
+        for field in (each for each in self._fields if one.form == f"{{0}}.{each.name}" and one.type == each.type):
+            if isinstance(field.default, ir.Literal) and field.default.value:
+                yield field.default.value
 
     def _memberships(self, terms: list[Term], parts: list[Term]) -> Iterator[Term]:
         for each in terms:
