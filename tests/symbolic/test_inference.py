@@ -14,6 +14,8 @@ from quorate.checker.engines.symbolic.inference.templates import _hitting_sets
 from quorate.checker.loading.importing import import_file
 from quorate.checker.pipeline.inference import infer_lemmas
 from quorate.models.language import (
+    AtMost,
+    Bag,
     Cluster,
     Map,
     MessageSet,
@@ -29,6 +31,7 @@ from quorate.models.language import (
     lemma,
     message,
     receive,
+    record,
     require,
     shared,
     step_invariant,
@@ -117,6 +120,84 @@ class Gossip(Protocol):
         return all(a.heard <= b.count for a in self.nodes for b in self.nodes if a.id != b.id)
 
 
+@message
+class Lend:
+    """The book, on its way to a reader."""
+
+
+@message
+class Return:
+    """The book, on its way back."""
+
+
+class Library(Process):
+    is_lent: bool = durable(False)
+
+    @action
+    def lend(self, to: Ref[Reader]) -> None:
+        require(not self.is_lent)
+        self.is_lent = True
+        self.send(to, Lend())
+
+    @receive
+    def on_return(self, m: Return) -> None:
+        self.is_lent = False
+
+
+class Reader(Process):
+    reads: bool = durable(False)
+
+    @receive
+    def on_lend(self, m: Lend) -> None:
+        self.reads = True
+
+    @action
+    def finish(self) -> None:
+        require(self.reads)
+        self.reads = False
+        self.broadcast(Return(), to=Library)
+
+
+class Lending(Protocol):
+    """The library does not know who has the book, so no lemma can relate it to a reader."""
+
+    library: Cluster[Library] = cluster(1)
+    readers: Cluster[Reader] = cluster(2)
+    network: Network = Bag(copies=1)
+
+    @invariant
+    def one_reader(self) -> bool:
+        return sum(reader.reads for reader in self.readers) <= 1
+
+
+@record
+class Note:
+    pitch: Annotated[int, Range(0, 1)]
+
+
+class Tune(Protocol):
+    """A note repeats only beyond the bound."""
+
+    most: int = 2
+    score: Annotated[tuple[Annotated[int, Range(0, 1)], ...], AtMost(3)] = shared((1, 0, 0))
+    beat: Count = shared(0)
+    played: frozenset[Note] = shared(frozenset())
+    repeats: bool = shared(False)
+
+    def note(self) -> Note:
+        return Note(sum(self.score[self.beat : self.beat + 1]))
+
+    @action
+    def play(self) -> None:
+        self.repeats = self.note() in self.played
+        self.played |= {self.note()}
+        self.beat += 1
+
+    @invariant
+    def is_varied(self) -> bool:
+        return not self.repeats
+
+
 def infer(protocol, name, seeds=(), unbounded=(), seed=0):
     return infer_lemmas(protocol, [name], seeds, unbounded=unbounded, seconds=None, seed=seed)
 
@@ -176,6 +257,14 @@ def test_the_hitting_set_search_agrees_with_enumeration(sets, size, rich):
 def test_inferred_lemmas_complete_an_unbounded_proof(protocol, name):
     assert not prove(protocol, [name], [], unbounded=["most"], jobs=1, infer=False)
     assert proves(infer(protocol, name, unbounded=["most"]), name, ["most"])
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(
+    ("protocol", "name"), [(Lending(), "one_reader"), (Tune(), "is_varied")], ids=["lock", "script"]
+)
+def test_inferred_lemmas_complete_a_bounded_proof(protocol, name):
+    assert proves(infer(protocol, name), name)
 
 
 @pytest.mark.exhaustive
