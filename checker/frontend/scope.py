@@ -144,7 +144,7 @@ class LocalScope:
 
     def forget(self, name: str) -> None:
         """Drop the narrowing facts that depend on a local variable."""
-        self.narrowed = frozenset(known for known in self.narrowed if not reads_local(known, name))
+        self.narrowed = frozenset(known for known in self.narrowed if not reads_local(known, name, self.locals))
 
     def forget_written(self, *nodes: ir.Node) -> None:
         """Drop the narrowing facts that depend on fields assigned by these nodes or their callees."""
