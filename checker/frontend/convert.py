@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from ...models.language import Map
+from ...models.language.enums import enum_members
 from .. import ir
 from . import build
 from .errors import make_error
@@ -114,7 +115,7 @@ def _has_strings(type_: ir.Type) -> bool:
 def enum_table(value: ir.Expr, wanted: ir.Type) -> ir.Expr:
     """Convert an enum member to its integer value, or a string to a larger `Literal` type."""
     assert isinstance(value.type, ir.EnumT)
-    table: dict[Any, Any] = {each: each.value for each in value.type.cls}
+    table: dict[Any, Any] = {each: each.value for each in enum_members(value.type.cls)}
     if isinstance(wanted, ir.EnumT):
         table = {each: wanted.cls(each) for each in table}
     result = wanted if isinstance(wanted, ir.EnumT) else ir.Int(min(table.values()), max(table.values()))

@@ -11,6 +11,7 @@ from types import MappingProxyType, ModuleType, SimpleNamespace
 from typing import Final
 
 from ...models.language import Map, Process, Protocol, only
+from ...models.language.enums import enum_members
 from ...models.language.parameters import parameter_type
 from ...models.language.records import is_record_like
 from .. import ir
@@ -121,7 +122,10 @@ def lower_constant(scope: LocalScope, node: ast.expr, value: object) -> ir.Expr:
         return literal(scope.place(node), type_, value)
     if isinstance(value, type) and issubclass(value, enum.Enum):
         item = scope.compiler.annotations.of(value, scope.place(node))
-        return scope.mark(ir.Domain(scope.place(node), ir.SeqT(item)), "an Enum class")
+        members: ir.Expr = ir.Domain(scope.place(node), ir.SeqT(item))
+        if tuple(value) != enum_members(value):  # iteration omits some members of a Flag
+            members = ir.Literal(members.place, members.type, tuple(value))
+        return scope.mark(members, "an Enum class")
     if isinstance(value, str):
         raise unsupported_error(scope, node, "this string")
     if isinstance(value, _MUTABLE):
