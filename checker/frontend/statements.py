@@ -302,12 +302,17 @@ def _while(scope: LocalScope, node: ast.While) -> Block:
 def _declare_results(scope: LocalScope, loop: ast.For) -> Block:
     """Declare the variables that a loop introduces and the code after it reads."""
     names = [each for each in ast.walk(scope.unit.definition) if isinstance(each, ast.Name)]
-    later = {each.id for each in names if isinstance(each.ctx, ast.Load) and each.lineno > (loop.end_lineno or 0)}
+    end = max(getattr(each, "end_lineno", None) or 0 for each in ast.walk(loop.body[-1]))
+    later = {each.id for each in names if isinstance(each.ctx, ast.Load) and each.lineno > end}
     own = {each.id for each in ast.walk(loop) if isinstance(each, ast.Name) and isinstance(each.ctx, ast.Store)}
     rebound = {each.id for each in names if isinstance(each.ctx, ast.Store) and each.lineno > (loop.end_lineno or 0)}
     wanted = (later & own) - rebound - scope.locals.keys()
     trial = _for(replace(scope.inner(), returned=[], failures=[]), loop) if wanted else ()
-    types = {each.name: each.type for each in ir.walk(*trial) if isinstance(each, ir.ToLocal) and each.name in wanted}
+    targets = ir.walk(*(each.target for each in trial if isinstance(each, ir.For)))
+    bound = (*targets, *(each for each in ir.walk(*trial) if isinstance(each, ir.ToLocal)))
+    types = {
+        each.name: each.type for each in bound if isinstance(each, ir.ToLocal | ir.Pattern) and each.name in wanted
+    }
     return tuple(each for name, type_ in types.items() for each in declare(scope, scope.place(loop), name, type_))
 
 
@@ -327,10 +332,11 @@ def _loop_with_else(scope: LocalScope, node: ast.For | ast.While) -> Block:
         return found
 
     loop.body, loop.orelse = note_breaks(node.body), []
+    results = _declare_results(scope, loop) if isinstance(loop, ast.For) else ()
     if ast.dump(ast.Module(loop.body, [])) == ast.dump(ast.Module(node.body, [])):
-        return lower_block(scope, [loop, *node.orelse])
+        return results + lower_block(scope, [loop, *node.orelse])
     after = build.at(ast.If(build.name(flag, node), node.orelse, []), node)
-    return lower_block(scope, [build.assign(flag, ast.Constant(True), node), loop, after])
+    return results + lower_block(scope, [build.assign(flag, ast.Constant(True), node), loop, after])
 
 
 def _return(scope: LocalScope, node: ast.Return) -> Block:
