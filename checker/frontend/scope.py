@@ -112,7 +112,8 @@ class LocalScope:
     """The local variables and narrowing facts at one point of a function.
 
     `narrowed` holds the source text of expressions that are not None here. It also holds `isinstance` results, written
-    `m in A` or `m not in B` because a call would be assumed to read the state. `failures` collects the errors
+    `m in A` or `m not in B` because a call would be assumed to read the state, and the facts of `links`.
+    `failures` collects the errors
     of the function's statements, and `tested` its optional expressions that are used as conditions.
     """
 
@@ -135,6 +136,10 @@ class LocalScope:
     def inner(self) -> LocalScope:
         """Return a nested scope with its own copy of the locals."""
         return replace(self, locals=dict(self.locals))
+
+    def trial(self) -> LocalScope:
+        """Return a nested scope for a translation that is only inspected. Its errors and results are dropped."""
+        return replace(self.inner(), returned=[], failures=[])
 
     def narrow(self, texts: frozenset[str], test: ir.Expr) -> LocalScope:
         """Return a scope that shares the locals and has the facts that `test` established."""

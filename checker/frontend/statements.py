@@ -5,7 +5,6 @@ from __future__ import annotations
 import ast
 import copy
 from collections.abc import Callable, Sequence
-from dataclasses import replace
 from types import MappingProxyType
 from typing import Any, assert_never
 
@@ -19,6 +18,7 @@ from .comprehensions import bind_pattern, lower_loop_source
 from .evaluation import may_fail, with_callees
 from .generators import inline_generator
 from .hoisting import Hoister, has_assignment, split_condition
+from .links import find_links, index_loop, lasting_links, redirect_change
 from .loops import find_exits
 from .mutation import lower_delete, lower_item_assignment, lower_method
 from .operators import infer_narrowing, lower_condition
@@ -154,12 +154,16 @@ def _lower_simple(scope: LocalScope, node: ast.stmt, is_saved: bool) -> Block:
     elif not is_saved and scope.has_effects(*(each for each in ir.walk(*lowered) if isinstance(each, ir.Call))):
         scope.narrowed, scope.locals = before.narrowed, before.locals
         return _lower_hoisted(scope, node, True)
+    if redirected := redirect_change(before, node, lowered):
+        scope.narrowed, scope.locals = before.narrowed, before.locals
+        return lower_block(scope, redirected)
     if scope.widened and isinstance(node, ast.Assign | ast.AnnAssign) and node.value:
         lowered += tuple(
             s for each in ir.walk(*lowered) if isinstance(each, ir.ToLocal) for s in set_bound_flag(scope, each)
         )
     if not isinstance(node, ast.If | ast.Match):  # assignments in a branch count only if it falls through
         scope.forget_written(*lowered)
+        scope.narrowed |= find_links(scope, node)
     return lowered
 
 
@@ -257,7 +261,8 @@ def _for(scope: LocalScope, node: ast.For) -> Block:
         target, conversions = widen_binding(inner, bind_pattern(inner, node.target, item))
         loop = ir.For(scope.place(node), target, source, conversions + lower_block(inner, node.body))
         _forget_assigned(scope, loop)
-    inlined = inline_generator(scope, node, loop)
+        scope.narrowed |= lasting_links(known[0] & inner.narrowed, loop)
+    inlined = inline_generator(scope, node, loop) or index_loop(before, node, loop)
     if inlined is None:
         return _hoist_declarations(scope, loop)
     scope.narrowed, scope.locals = before.narrowed, before.locals
@@ -307,7 +312,7 @@ def _declare_results(scope: LocalScope, loop: ast.For) -> Block:
     own = {each.id for each in ast.walk(loop) if isinstance(each, ast.Name) and isinstance(each.ctx, ast.Store)}
     rebound = {each.id for each in names if isinstance(each.ctx, ast.Store) and each.lineno > (loop.end_lineno or 0)}
     wanted = (later & own) - rebound - scope.locals.keys()
-    trial = _for(replace(scope.inner(), returned=[], failures=[]), loop) if wanted else ()
+    trial = _for(scope.trial(), loop) if wanted else ()
     targets = ir.walk(*(each.target for each in trial if isinstance(each, ir.For)))
     bound = (*targets, *(each for each in ir.walk(*trial) if isinstance(each, ir.ToLocal)))
     types = {
