@@ -355,7 +355,7 @@ ERROR_TEMPLATES: Mapping[str, ErrorTemplate] = MappingProxyType(
         ),
         # forbidden dependencies
         "order-dependent": ErrorTemplate(
-            "the result depends on the order of {iterable}",
+            "cannot show that the result is independent of the order of {iterable}",
             "the iteration order of a set or map is unspecified",
             "{advice}",
         ),
