@@ -7,6 +7,7 @@ from dataclasses import dataclass, replace
 from typing import NamedTuple
 
 from .. import ir
+from .updates import COMMUTATIVE, extreme_arguments, is_same, shape, split_start, strip
 
 Key = tuple[type, str]
 """An assignment target: its kind (field or local) and its name."""
@@ -15,8 +16,6 @@ Slot = tuple[int, ...]
 """A path of indices into nested tuples or records. The empty path is the whole value."""
 
 _NO_NAMES: frozenset[str] = frozenset()
-_SYMMETRIC = (ir.SetOp.UNION, ir.SetOp.INTERSECTION, ir.SetOp.SYMMETRIC)
-_COMMUTES = (ir.ArithmeticOp.ADD, ir.ArithmeticOp.MULTIPLY)
 
 
 @dataclass(frozen=True)
@@ -30,7 +29,7 @@ class LoopState:
         unique: Locals that differ in every iteration.
         selves: Aliases of `self`.
         has_effects: Tests whether an expression has side effects.
-        mixed: Other targets that are updated with several operators, which need not commute with each other.
+        mixed: Other targets that are updated with several operators or from several starts, which need not commute.
     """
 
     keys: frozenset[Key]
@@ -125,7 +124,11 @@ def build_loop_state(
     plain = frozenset(key for key, found in by_key.items() if _is_one_constant([w.value for w in found]))
     keyed = {key: slot for key, found in by_key.items() if (slot := _find_common_slot(found)) is not None}
     carried = LoopState(frozenset(by_key), plain, keyed, unique, selves, has_effects)
-    mixed = frozenset(key for key in by_key.keys() - keyed.keys() if len(_update_operators(by_key[key], carried)) > 1)
+    mixed = frozenset(
+        key
+        for key in by_key.keys() - keyed.keys()
+        if len(_update_operators(by_key[key], carried)) > 1 or len(set(map(_find_starts, by_key[key]))) > 1
+    )
     return replace(carried, mixed=mixed)
 
 
@@ -136,6 +139,18 @@ def _update_operators(writes: Sequence[LoopWrite], carried: LoopState) -> set[ob
         for w in writes
         for operator in _find_operators(w.value, carried.for_callee(w.unique) if _is_field(w) else carried)
     }
+
+
+def _find_starts(write: LoopWrite) -> frozenset[tuple[int, object]]:
+    """Return the values that a write assumes for its target or an entry if that is missing, by depth of nesting."""
+    found = set()
+    for cell, start in (split_start(node) for node in ir.walk(write.value) if isinstance(node, ir.Conditional)):
+        depth = 0
+        while isinstance(cell, ir.MapItem):
+            cell, depth = split_start(cell.value)[0], depth + 1
+        if start is not None and _key(cell) == target_key(write.target):
+            found.add((depth, shape(start)))
+    return frozenset(found)
 
 
 def _is_field(write: LoopWrite) -> bool:
@@ -156,6 +171,8 @@ def _find_operators(value: ir.Expr, carried: LoopState) -> Iterator[object]:
             yield ir.ArithmeticOp.ADD
         case ir.SetOperation(op=op) | ir.Arithmetic(op=op) | ir.Logic(op=op) | ir.ExtremeOf(extreme=op):
             yield op
+        case ir.Literal():
+            yield shape(value)
         case _:
             yield type(value)
 
@@ -184,7 +201,16 @@ def _find_unique_slots(write: LoopWrite) -> list[Slot | None]:
 
 def accumulates(target: ir.Target, value: ir.Expr, carried: LoopState) -> bool:
     """Return whether `target = value` accumulates a contribution that is independent of earlier ones."""
-    return _is_accumulation(value, lambda node: _key(node) == target_key(target), carried)
+    return _is_accumulation(value, lambda node: _key(_read_cell(node, carried)) == target_key(target), carried)
+
+
+def _read_cell(value: ir.Expr, carried: LoopState) -> ir.Expr:
+    """Return the `cell` of `cell if present else start`, provided that all iterations have the same start."""
+    cell, start = split_start(value)
+    if start is None:
+        return cell
+    varies = any(isinstance(node, ir.Local) for node in ir.walk(start)) or reads_loop_state(start, carried)
+    return value if varies or carried.has_effects(start) else cell
 
 
 def _is_accumulation(value: ir.Expr, is_old: Callable[[ir.Expr], bool], carried: LoopState) -> bool:
@@ -197,11 +223,11 @@ def _is_accumulation(value: ir.Expr, is_old: Callable[[ir.Expr], bool], carried:
                 _is_independent_entry(k, v, is_old, carried) for k, v in zip(keys, values, strict=True)
             )
         case ir.SetOperation(op=op, left=left, right=right):
-            sides = [(left, right)] + ([(right, left)] if op in _SYMMETRIC else [])
-        case ir.Arithmetic(op=op, left=left, right=right) if op in (*_COMMUTES, ir.ArithmeticOp.SUBTRACT):
-            sides = [(left, right)] + ([(right, left)] if op in _COMMUTES else [])
+            sides = [(left, right)] + ([(right, left)] if op in COMMUTATIVE else [])
+        case ir.Arithmetic(op=op, left=left, right=right) if op in (*COMMUTATIVE, ir.ArithmeticOp.SUBTRACT):
+            sides = [(left, right)] + ([(right, left)] if op in COMMUTATIVE else [])
         case ir.Logic() | ir.ExtremeOf():
-            items = value.items if isinstance(value, ir.Logic) else _extreme_arguments(value)
+            items = value.items if isinstance(value, ir.Logic) else extreme_arguments(value)
             new = [item for item in items if not is_old(item)]
             # `and` and `or` short-circuit, which can skip a side effect.
             skipped = isinstance(value, ir.Logic) and any(map(carried.has_effects, new))
@@ -209,19 +235,11 @@ def _is_accumulation(value: ir.Expr, is_old: Callable[[ir.Expr], bool], carried:
                 len(new) == len(items) - 1 and not skipped and not any(reads_loop_state(item, carried) for item in new)
             )
         case _:
-            return False
+            return is_old(value)
     return any(
         (is_old(old) or _continues_accumulation(value, old, is_old, carried)) and not reads_loop_state(new, carried)
         for old, new in sides
     )
-
-
-def _extreme_arguments(extreme: ir.ExtremeOf) -> tuple[ir.Expr, ...]:
-    """Return `a` and `b` of `max(a, b)`, or nothing for other forms of `max` and `min`."""
-    match extreme.body, extreme.generators, extreme.key:
-        case ir.Local(name=name), [ir.Generator(target=each, iterable=ir.MakeSeq(items=items), conditions=[])], None:
-            return items if name == each.name else ()
-    return ()
 
 
 def _continues_accumulation(
@@ -236,59 +254,13 @@ def _continues_accumulation(
 def _is_independent_entry(
     index: ir.Expr, value: ir.Expr, is_map: Callable[[ir.Expr], bool], carried: LoopState
 ) -> bool:
-    """Return whether a map entry is set by one iteration only, or is only accumulated into."""
+    """Return whether a map entry is set by one iteration only, is set to a constant, or is accumulated into."""
 
     def is_item(node: ir.Expr) -> bool:
-        return isinstance(node, ir.MapItem) and is_map(node.value) and _is_same(node.key, index)
+        cell = _read_cell(node, carried)
+        return isinstance(cell, ir.MapItem) and is_map(cell.value) and is_same(cell.key, index)
 
     if reads_loop_state(index, carried):
         return False
-    return (
-        find_unique_slot(index, carried.unique) is not None and not reads_loop_state(value, carried)
-    ) or _is_accumulation(value, is_item, carried)
-
-
-def rewrite_extremes(body: Sequence[ir.Stmt], has_effects: Callable[[ir.Expr], bool]) -> tuple[ir.Stmt, ...]:
-    """Rewrite each `if new > best: best = new` as `best = max(best, new)`."""
-    return tuple(_rewrite_statement(stmt, has_effects) for stmt in body)
-
-
-def _rewrite_statement(stmt: ir.Stmt, has_effects: Callable[[ir.Expr], bool]) -> ir.Stmt:
-    match stmt:
-        case ir.If(test=test, then=[ir.Assign(targets=[target], values=[new]) as assign], other=[]):
-            *others, last = test.items if isinstance(test, ir.Logic) and test.op is ir.LogicOp.AND else (test,)
-            if (best := _match_extreme(last, target, new)) and not has_effects(new):
-                guard = ir.Logic(test.place, test.type, ir.LogicOp.AND, tuple(others))
-                return stmt.replaced(test=guard, then=(assign.replaced(values=(best,)),))
-        case ir.If(then=then, other=other):
-            return stmt.replaced(then=rewrite_extremes(then, has_effects), other=rewrite_extremes(other, has_effects))
-        case ir.For(body=body):
-            return stmt.replaced(body=rewrite_extremes(body, has_effects))
-    return stmt
-
-
-def _match_extreme(test: ir.Expr, target: ir.Target, new: ir.Expr) -> ir.Expr | None:
-    """Return `max` or `min` of the target and `new` if the test compares them. Sets have no total order."""
-    if not isinstance(test, ir.Order) or isinstance(new.type, ir.SetT):
-        return None
-    rises = test.op in (ir.OrderOp.LESS, ir.OrderOp.LESS_EQUAL)
-    less, more = (test.left, test.right) if rises else (test.right, test.left)
-    for extreme, old, other in ((ir.Extreme.GREATEST, less, more), (ir.Extreme.LEAST, more, less)):
-        if _key(old) == target_key(target) and _is_same(other, new):
-            item, both = ir.Local(new.place, new.type, "item$"), ir.MakeSeq(new.place, ir.SeqT(new.type), (old, new))
-            each = ir.Generator(new.place, ir.Pattern(new.place, new.type, item.name), both, ())
-            return ir.ExtremeOf(new.place, new.type, extreme, item, (each,), None)
-    return None
-
-
-def _is_same(one: object, other: object) -> bool:
-    """Compare two expressions, ignoring source locations and types."""
-    if isinstance(one, ir.Node) and isinstance(other, ir.Node):
-        return type(one) is type(other) and all(map(_is_same, _values(one), _values(other)))
-    if isinstance(one, tuple) and isinstance(other, tuple):
-        return len(one) == len(other) and all(map(_is_same, one, other))
-    return one == other
-
-
-def _values(node: ir.Node) -> list[object]:
-    return [value for name, value in vars(node).items() if name not in ("place", "type")]
+    is_own = find_unique_slot(index, carried.unique) is not None and not reads_loop_state(value, carried)
+    return is_own or isinstance(strip(value), ir.Literal) or _is_accumulation(value, is_item, carried)

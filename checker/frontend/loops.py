@@ -19,10 +19,10 @@ from .accumulate import (
     find_unique_slot,
     is_unique,
     reads_loop_state,
-    rewrite_extremes,
     target_key,
     value_children,
 )
+from .updates import rewrite_updates
 
 
 def pattern_names(pattern: ir.Pattern) -> Iterator[str]:
@@ -92,7 +92,7 @@ def _callee_bodies(program: ir.Program, call: ir.Call, unique: frozenset[str]) -
 
 
 def _nodes(program: ir.Program, body: Sequence[ir.Stmt]) -> list[ir.Node]:
-    return list(ir.walk(*rewrite_extremes(body, partial(_has_effects, program))))
+    return list(ir.walk(*rewrite_updates(body, partial(_has_effects, program))))
 
 
 def assigned_locals(nodes: Iterable[ir.Node]) -> frozenset[str]:
