@@ -12,7 +12,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from functools import lru_cache
 
-from ...models.semantics import Cut, Outcome, Property, PropertyEvaluator, PropertyFailed, State, System
+from ...models.semantics import Cut, Outcome, Property, PropertyEvaluator, PropertyFailed, State, StepFailed, System
 from .failures import NotSymmetric
 from .orbits import MAX_PERMUTATIONS, orbits_of, symbols_of
 from .permutations import ImageOrder, StatePermutation
@@ -50,17 +50,24 @@ class Symmetry:
     def check(self, state: State, evaluator: PropertyEvaluator) -> None:
         """Verify that a state and one of its images have equivalent successors and property values.
 
-        Raises: `NotSymmetric` if they differ; `StepFailed` for a model error.
+        Raises: `NotSymmetric` if they differ; `StepFailed` if a step fails in the state itself.
         """
         if self.orbits:
             self._checked += 1
-            one, other = self._behaviour(state, evaluator), self._behaviour(self._some_image(state), evaluator)
+            one = self._behaviour(state, evaluator)
+            try:
+                other = self._behaviour(self._some_image(state), evaluator)
+            except StepFailed as failed:  # the search never visits the image, so it would miss this failure
+                raise self._asymmetry("whether a step fails") from failed
             changed = sorted({name for _, name in (one - other) + (other - one)})
             if changed:
-                subject = f"the value of {', '.join(changed)}" if changed[0] else "the successors of a state"
-                raise NotSymmetric(
-                    f"permuting {', '.join(self.names)} changes {subject}: the model is asymmetric; disable symmetry"
+                raise self._asymmetry(
+                    f"the value of {', '.join(changed)}" if changed[0] else "the successors of a state"
                 )
+
+    def _asymmetry(self, subject: str) -> NotSymmetric:
+        names = ", ".join(self.names)
+        return NotSymmetric(f"permuting {names} changes {subject}: the model is asymmetric; disable symmetry")
 
     def _some_image(self, state: State) -> State:
         """Return an image of a state, using a different permutation for each check."""
