@@ -8,7 +8,8 @@ from ...models.language import ModelError
 from .. import ir
 from .constants import names_in
 from .errors import make_error
-from .order import find_dependences, symmetric_names
+from .order import OrderAnalysis, analyse_function, find_dependences, symmetric_names
+from .skipping import find_skips
 
 
 def record_asymmetries(program: ir.Program) -> ir.Program:
@@ -33,8 +34,24 @@ def _find_asymmetries(program: ir.Program) -> Iterator[ir.Asymmetry]:
                 yield from _notices(node.place, names_in(value), "a constant names one of them")
     for found in find_dependences(program):
         yield from (
-            _notices(found.place, found.names, "the result depends on their order") if not found.unordered else ()
+            _notices(found.place, found.names, "the result may depend on their order") if not found.unordered else ()
         )
+    analyses: dict[str, OrderAnalysis] = {}
+    for skip in find_skips(program):
+        inference = analyse_function(program, skip.function, analyses).inference
+        why = f"their order may decide whether line {skip.failure.place.line} fails"
+        for source in inference.ordering(skip.iterable).sources:
+            names = inference.names(source)
+            if isinstance(source.type, ir.BagT):  # values come in the order of their keys
+                names |= _key_names(program, source)
+            yield from _notices(skip.iterable.place, names, why)
+
+
+def _key_names(program: ir.Program, view: ir.Expr) -> frozenset[str]:
+    """Return the clusters and symbol classes in the keys of the map behind a view, or of any map if it is unknown."""
+    nodes = ir.walk(*program.functions.values()) if isinstance(view, ir.Local | ir.Call) else ir.walk(view)
+    maps = (node.value.type for node in nodes if isinstance(node, ir.MapValues | ir.MapPairs))
+    return frozenset(name for each in maps for name in symmetric_names(program, ir.parts(each)[0]))
 
 
 def _notices(place: ir.Place, names: frozenset[str], why: str) -> Iterator[ir.Asymmetry]:

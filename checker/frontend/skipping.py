@@ -1,0 +1,273 @@
+"""Find the loops and quantifiers that can stop before an item for which they would fail.
+
+Whether such a failure happens depends on the order of the items. An operation counts as one that may fail unless a
+test on the way to it shows otherwise.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from .. import ir
+from ..ir.callgraph import fields_written, walk_reachable
+from .evaluation import may_fail
+from .loops import assigned_locals, find_exits
+from .updates import extreme_arguments, is_same, strip
+
+Facts = tuple[tuple[ir.Expr, bool], ...]
+"""The tests on the way to a point, with their outcomes."""
+
+Fatal = bool | None
+"""The value of a condition that is certain to violate a property or an assertion, if there is one."""
+
+
+class Skip(NamedTuple):
+    """An iteration in a function that may stop before it reaches `failure`."""
+
+    function: str
+    iterable: ir.Expr
+    failure: ir.Node
+
+
+def find_skips(program: ir.Program) -> list[Skip]:
+    """Return the iterations of the steps and invariants that can skip a failure without a violation of their own."""
+    analysis = _SkipAnalysis(program)
+    for name in (*program.steps, *program.histories, *program.constraints, *(a.function for a in program.assumptions)):
+        analysis.function(name, None)
+    for each in (*program.invariants, *program.step_invariants):
+        analysis.function(each.function, False)
+    return analysis.found
+
+
+class _SkipAnalysis:
+    """A traversal whose methods return the operations that may fail."""
+
+    def __init__(self, program: ir.Program) -> None:
+        self.found: list[Skip] = []
+        self._program = program
+        self._failures: dict[tuple[str, Fatal], list[ir.Node]] = {}
+        self._current = ""
+
+    def function(self, name: str, fatal: Fatal) -> list[ir.Node]:
+        """Analyse a function whose result may be fatal."""
+        if (name, fatal) not in self._failures:
+            caller, self._current = self._current, name
+            failures = self._block(self._program.functions[name].body, (), fatal)
+            self._failures[name, fatal], self._current = failures[:1], caller
+        return self._failures[name, fatal]
+
+    def _block(self, body: Sequence[ir.Stmt], facts: Facts, fatal: Fatal) -> list[ir.Node]:
+        failures: list[ir.Node] = []
+        for stmt in body:
+            later = self._unchanged(facts, stmt) if stmt is not body[-1] or isinstance(stmt, ir.For) else ()
+            match stmt:
+                case ir.If(test=test, then=then, other=other):
+                    decisive = True if _is_fatal(then, fatal) else False if _is_fatal(other, fatal) else None
+                    failures += self._expr(test, facts, decisive)
+                    for outcome, branch, rest in ((True, then, other), (False, other, then)):
+                        known = self._unchanged((*facts, *_implied(test, outcome)), test)
+                        failures += self._block(branch, known, fatal)
+                        later = self._unchanged(known, *branch) if _leaves(rest) else later
+                case ir.For():
+                    failures += self._expr(stmt.iterable, facts) + self._loop(stmt, later, fatal)
+                case ir.Require(condition=test) | ir.Assert(condition=test):
+                    is_assertion = isinstance(stmt, ir.Assert)
+                    failures += [*self._expr(test, facts, False if is_assertion else None), *[stmt] * is_assertion]
+                    later = self._unchanged((*facts, *_implied(test, True)), test)
+                case _:
+                    failures += self._operands(stmt, facts, fatal if isinstance(stmt, ir.Return) else None)
+            facts = later
+        return failures
+
+    def _loop(self, loop: ir.For, facts: Facts, fatal: Fatal) -> list[ir.Node]:
+        failures = self._block(loop.body, (*facts, *_membership(loop)), fatal)
+        if failures and (
+            any(not _is_fatal([end.node], fatal) for end in find_exits(loop.body)) or self._has_guard(*loop.body)
+        ):
+            self.found += [Skip(self._current, loop.iterable, each) for each in failures[:1]]
+        return failures
+
+    def _has_guard(self, *nodes: ir.Node) -> bool:
+        return any(isinstance(node, ir.Require) for node in walk_reachable(self._program, *nodes))
+
+    def _unchanged(self, facts: Facts, *nodes: ir.Node) -> Facts:
+        """Return the facts that still hold after these nodes."""
+        if not facts:
+            return facts
+        statements = [node for node in ir.walk(*nodes) if isinstance(node, ir.Stmt)]
+        fields = fields_written(self._program, *nodes)
+        return _independent(facts, assigned_locals(statements) | fields, bool(fields))
+
+    def _operands(self, node: ir.Node, facts: Facts, fatal: Fatal = None) -> list[ir.Node]:
+        operands = (child for child in ir.children(node) if isinstance(child, ir.Expr))
+        return [failure for each in operands for failure in self._expr(each, facts, fatal)]
+
+    def _expr(self, expr: ir.Expr, facts: Facts, fatal: Fatal = None) -> list[ir.Node]:
+        failures: list[ir.Node] = []
+        match expr:
+            case ir.Not(value=value):
+                return self._expr(value, facts, None if fatal is None else not fatal)
+            case ir.Logic(op=op, items=items):
+                decisive = op is ir.LogicOp.OR
+                for item in items:
+                    failures += self._expr(item, facts, fatal if fatal == decisive or item is items[-1] else None)
+                    facts = (*facts, *_implied(item, not decisive))
+                return failures
+            case ir.Conditional(test=test, then=then, other=other):
+                failures += self._expr(then, (*facts, *_implied(test, True)), fatal)
+                return self._expr(test, facts) + failures + self._expr(other, (*facts, *_implied(test, False)), fatal)
+            case ir.Call(functions=functions):
+                failures += [failure for name in functions for failure in self.function(name, fatal)]
+            case ir.Contains(item=item, collection=ir.SeqOf(generators=clauses) as lazy):
+                failures = self._expr(lazy, facts)  # Python stops a generator at the first match
+                self.found += [Skip(self._current, c.iterable, each) for c in clauses for each in failures[:1]]
+                return self._expr(item, facts) + failures
+            case _ if may_fail([expr]) and not _is_safe(expr, facts):
+                failures.append(expr)
+        if hasattr(expr, "generators"):
+            return failures + self._comprehension(expr, expr.generators, facts, fatal)
+        return failures + self._operands(expr, facts)
+
+    def _comprehension(
+        self, expr: ir.Expr, clauses: Sequence[ir.Generator], facts: Facts, fatal: Fatal
+    ) -> list[ir.Node]:
+        failures: list[ir.Node] = []
+        starts = []  # the number of failures outside each clause
+        for clause in clauses:
+            failures += self._expr(clause.iterable, facts)
+            starts.append(len(failures))
+            facts = (*_independent(facts, assigned_locals([clause]), False), *_membership(clause))
+            for test in clause.conditions:
+                failures += self._expr(test, facts)
+                facts = (*facts, *_implied(test, True))
+        if not isinstance(expr, ir.Quantified):
+            return failures + self._operands(expr, facts)
+        stops_fatally = fatal == (expr.quantifier is ir.Quantifier.ANY)
+        failures += self._operands(expr, facts, fatal if stops_fatally else None)
+        for clause, start in () if stops_fatally else zip(clauses, starts, strict=True):
+            self.found += [Skip(self._current, clause.iterable, each) for each in failures[start : start + 1]]
+        return failures
+
+
+def _independent(facts: Facts, names: frozenset[str], drops_calls: bool) -> Facts:
+    def depends(node: ir.Node) -> bool:
+        return (isinstance(node, ir.Local | ir.ReadField) and node.name in names) or (
+            drops_calls and isinstance(node, ir.Call)
+        )
+
+    return tuple(fact for fact in facts if not any(map(depends, ir.walk(fact[0])))) if names else facts
+
+
+def _leaves(body: Sequence[ir.Stmt]) -> bool:
+    return bool(body) and isinstance(body[-1], ir.Return | ir.Break | ir.Continue)
+
+
+def _is_fatal(body: Sequence[ir.Stmt], fatal: Fatal) -> bool:
+    """Return whether a block does nothing but cause a violation."""
+    match body:
+        case [ir.Return(value=ir.Literal(value=bool(value)))]:
+            return value == fatal
+        case [ir.Assert(condition=ir.Literal(value=False))]:
+            return True
+    return False
+
+
+def _implied(test: ir.Expr, outcome: bool) -> Iterator[tuple[ir.Expr, bool]]:
+    match test:
+        case ir.Not(value=value):
+            yield from _implied(value, not outcome)
+        case ir.Logic(op=op, items=items) if (op is ir.LogicOp.AND) == outcome:
+            yield from (fact for item in items for fact in _implied(item, outcome))
+        case _:
+            yield test, outcome
+
+
+def _membership(loop: ir.For | ir.Generator) -> Facts:
+    """Return the fact that a loop's variable is an item of its iterable."""
+    place, source = loop.place, loop.iterable
+    member = ir.Contains(place, ir.Bool(), ir.Local(place, loop.target.type, loop.target.name), source)
+    is_shadowed = any(isinstance(node, ir.Local) and node.name == loop.target.name for node in ir.walk(source))
+    return () if is_shadowed else ((member, True),)
+
+
+def _is_safe(operation: ir.Expr, facts: Facts) -> bool:
+    """Return whether an operation that is partial in general cannot fail here."""
+    match operation:
+        case ir.Unwrap(value=value):
+            return any(_shows_presence(test, outcome, value) for test, outcome in facts)
+        case ir.MapItem(value=ir.Expr(type=ir.MapT(key=keys)) as whole, key=key):
+            tested = ir.Contains(key.place, ir.Bool(), key, whole)
+            return _is_covered(key.type, keys) or any(outcome and is_same(test, tested) for test, outcome in facts)
+        case ir.SeqItem(value=whole, index=index):
+            return _is_index(index, ir.Length(index.place, ir.Int(), whole), facts)
+        case ir.ExtremeOf(
+            generators=[ir.Generator(iterable=ir.MakeSeq(items=[_, *_]) | ir.Processes(), conditions=[])]
+        ):
+            return True
+    return isinstance(operation, ir.ProcessAt | ir.Majority)
+
+
+def _shows_presence(test: ir.Expr, outcome: bool, value: ir.Expr) -> bool:
+    match test:
+        case ir.Equal(left=left, right=ir.Literal(value=None)):
+            return not outcome and is_same(left, value)
+        case ir.IsInstance(value=tested):
+            return outcome and is_same(tested, value)
+    return False
+
+
+def _is_covered(actual: ir.Type, keys: ir.Type) -> bool:
+    """Return whether a total map has a key for each value of a type. Only integers can be out of range."""
+    if isinstance(keys, ir.Int):
+        return actual == keys and keys.hi is not None
+    return all(map(_is_covered, ir.parts(actual), ir.parts(keys)))
+
+
+def _is_index(index: ir.Expr, length: ir.Expr, facts: Facts) -> bool:
+    """Return whether the facts show that an index is below a length, and that a constant is not below its negative."""
+    term, offset = _linear(index)
+    if is_same(term, length):
+        term = None  # it counts from the end, like a negative constant
+        if offset >= 0:
+            return False
+    if term is None and offset < 0:
+        offset = -offset - 1
+    for low, high, gap in (each for test, outcome in facts for each in _inequalities(test, outcome)):
+        (lower, below), (upper, above) = _linear(low), _linear(high)
+        if is_same(lower, term) and is_same(upper, length) and below + gap - above > offset:
+            return True
+    return False
+
+
+def _inequalities(test: ir.Expr, outcome: bool) -> Iterator[tuple[ir.Expr, ir.Expr, int]]:
+    """Yield each `low + gap <= high` that the outcome of a test implies."""
+    match test:
+        case ir.Order(op=op, left=left, right=right) if isinstance(left.type, ir.Int):
+            rises = op in (ir.OrderOp.LESS, ir.OrderOp.LESS_EQUAL)
+            is_strict = op in (ir.OrderOp.LESS, ir.OrderOp.GREATER)
+            low, high = (left, right) if rises == outcome else (right, left)
+            yield from ((low, each, int(is_strict == outcome)) for each in _upper_bounds(high))
+        case ir.Equal(left=left, right=right) if outcome:
+            yield from ((left, right, 0), (right, left, 0))
+        case ir.Equal(left=ir.Length() as length, right=ir.Literal(value=0) as zero):
+            yield zero, length, 1
+        case ir.Contains(item=item, collection=ir.Range(hi=hi, step=ir.Literal(value=1))) if outcome:
+            yield from ((item, each, 1) for each in _upper_bounds(hi))
+
+
+def _upper_bounds(value: ir.Expr) -> Iterator[ir.Expr]:
+    yield value
+    if isinstance(value, ir.ExtremeOf) and value.extreme is ir.Extreme.LEAST:
+        yield from extreme_arguments(value)
+
+
+def _linear(value: ir.Expr) -> tuple[ir.Expr | None, int]:
+    """Split an integer into a term, which is None for a constant, and an offset."""
+    match value := strip(value):
+        case ir.Literal(value=int(number)):
+            return None, number
+        case ir.Arithmetic(op=ir.ArithmeticOp.ADD | ir.ArithmeticOp.SUBTRACT, right=ir.Literal(value=int(number))):
+            term, offset = _linear(value.left)
+            return term, offset + (number if value.op is ir.ArithmeticOp.ADD else -number)
+    return value, 0
