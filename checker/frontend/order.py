@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from ...models.language import ModelError
 from .. import ir
 from .errors import make_error
+from .identities import symmetric_names, unexpected_senders
 from .loops import (
     assigned_locals,
     assigned_once,
@@ -205,7 +206,8 @@ class OrderAnalysis:
     def _check_ties(self, node: ir.ExtremeOf, key: ir.Expr) -> None:
         """Report possible ties in `max` or `min`, for which the first item wins."""
         (generator,) = node.generators
-        if may_tie(key, generator.target, self.inference.names_in):
+        others = unexpected_senders(self.program, self.source, generator.iterable)
+        if may_tie(key, generator.target, lambda type_: self.inference.names_in(type_) | others):
             best = f"best = {node.extreme.value}(KEY for x in ...)"
             advice = f"use a key without ties, or write {best}, then only(x for x in ... if KEY == best)"
             for source in self.inference.ordering(generator.iterable).sources:
@@ -231,15 +233,3 @@ def _targets(stmt: ir.Stmt) -> list[ir.Node]:
 
 def _varies(value: ir.Expr) -> bool:
     return any(isinstance(node, ir.Local) for node in ir.walk(value))
-
-
-def symmetric_names(program: ir.Program, type_: ir.Type) -> frozenset[str]:
-    """Return the clusters and symbol classes whose members occur in values of a type."""
-    match type_:
-        case ir.RefT(cls=cls):
-            return frozenset(c.name for c in program.clusters if issubclass(c.process.classes[0], cls))
-        case ir.ProcessT(classes=processes):
-            return frozenset(c.name for c in program.clusters if c.process.classes[0] in processes)
-        case ir.SymbolT(cls=symbol):
-            return frozenset((symbol.__name__,))
-    return frozenset(name for part in ir.parts(type_) for name in symmetric_names(program, part))

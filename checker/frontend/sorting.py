@@ -48,9 +48,8 @@ def _in_some_order(scope: LocalScope, node: ast.Call, items: ir.Expr, variable: 
         key, variable, lambda each: set(symbols.clusters_of((each.cls,)) if isinstance(each, ir.RefT) else ())
     ):
         if isinstance(variable.type, ir.RefT) and isinstance(items.type, ir.SetT):
-            clause, (member,) = build.each_item(place, ir.Domain(build.fresh(place), type_), "member$")
-            is_member = ir.Contains(build.fresh(place), ir.Bool(), member, items)
-            return ir.SeqOf(place, type_, member, (clause.replaced(conditions=(is_member,)),))
+            has_others = len(symbols.clusters_of((variable.type.cls,))) < len(symbols.clusters)
+            return _in_domain_order(place, items, type_, has_others)
         with suppress(ModelError):
             check_order(scope, node, variable.type)
             return scope.explain(sort_items(place, items, False), Operation("sorted", (items,)))
@@ -58,3 +57,14 @@ def _in_some_order(scope: LocalScope, node: ast.Call, items: ir.Expr, variable: 
         advice = "sort by a key without ties, such as (KEY, x), because items with equal keys keep their order"
         raise scope.error("order-dependent", node, iterable=source_text(items), advice=advice)
     return ir.ToSeq(place, type_, items)
+
+
+def _in_domain_order(place: ir.Place, items: ir.Expr, type_: ir.SeqT, has_others: bool) -> ir.Expr:
+    """List a set of identities. With `has_others`, fail for a member of a class that the set's type does not name."""
+    clause, (member,) = build.each_item(place, ir.Domain(build.fresh(place), type_), "member$")
+    test: ir.Expr = ir.Contains(build.fresh(place), ir.Bool(), member, items)
+    if has_others:
+        listed = ir.Sum(build.fresh(place), ir.Int(), build.integer(place, 1), (clause.replaced(conditions=(test,)),))
+        is_complete = ir.Equal(build.fresh(place), ir.Bool(), listed, build.length(items))
+        test = ir.Conditional(build.fresh(place), ir.Bool(), is_complete, test, build.failure(place, ir.Bool()))
+    return ir.SeqOf(place, type_, member, (clause.replaced(conditions=(test,)),))

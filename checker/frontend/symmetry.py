@@ -8,7 +8,8 @@ from ...models.language import ModelError
 from .. import ir
 from .constants import names_in
 from .errors import make_error
-from .order import OrderAnalysis, analyse_function, find_dependences, symmetric_names
+from .identities import possible_names, symmetric_names
+from .order import OrderAnalysis, analyse_function, find_dependences
 from .skipping import find_skips
 
 
@@ -22,10 +23,13 @@ def record_asymmetries(program: ir.Program) -> ir.Program:
 
 def _find_asymmetries(program: ir.Program) -> Iterator[ir.Asymmetry]:
     fields = [*program.shared, *(f for p in program.processes for f in p.fields)]
+    function = None
     for node in ir.walk(*fields, *program.functions.values()):
         match node:
-            case ir.Rank(ref=ref):
-                yield from _notices(node.place, symmetric_names(program, ref.type), "rank(...) gives them numbers")
+            case ir.Function():
+                function = node
+            case ir.Rank(ref=ref) if function:
+                yield from _notices(node.place, possible_names(program, function, ref), "rank(...) gives them numbers")
             case ir.Nth():
                 yield from _notices(
                     node.place, symmetric_names(program, node.type), "nth(...) picks one of them by its number"
