@@ -15,7 +15,7 @@ from .bytecode import reject_stale_modules
 from .errors import ModelError, place_of, place_of_attribute, suggest_names
 from .faults import Crash, Fault
 from .fields import FieldDeclaration, ParameterDescriptor, StorageClass, reject_reserved_names
-from .hints import annotated_names, type_hints
+from .hints import annotated_names, is_class_variable, type_hints
 from .inheritance import merge_property_lists
 from .networks import Bag, Fifo, Network
 from .never import NeverInvariant
@@ -429,6 +429,7 @@ def _own_parameters(cls: type[Protocol]) -> list[str]:
         for name in annotated_names(cls)
         if name in vars(cls)
         and not name.startswith("_")
+        and not is_class_variable(cls, name)
         and not isinstance(vars(cls)[name], FieldDeclaration | ClusterSize)
         and name not in _SETTINGS
         and not is_fairness_setting(name, vars(cls)[name])
