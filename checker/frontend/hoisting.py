@@ -10,7 +10,9 @@ import copy
 from collections.abc import Iterator, Sequence
 
 from ...models.language import require
+from .. import ir
 from . import build
+from .evaluation import read_names
 from .mutation import is_mutator
 from .scope import LocalScope
 from .static import MISSING, resolve_static, unsupported_error
@@ -136,7 +138,7 @@ class Hoister:
             case ast.Attribute(value=value, attr=name):
                 return build.at(ast.Attribute(self._target(value, save), name, node.ctx), node)
             case ast.Call() if _method(self._scope, node) == "setdefault":
-                return self._setdefault(node)
+                return self._setdefault(node, save)
         return self._expression(node)
 
     def _after(self, target: ast.expr, operands: Sequence[ast.expr], save: bool = False) -> list[ast.expr]:
@@ -160,23 +162,37 @@ class Hoister:
             ast.Call(ast.Attribute(owner, node.func.attr, ast.Load()), operands[: len(node.args)], keywords), node
         )
 
-    def _setdefault(self, node: ast.Call) -> ast.expr:
+    def _setdefault(self, node: ast.Call, save: bool = False) -> ast.expr:
+        """Insert the default, and return the entry. With `save`, that is read after other statements."""
         call = self._mutator(node, True)
         if not (isinstance(call.func, ast.Attribute) and 1 <= len(call.args) <= 2 and not call.keywords):
             details = {"wanted": "a key and a default", "actual": f"{len(call.args)} arguments"}
             raise self._scope.error("wrong-arguments", node, function=ast.unparse(node.func), **details)
         owner, (key, default, *_) = call.func.value, [*call.args, build.at(ast.Constant(None), node)]
-        if any(isinstance(each, ast.Call) for part in (key, default) for each in ast.walk(part) if not _is_empty(each)):
-            force, self._force = self._force, True
-            key, default = self._after(owner, [key, default])
-            self._force = force
-        elif ast.unparse(owner) in ast.unparse(key):
+        calls = (each for part in (key, default) for each in ast.walk(part) if isinstance(each, ast.Call))
+        if not all(map(_is_empty, calls)) or self._has_effects(key, default):  # a call may consume an iterator
+            key, default = self._after(owner, [key, default], True)
+        elif save or self._depends_on(key, owner):
             (key,) = self._after(owner, [key], True)
         item = build.subscript(owner, key, node)
         missing = build.compare(key, ast.NotIn(), owner, node)
         self.prelude.append(build.at(build.Evaluate(default), default))
         self.prelude.append(build.at(ast.If(missing, [build.assign(item, default, node)], []), node))
         return item
+
+    def _translate(self, *nodes: ast.expr) -> list[ir.Expr]:
+        """Translate operands as they are after the prelude, or none if that has an error, which is reported later."""
+        trial = self._scope.trial()
+        trial.block(self.prelude)
+        return [] if trial.failures else [trial.expr(each) for each in nodes]
+
+    def _has_effects(self, *operands: ast.expr) -> bool:
+        return self._scope.has_effects(*self._translate(*operands))
+
+    def _depends_on(self, key: ast.expr, owner: ast.expr) -> bool:
+        """Return whether a key and a collection read a common variable or field, also through helpers."""
+        reads = [read_names(self._scope.compiler.functions, each) for each in self._translate(key, owner)]
+        return bool(reads and reads[0] & reads[1])
 
     def _expression(self, node: ast.expr) -> ast.expr:
         if not self._needs(node):
