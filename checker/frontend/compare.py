@@ -7,6 +7,8 @@ import ast
 from .. import ir
 from . import dicts
 from .convert import convert
+from .equality import content_of, content_type, may_be_equal
+from .errors import unsupported
 from .operators import ORDERS
 from .ordered import as_tuple, is_ordered_record, order_key
 from .scope import LocalScope
@@ -47,6 +49,8 @@ def _is_identity_equality(left: ir.Expr, right: ir.Expr) -> bool:
     one, other = (each.item if isinstance(each, ir.OptionalT) else each for each in (left.type, right.type))
     if ir.NoneT() not in (one, other) and (ir.strings(one) or (ir.is_int_enum(one) != ir.is_int_enum(other))):
         return False
+    if _comparison_type(one, other) is None and may_be_equal(one, other):
+        return False
     return _is_singleton(left) or _is_singleton(right) or _is_cached_int(left, right)
 
 
@@ -71,14 +75,31 @@ def _is_cached_int(left: ir.Expr, right: ir.Expr) -> bool:
 
 
 def _lower_equal(scope: LocalScope, node: ast.expr, left: ir.Expr, right: ir.Expr) -> ir.Expr:
+    sides, joined = _align(scope, node, left, right)
+    check_comparable(scope, node, joined)
+    return ir.Equal(scope.place(node), ir.Bool(), *sides)
+
+
+def _align(scope: LocalScope, node: ast.expr, left: ir.Expr, right: ir.Expr) -> tuple[list[ir.Expr], ir.Type]:
+    """Convert the operands of a comparison to one type, and return them with it."""
     left, right = _as_tuples(left, right)
     joined = _comparison_type(left.type, right.type)
     if joined is None:
-        details = {"left": ir.describe(left.type), "right": ir.describe(right.type)}
-        raise scope.error("never-equal", node, **details)
-    check_comparable(scope, node, joined)
-    sides = [convert(side, joined) or side for side in (left, right)]
-    return ir.Equal(scope.place(node), ir.Bool(), *sides)
+        joined = _common_content(scope, node, left.type, right.type)
+        left, right = content_of(left), content_of(right)
+    return [convert(side, joined) or side for side in (left, right)], joined
+
+
+def _common_content(scope: LocalScope, node: ast.expr, one: ir.Type, other: ir.Type) -> ir.Type:
+    """Return the type in which the contents of two values are compared. Raise `ModelError` if there is none."""
+    joined = _comparison_type(content_type(one), content_type(other))
+    if joined is not None:
+        return joined
+    left, right = ir.describe(one), ir.describe(other)
+    if may_be_equal(one, other):
+        reason, advice = "no type has the values of both", "compare values of the same type"
+        raise unsupported(scope.place(node), f"comparing {left} with {right}", reason, advice)
+    raise scope.error("never-equal", node, left=left, right=right)
 
 
 def _comparison_type(a: ir.Type, b: ir.Type) -> ir.Type | None:
@@ -107,7 +128,8 @@ def _lower_membership(scope: LocalScope, node: ast.Compare, left: ast.expr, righ
     collection = scope.non_optional(right, ir.SeqT(item.type) if isinstance(right, ast.Tuple) else None)
     if isinstance(collection.type, ir.DictT):
         return dicts.contains(scope, collection, as_key(scope, item, collection))
-    if isinstance(collection, ir.Literal) and scope.compiler.origins.get(collection) == "an Enum class":
+    is_enum_class = scope.compiler.origins.get(collection) == "an Enum class"
+    if is_enum_class and isinstance(collection, ir.Literal):
         collection = ir.Domain(collection.place, collection.type)  # `in` also finds the flags that iteration omits
     collection = as_tuple(collection)
     inside = ir.item_of(collection.type)
@@ -116,12 +138,14 @@ def _lower_membership(scope: LocalScope, node: ast.Compare, left: ast.expr, righ
     if inside is None:
         raise scope.error("not-a-collection", right, actual=ir.describe(collection.type))
     joined = _comparison_type(item.type, inside)
-    if joined is None:
-        details = {"left": ir.describe(item.type), "right": ir.describe(inside)}
-        raise scope.error("never-equal", node, **details)
-    check_comparable(scope, node, joined)
     if isinstance(collection.type, ir.TupleT):
         collection = convert(collection, ir.SeqT(inside)) or collection
+    if joined is None:
+        joined = _common_content(scope, node, item.type, inside)
+        if is_enum_class or isinstance(collection.type, ir.MapT):  # for a class, the Python versions differ
+            scope.as_type(item, inside, "the operand of in")
+        item, collection, inside = content_of(item), content_of(collection), content_type(inside)
+    check_comparable(scope, node, joined)
     if not ir.fits(inside, joined):
         wider = ir.SeqT(joined) if isinstance(collection.type, ir.SeqT) else ir.SetT(joined)
         collection = scope.as_type(collection, wider, "in")
@@ -138,15 +162,10 @@ def as_key(scope: LocalScope, key: ir.Expr, collection: ir.Expr) -> ir.Expr:
 
 def _lower_order(scope: LocalScope, node: ast.Compare, left: ast.expr, op: ir.OrderOp, right: ast.expr) -> ir.Expr:
     first = scope.non_optional(left)
-    first, second = _as_tuples(first, scope.non_optional(right, first.type))
-    joined = _comparison_type(first.type, second.type)
-    if joined is None:
-        details = {"left": ir.describe(first.type), "right": ir.describe(second.type)}
-        raise scope.error("never-equal", node, **details)
+    sides, joined = _align(scope, node, first, scope.non_optional(right, first.type))
     if not isinstance(joined, ir.SetT):
         check_order(scope, node, joined)
-    sides = [order_key(convert(side, joined) or side) for side in (first, second)]
-    return ir.Order(scope.place(node), ir.Bool(), op, *sides)
+    return ir.Order(scope.place(node), ir.Bool(), op, *map(order_key, sides))
 
 
 def check_order(scope: LocalScope, node: ast.expr, type_: ir.Type) -> None:
