@@ -119,10 +119,6 @@ class _SkipAnalysis:
                 return self._expr(test, facts) + failures + self._expr(other, (*facts, *_implied(test, False)), fatal)
             case ir.Call(functions=functions):
                 failures += [failure for name in functions for failure in self.function(name, fatal)]
-            case ir.Contains(item=item, collection=ir.SeqOf(generators=clauses) as lazy):
-                failures = self._expr(lazy, facts)  # Python stops a generator at the first match
-                self.found += [Skip(self._current, c.iterable, each) for c in clauses for each in failures[:1]]
-                return self._expr(item, facts) + failures
             case _ if may_fail([expr]) and not _is_safe(expr, facts):
                 failures.append(expr)
         if hasattr(expr, "generators"):
