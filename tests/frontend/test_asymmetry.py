@@ -1,0 +1,185 @@
+"""Symmetry is off where an early exit can skip a failure, or where a wrong annotation hides a ranked cluster."""
+
+import textwrap
+
+import pytest
+
+from quorate.checker import check
+from quorate.checker.core import NotSymmetric
+from quorate.checker.frontend import compile_model
+from quorate.models.language import ModelError
+
+from ..native.lowering import load
+
+HEADER = """\
+from __future__ import annotations
+from typing import Annotated
+from quorate.models.language import *
+Bit = Annotated[int, Range(0, 1)]
+"""
+
+DISKS = """
+class Disk(Process):
+    up: bool = durable(False)
+    blocks: Annotated[tuple[bool, ...], AtMost(1)] = durable(())
+    size: Bit | None = durable(None)
+    peers_up: dict[Ref[Disk], Bit] = durable({{}})
+    @action
+    def mount(self) -> None:
+        self.up, self.blocks, self.size = True, (True,), 1
+    def verify(self) -> bool:
+        assert self.up
+        return True
+class Model(Protocol):
+    disks: Cluster[Disk] = cluster(2)
+    done: bool = shared(False)
+    def wait_for(self, disk: Disk) -> None:
+        require(disk.up)
+    def check_all(self) -> None:
+        assert all(disk.up for disk in self.disks)
+    @action
+    def sweep(self) -> None:
+        require(any(disk.up for disk in self.disks))
+{step}
+    @invariant
+    def safe(self) -> bool:
+{invariant}
+"""
+
+GUARD_THEN_ASSERTION = "for d in self.disks:\n  require(d.up)\n  assert all(e.up for e in self.disks)"
+
+SKIPPING_STEPS = {
+    "guard": GUARD_THEN_ASSERTION,
+    "helpers": "for d in self.disks:\n  self.wait_for(d)\n  self.check_all()",
+    "guard-then-index": "for d in self.disks:\n  require(not d.up)\n  self.done = True\n  require(d.blocks[0])",
+    "return": "for d in self.disks:\n  if d.blocks[0]:\n    return",
+    "break": "for d in self.disks:\n  if d.size > 0:\n    break",
+    "any": "self.done = any(d.verify() for d in self.disks)",
+    "all": "require(all(not d.blocks[0] for d in self.disks))",
+    "identities": "self.done = any(self.disks[i].blocks[0] for i in {d.id for d in self.disks})",
+    "values": "self.done = any(1 // n > 0 for d in self.disks for n in d.peers_up.values())",
+    "off-by-one": "self.done = any(len(d.blocks) >= 0 and d.blocks[0] for d in self.disks)",
+    "outdated-test": "for d in self.disks:\n  n = d.size\n  require(n is not None)\n  n = None\n  require(n > 0)",
+}
+
+SAFE_STEPS = {
+    "only-guards": "for d in self.disks:\n  require(d.up)",
+    "only-assertions": "for d in self.disks:\n  assert d.blocks[0]",
+    "tested-index": "self.done = any(len(d.blocks) > 0 and d.blocks[0] for d in self.disks)",
+    "tested-last-item": "self.done = any(d.blocks[-1] for d in self.disks if d.blocks)",
+    "index-in-range": "self.done = any(d.blocks[i] for d in self.disks for i in range(len(d.blocks)))",
+    "tested-optional": "for d in self.disks:\n  if d.size is None:\n    continue\n  require(d.size > 0)",
+    "tested-key": "self.done = any(d.id in d.peers_up and d.peers_up[d.id] > 0 for d in self.disks)",
+    "assertion-of-all": "assert all(d.blocks[0] for d in self.disks)",
+}
+
+
+def disks(folder, step="pass", invariant="return True"):
+    parts = {"step": textwrap.indent(step, " " * 8), "invariant": textwrap.indent(invariant, " " * 8)}
+    return load(folder, HEADER + DISKS.format(**parts)).Model
+
+
+@pytest.mark.parametrize("name", SKIPPING_STEPS)
+def test_step_that_can_skip_a_failure_is_asymmetric(name, tmp_path):
+    assert compile_model(disks(tmp_path, SKIPPING_STEPS[name])).asymmetric == {"disks"}
+
+
+@pytest.mark.parametrize("name", SAFE_STEPS)
+def test_step_that_cannot_skip_a_failure_stays_symmetric(name, tmp_path):
+    assert not compile_model(disks(tmp_path, SAFE_STEPS[name])).asymmetric
+
+
+@pytest.mark.parametrize(
+    ("invariant", "is_symmetric"),
+    [
+        ("return any(d.blocks[0] for d in self.disks)", False),
+        ("return all(d.blocks[0] for d in self.disks) or self.done", False),
+        ("return self.done or all(d.blocks[0] for d in self.disks)", True),
+        ("return not any(d.blocks[0] for d in self.disks)", True),
+        ("for d in self.disks:\n  if d.blocks[0]:\n    return False\nreturn True", True),
+        ("for d in self.disks:\n  if d.blocks[0]:\n    return True\nreturn False", False),
+    ],
+)
+def test_invariant_may_skip_a_failure_only_when_it_is_violated(invariant, is_symmetric, tmp_path):
+    assert (not compile_model(disks(tmp_path, invariant=invariant)).asymmetric) == is_symmetric
+
+
+def test_assertion_after_a_guard_is_found_with_symmetry(tmp_path):
+    assert check(disks(tmp_path, GUARD_THEN_ASSERTION)(), engine="reference", symmetry=True).violations
+
+
+def test_step_that_fails_only_in_an_image_fails_the_self_check(tmp_path, monkeypatch):
+    monkeypatch.setattr("quorate.checker.frontend.symmetry.find_skips", lambda program: [])
+    with pytest.raises(NotSymmetric):
+        check(disks(tmp_path, GUARD_THEN_ASSERTION)(), engine="reference", symmetry=True)
+
+
+GUESTS = """
+@message
+class Knock:
+    pass
+@record
+class Visit:
+    who: Ref[Host]
+def position(ref: Ref[Host]) -> int:
+    return rank(ref)
+def as_host(ref: Ref[Process]) -> Ref[Host]:
+    return ref
+class Host(Process):
+    seen: Bit = durable(0)
+    @receive
+    def on_knock(self, m: Knock, sender: Ref[{sender}]) -> None:
+        {body}
+class Guest(Process):
+    @action
+    def knock(self) -> None:
+        self.broadcast(Knock(), to=Host)
+class Model(Protocol):
+    hosts: Cluster[Host] = cluster(1)
+    guests: Cluster[Guest] = cluster(2)
+    network = Bag(copies=1)
+    @invariant
+    def first_only(self) -> bool:
+        return all(host.seen == 0 for host in self.hosts)
+"""
+
+
+def guests(folder, sender, body):
+    return load(folder, HEADER + GUESTS.format(sender=sender, body=body)).Model
+
+
+@pytest.mark.parametrize(
+    ("sender", "body"),
+    [
+        ("Host", "self.seen = rank(sender)"),
+        ("Host", "self.seen = position(sender)"),
+        ("Host", "self.seen = max(rank(each) for each in {sender})"),
+        ("Host", "self.seen = len(sorted({sender}, key=rank))"),
+        ("Process", "self.seen = position(sender)"),
+        ("Process", "self.seen = rank(as_host(sender))"),
+        ("Process", "self.seen = rank(Visit(sender).who)"),
+        ("Process", "self.seen = rank(sender if self.seen == 0 else self.id)"),
+        ("Process", "who: Ref[Host] = sender; self.seen = rank(who)"),
+    ],
+)
+def test_ranked_sender_is_asymmetric_whatever_its_annotation(sender, body, tmp_path):
+    assert "guests" in compile_model(guests(tmp_path, sender, body)).asymmetric
+
+
+@pytest.mark.parametrize("sender", ["Host", "Process"])
+def test_sender_that_is_not_ranked_stays_symmetric(sender, tmp_path):
+    model = guests(tmp_path, sender, "self.seen = position(self.id) + int(sender == self.id)")
+    assert compile_model(model).asymmetric == {"hosts"}
+
+
+def test_ranks_of_an_unexpected_sender_may_tie(tmp_path):
+    with pytest.raises(ModelError) as raised:
+        compile_model(guests(tmp_path, "Host", "self.seen = int(max({sender, self.id}, key=rank) == sender)"))
+    assert raised.value.code == "order-dependent"
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("engine", ["reference", "native"])
+def test_sorting_keeps_an_unexpected_sender(engine, tmp_path):
+    model = guests(tmp_path, "Host", "self.seen = len(sorted({sender}, key=rank))")
+    assert [each.name for each in check(model(), engine=engine, exactly=True).violations] == ["first_only"]
