@@ -1,10 +1,34 @@
-"""The generator's rules for changes in place, `match`, `while`, `:=` and nested functions."""
+"""The generator's rules for changes in place, accumulation, `match`, `while`, `:=` and nested functions."""
 
 import re
 from dataclasses import replace
 
 from .grammar import COMPOUNDS, MUTABLE, find_rules
-from .source import INT, annotate, is_mutable, suite
+from .source import INT, annotate, is_mutable, optional, suite
+
+# Bodies of a loop over `k, v` that update the dict `d`. Whether they depend on the order is for the front end to decide.
+TALLIES = (
+    "d[v] = d.get(v, <small>) + <small>",
+    "d[v] = d.get(v, 0) - k",
+    "d.setdefault(v, 0)\nd[v] += k",
+    "d[v] = max(d.get(v, <small>), k)",
+    "if v in d:\n    d[v] += k\nelse:\n    d[v] = k",
+    "if v not in d or k < d[v]:\n    d[v] = k",
+    "d[v] = 1",
+    "d[v] = d.get(v, k) + 1",
+)
+EXTREMES = (
+    "if best is None or x > best:\n    best = x",
+    "if best is None:\n    best = x\nelif best >= x:\n    best = x",
+    "best = x if best is None else min(x, best)",
+)
+# Values of different types that Python compares by content.
+ALIKE = (
+    ("<ballot>", "(<int>, <int>)"),
+    ("<opt[ballot]>", "(<small>, <phase>)"),
+    ("<opt[phase]>", "<bool>"),
+    ("<bool>", "<opt[int]>"),
+)
 
 
 class EverydayRules:
@@ -30,15 +54,68 @@ class EverydayRules:
         before, inner = "", replace(scope, depth=1)
         if self.chance(0.1):
             before = f"{self.new_local(scope, type_)} = {name}{self.pick(('', '.copy()'))}\n"
+        elif self.chance(0.2):
+            owner, name = name, self.new_local(scope, type_)
+            before = f"{name} = {owner}\n" + "".join(f"{each}\n" for each in self.block(scope, 0, self.chance(0.3)))
+        return before + self.change(inner, name, type_)
+
+    def change(self, inner, name, type_):
         if type_[0] != "mset" and find_rules(COMPOUNDS, ("update", type_[-1])) and self.chance(0.2):
             index = self.generate(inner, ("index",) if type_[0] == "list" else type_[1])
-            return f"{before}{name}[{index}] {self.generate(inner, ('update', type_[-1]))}"
+            return f"{name}[{index}] {self.generate(inner, ('update', type_[-1]))}"
         rules = find_rules(COMPOUNDS, ("change", type_))
         ((rule, bindings),) = self.random.choices(rules, [rule.weight for rule, _ in rules])
         source = rule.source
         if is_mutable(type_[-1]) and self.chance(0.6):
             source = source.replace("<T>", "deepcopy(<T>)")
-        return before + self.fill(inner, source.replace("{}", "\0"), **bindings).replace("\0", name)
+        return self.fill(inner, source.replace("{}", "\0"), **bindings).replace("\0", name)
+
+    def change_items(self, scope):
+        """Change each item of a collection through the variable of a loop."""
+        name, type_ = self.location(scope, lambda each: each[0] != "mset" and each[-1][0] in MUTABLE)
+        item, key = self.new_name("e"), self.new_name("k")
+        forms = (("{1}", "{2}"), ("{0}, {1}", "enumerate({2})"))
+        if type_[0] != "list":
+            forms = (("{1}", "{2}.values()"), ("{0}, {1}", "{2}.items()"))
+        header = "for {} in {}".format(*self.pick(forms)).format(key, item, name)
+        return suite(header, self.change(replace(scope, depth=0, effects=False, assigns=False), item, type_[-1]))
+
+    def rename(self, source, *names):
+        """Give the variables of a template new names. Return the source and the new name of the first variable."""
+        new = {name: self.new_name(name) for name in names}
+        return re.sub(rf"\b({'|'.join(names)})\b", lambda match: new[match[1]], source), new[names[0]]
+
+    def tally(self, scope):
+        """Count or group the values of a dict."""
+        entries = self.variable(scope, ("mdict", INT, INT))
+        self.need(entries)
+        body, read = self.pick(TALLIES).replace("<small>", self.pick("012")), "d.get(<int>, -1)"
+        if self.chance(0.25):
+            body, read = "d.setdefault(v, set()).add(k)", "len(d.get(<int>, set()))"
+        loop, name = self.rename(f"d = {{}}\n{suite('for k, v in ENTRIES.items()', body)}", "d", "k", "v")
+        result = self.fill(replace(scope, depth=0), read.replace("d.get", f"{name}.get"))
+        return f"{loop.replace('ENTRIES', entries)}\n{self.new_local(scope, INT)} = {result}"
+
+    def running_extreme(self, scope):
+        type_ = (self.pick(("int", "int", "ballot", "entry", "phase")),)
+        items = self.fill(replace(scope, depth=1), "<set[T]>", T=type_)
+        loop, name = self.rename(f"best = None\n{suite('for x in ITEMS', self.pick(EXTREMES))}", "best", "x")
+        return f"{loop.replace('ITEMS', items)}\n{self.new_local(scope, optional(type_))} = {name}"
+
+    def search(self, scope):
+        """Return a `for` loop with `else`, whose variables are read after it."""
+        type_, item, found = self.pick_type(), self.new_name("x"), self.new_name("r")
+        inner = scope.child(depth=1, assigns=False)
+        header, default = self.fill(inner, f"for {item} in <seq[T]>", T=type_), self.generate(inner, type_)
+        inner.names[item] = type_
+        body = suite(self.fill(inner, "if <test>"), f"{found} = {item}", "break")
+        result = f"{self.new_local(scope, type_)} = {self.pick((found, found, item))}"
+        return f"{suite(header, body)}\n{suite('else', f'{found} = {default}')}\n{result}"
+
+    def compare_contents(self, scope):
+        one, other = self.random.sample(self.pick(ALIKE), 2)
+        form = self.pick(("({} == {})", "({} != {})", "({} in [{}])", "({} not in {{{}}})"))
+        return self.fill(scope, form.format(one, other).replace("<small>", self.pick("012")))
 
     def take(self, scope, type_):
         """Return an expression that changes a collection and has the value of an item."""
