@@ -63,6 +63,8 @@ def plan(protocol: Protocol, request: CheckRequest) -> Plan:
     protocol, properties = add_never_property(protocol, select_unwaived(protocol, request), request.never)
     protocol = with_retransmissions(protocol) if _adds_retransmissions(protocol, request) else protocol
     bounds, network = choose_bounds(request), choose_network(protocol, request)
+    if network is not NetworkMode.BOUNDED and _has_uncompiled_steps(protocol):
+        network = NetworkMode.BOUNDED  # the reduction has to know who sends what
     main = SearchPlan(
         bounds=bounds,
         unbounded_network=network is NetworkMode.UNBOUNDED,
@@ -136,9 +138,7 @@ def is_exact(protocol: Protocol, request: CheckRequest) -> bool:
 
 
 def choose_network(protocol: Protocol, request: CheckRequest) -> NetworkMode:
-    """Leave messages unbounded unless the user bounded them, or it is unknown what a retransmission sends."""
-    if _has_uncompiled_steps(protocol):
-        return NetworkMode.BOUNDED
+    """Leave messages unbounded unless the user bounded them."""
     if request.network in (NetworkMode.BOUNDED, NetworkMode.UNBOUNDED):
         return request.network
     if names_message_bounds(protocol, request) or exact_options(request) or request.walks:
