@@ -23,6 +23,7 @@ from ..strategies.recovery.search import StuckSearch, describe_stuck
 from ..strategies.shrinking import shrink_result
 from ..strategies.simulation import run_simulation
 from ..strategies.unbounded_network import check_unbounded_with_fallback
+from ..strategies.witnesses import confirm_precondition
 from .caveats import list_caveats
 from .commands import follow_up_arguments
 from .explosion import diagnose
@@ -71,7 +72,7 @@ def _check_goal(
     )
     scope = RecoveryScope(compiled.problem.system.without, recovery_bounds(program, protocol))
     search = StuckSearch(protocol, goal, scope, plan_budget(protocol, program, request, seconds), options)
-    result = search.run(partial(_explore, planned.main, compiled))
+    result = confirm_precondition(search.run(partial(_explore, planned.main, compiled)), compiled, goal, options)
     if result.violations and result.recovery:
         result = describe_stuck(shrink_result(result, protocol.parameters, replace(options, limits=Limits()), begin))
     return replace(result, follow_up=follow_up_arguments(planned, result))
