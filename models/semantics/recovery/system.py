@@ -11,12 +11,12 @@ from enum import Enum, auto
 from functools import cache
 from typing import Any, Generic, NamedTuple, TypeVar
 
-from ...language import Bag, Fifo, Map, ModelError, Protocol, Ref
+from ...language import Bag, Fifo, ModelError, Protocol, Ref
 from ...language.errors import place_of
 from ...language.fields import StorageClass
 from ...language.recovery import RecoveryGoal
 from ..local_transitions import Effect
-from ..state import Envelope, Locals, State
+from ..state import Envelope, Locals, State, pad_maps
 from ..steps import Cut, Outcome, Step, StepFailed
 from ..system import System
 from .predicates import Down, GoalPredicates
@@ -147,12 +147,12 @@ class RecoverySystem:
         return node, self.normalise(tuple(self.messages[other.messages.value[each]] for each in point[1]))
 
     def _lift_fields(self, number: int, fields: Locals, status: Status) -> int:
-        return self.locals[Local(number, tuple(map(_pad, fields, self._initial[number])), status)]
+        return self.locals[Local(number, tuple(map(pad_maps, fields, self._initial[number])), status)]
 
     def _intern_shared(self, fields: Locals, status: Status) -> int:
         shape, ghosts = self.system.shape, self.predicates.ghosts
         parts = zip(shape.fields, fields, shape.initial, strict=True)
-        kept = tuple(blank if field.name in ghosts else _pad(value, blank) for field, value, blank in parts)
+        kept = tuple(blank if field.name in ghosts else pad_maps(value, blank) for field, value, blank in parts)
         return self.locals[Local(self._shared, kept, status)]
 
     def decode(self, node: Node) -> State:
@@ -317,10 +317,3 @@ class RecoverySystem:
             return tuple(sorted(queue, key=self._ends))
         ordered, copies = sorted(queue), self._copies
         return tuple(m for at, m in enumerate(ordered) if copies is None or at < copies or ordered[at - copies] != m)
-
-
-def _pad(value: Any, blank: Any) -> Any:
-    """Give a map over a raised range the default entries for its new keys."""
-    if not (isinstance(value, Map) and isinstance(blank, Map)):
-        return value
-    return Map({**blank, **{key: _pad(item, blank.get(key)) for key, item in value.items()}})
