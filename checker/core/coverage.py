@@ -63,13 +63,13 @@ class Coverage:
     """Exhaustive searches of the minimum that `seen` does not include, because they trade one bound for another."""
     simulated_only: Parameters | None = None
     """The bounds that allow a change of leader, if they have too many states to explore exhaustively."""
-    rejected: tuple[str, ...] = ()
-    """The bounds that could add states, but whose next value the model does not support."""
+    unraised: tuple[str, ...] = ()
+    """The parameters that could add states, but are `fixed` or have a next value that the model does not support."""
 
     @property
     def complete(self) -> bool:
-        """Whether the search was exhaustive and higher bounds would add no states. A fixed parameter may be a bound."""
-        return self.is_final and not self.rejected and not self.fixed
+        """Whether the search was exhaustive and higher bounds would add no states."""
+        return self.is_final and not self.unraised
 
     @property
     def is_final(self) -> bool:

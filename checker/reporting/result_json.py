@@ -97,7 +97,7 @@ def _coverage(coverage: Coverage) -> dict[str, Any]:
         "next": _plain(coverage.next),
         "untried": list(coverage.untried),
         "fixed": list(coverage.fixed),
-        "rejected": list(coverage.rejected),
+        "unraised": list(coverage.unraised),
         "complete": coverage.complete,
         "cluster_sizes": {name: list(sizes) for name, sizes in coverage.cluster_sizes.items()},
         "minimum_met": coverage.minimum_met,

@@ -206,8 +206,8 @@ def _automatic_bounds_rows(result: Result, coverage: Coverage) -> Iterator[tuple
         yield "rerun", coverage_text.command(result)
     elif coverage.complete:
         yield "bounds", "complete: raising them would add no states"
-    elif coverage.is_final and coverage.rejected:
-        yield "bounds", f"not raised further: the model does not support a higher {' or '.join(coverage.rejected)}"
+    elif coverage.is_final and (rejected := [name for name in coverage.unraised if name not in coverage.fixed]):
+        yield "bounds", f"not raised further: the model does not support a higher {' or '.join(rejected)}"
     elif coverage.is_final:
         yield "bounds", "raising those that are not fixed would add no states"
     else:

@@ -13,7 +13,7 @@ from ...models.language.parameters import dependent_parameters, without_derived
 from ...models.language.protocol import explicit_parameters
 from .. import ir
 from ..core import Parameters
-from ..ir.parameter_uses import ParameterUses
+from ..ir.parameter_uses import SILENT, ParameterUses, Use
 from ..ir.quorums import majority_groups
 from ..ir.roles import (
     ParameterRole,
@@ -109,6 +109,12 @@ class Bounds:
         A bound that pruned no step is large enough, unless it also limits something else, such as an argument.
         """
         return name in self.uses.limiting(cut)
+
+    def left_unraised(self, cut: Collection[str], raisable: Collection[str]) -> tuple[str, ...]:
+        """Return the parameters that could add states to a search, although they are not among the `raisable` ones."""
+        in_behaviour = self.uses.used_as(SILENT - {Use.PROPERTY, Use.SIZE}) | self.uses.behind(cut)
+        rejected = (name for name in self.order if name not in raisable and self.can_be_raised(name, cut))
+        return (*rejected, *(name for name in self.fixed if name in in_behaviour))
 
     def is_size(self, name: str) -> bool:
         """Return whether a parameter counts faults, values or processes, and is no range or capacity."""

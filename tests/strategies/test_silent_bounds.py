@@ -199,8 +199,9 @@ def test_bug_is_found_without_time_or_random_walks(model, monkeypatch):
 @pytest.mark.exhaustive
 @pytest.mark.usefixtures("until_decided")
 @pytest.mark.parametrize(
-    ("model", "complete", "rejected"), [(Unreached, True, ()), (Capped, False, ("floors",)), (Constant, False, ())]
+    ("model", "complete", "unraised"),
+    [(Unreached, True, ()), (Capped, False, ("floors",)), (Constant, False, ("floors",))],
 )
-def test_search_is_complete_only_if_no_parameter_limits_it(model, complete, rejected):
+def test_search_is_complete_only_if_no_parameter_limits_it(model, complete, unraised):
     result = check_for(model())
-    assert (result.verdict, result.coverage.complete, result.coverage.rejected) == ("holds", complete, rejected)
+    assert (result.verdict, result.coverage.complete, result.coverage.unraised) == ("holds", complete, unraised)

@@ -76,7 +76,7 @@ class CoverageTracker:
                 PartialSearch(_difference(each.parameters, seen), each.distinct_states, each.depth) for each in others
             ),
             simulated_only=None if simulated and _includes(schedule.bounds, base, simulated) else simulated,
-            rejected=tuple(schedule.rejected()) if explored else (),
+            unraised=schedule.unraised() if explored else (),
         )
 
     def _searches_above(self, base: Parameters) -> list[tuple[Parameters, Result]]:

@@ -89,10 +89,9 @@ class BoundSchedule:
         candidates = (name for name in self._names if self.bounds.can_be_raised(name, self._pruning))
         return [name for name in candidates if self.bounds.increase(current, name) != current]
 
-    def rejected(self) -> list[str]:
-        """Return the parameters for which a higher value could add states, but the model does not support the next."""
-        raisable, bounds = self.raisable(), self.bounds
-        return [name for name in bounds.order if bounds.can_be_raised(name, self._pruning) and name not in raisable]
+    def unraised(self) -> tuple[str, ...]:
+        """Return the parameters for which a higher value could add states, but that are fixed or cannot be raised."""
+        return self.bounds.left_unraised(self._pruning, self.raisable())
 
     @property
     def is_complete(self) -> bool:

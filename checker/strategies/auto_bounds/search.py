@@ -316,7 +316,7 @@ class AutoBoundsSearch:
         is_usable = result.verdict is not Verdict.INCONCLUSIVE or outcome.job.parameters == self._bounds.given
         if is_usable and self._schedule.mark_explored(outcome.job.parameters, result.cut):
             self.best = _merge_usage(result, self._earlier)
-            if self._schedule.is_complete and not self._schedule.rejected():
+            if self._schedule.is_complete and set(self._schedule.unraised()) <= set(self._bounds.fixed):
                 self._waive_jobs(outcome.job.parameters)
         else:
             self._schedule.mark_incomparable()
