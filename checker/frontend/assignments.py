@@ -8,12 +8,13 @@ import typing
 from ...models.language.aliases import field_name
 from .. import ir
 from . import build
-from .comprehensions import product_items
+from .comprehensions import lower_generator, product_items
 from .convert import convert
 from .errors import suggest_name
+from .evaluation import deferred_parts, may_fail, with_callees
 from .operators import combine
 from .scope import LocalScope, WideningNeeded
-from .static import evaluate_annotation
+from .static import evaluate_annotation, unsupported_error
 from .types import dict_type
 from .variables import (
     UNBOUND,
@@ -43,6 +44,11 @@ def lower_assign(scope: LocalScope, node: ast.Assign) -> Block:
 
 
 def _lower_value(scope: LocalScope, target: ast.expr, value: ast.expr) -> ir.Expr:
+    if isinstance(value, ast.GeneratorExp) and isinstance(target, ast.Name):
+        lowered = lower_generator(scope, value)
+        if may_fail(with_callees(scope.compiler.functions, *deferred_parts(lowered))):
+            raise unsupported_error(scope, value, "a stored generator whose items may fail")
+        return lowered
     wanted = _expected_type(scope, target)
     return scope.expr(value) if wanted is None else scope.expr(value, wanted)
 

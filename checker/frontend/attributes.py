@@ -3,23 +3,26 @@
 from __future__ import annotations
 
 import ast
+import inspect
 from collections.abc import Callable
 from enum import Enum
 from types import FunctionType
 
 from ...models.language import Process, Protocol
 from ...models.language.aliases import field_name
+from ...models.language.fields import FieldDeclaration
 from ...models.language.parameters import parameter_type
 from .. import ir
 from . import dicts
 from .compare import check_order, check_positions
 from .convert import convert, enum_table
 from .errors import suggest_name
+from .evaluation import may_fail
 from .inheritance import is_super, resolve_super
 from .ordered import as_tuple
 from .origins import Operation
 from .scope import LocalScope
-from .static import MISSING, lower_constant, resolve_static, unsupported_error
+from .static import MISSING, lower_global, resolve_static, unsupported_error
 from .symbols import find_method, is_builtin, is_property
 from .unions import common_field
 
@@ -30,7 +33,7 @@ def lower_attribute(scope: LocalScope, node: ast.Attribute, hint: ir.Type | None
         return _super_property(scope, node)
     value = resolve_static(scope, node)
     if value is not MISSING:
-        return lower_constant(scope, node, value)
+        return lower_global(scope, node, value, hint)
     base = resolve_static(scope, node.value)
     if isinstance(base, type):
         known = list(base.__members__) if issubclass(base, Enum) else [n for n in dir(base) if not n.startswith("_")]
@@ -98,6 +101,8 @@ def lower_member(scope: LocalScope, node: ast.Attribute, owner: ir.Expr, name: s
             names = ()
         case _:
             names = ()
+    if ir.variants(owner.type) and all(_is_class_constant(cls, name) for cls in classes):
+        return _lower_class_constant(scope, node, owner, tuple(classes), name)
     raise _attribute_error(scope, node, ir.describe(owner.type), name, list(names))
 
 
@@ -200,10 +205,36 @@ def _lower_field(
     if missing is not symbols.protocol and name in symbols.settings:
         near = f'declare {name}: {parameter_type(symbols.protocol._defaults[name]).__name__} = parameter("{name}")'
         raise scope.error("unknown-attribute", node, owner=missing.__name__, name=name, near=near)
-    if hasattr(missing, name) and not any(hasattr(base, name) for base in (Process, Protocol)):
-        details = {"owner": missing.__name__, "name": f"field {name}", "near": "put a constant at the top of the file"}
-        raise scope.error("unknown-attribute", node, **details)
+    if all(_is_class_constant(cls, name) for cls in classes):
+        return _lower_class_constant(scope, node, owner, classes, name)
     raise _attribute_error(scope, node, missing.__name__, name, symbols.names(missing))
+
+
+def _is_class_constant(cls: type, name: str) -> bool:
+    """Return whether the model's class has a plain attribute, which its instances cannot hide with a field."""
+    found = inspect.getattr_static(cls, name, MISSING)
+    is_plain = found is not MISSING and not hasattr(type(found), "__get__") and not isinstance(found, FieldDeclaration)
+    return is_plain and not any(hasattr(base, name) for base in (Process, Protocol))
+
+
+def _lower_class_constant(
+    scope: LocalScope, node: ast.Attribute, owner: ir.Expr, classes: tuple[type, ...], name: str
+) -> ir.Expr:
+    """Translate a read of a class attribute through a process, protocol or record."""
+    values = [lower_global(scope, node, getattr(cls, name), None) for cls in classes]
+    if len(classes) == 1 and not any(isinstance(each, ir.Call) or may_fail((each,)) for each in ir.walk(owner)):
+        return values[0]
+    joined, place = ir.unite(*(each.type for each in values)), scope.place(node)
+    if joined is None:
+        raise scope.error("no-common-type", node, left=ir.describe(values[0].type), right=ir.describe(values[-1].type))
+    *others, result = results = [convert(each, joined) or each for each in values]
+    if ir.variants(owner.type):
+        for cls, value in zip(classes, others or results, strict=False):
+            result = ir.Conditional(place, joined, ir.IsInstance(place, ir.Bool(), owner, (cls,)), value, result)
+        return result
+    types = [ir.ProcessT((cls,)) if issubclass(cls, Process) else owner.type for cls in classes]
+    methods = [wrap_method(scope, name, type_, result) for type_, result in zip(types, results, strict=True)]
+    return ir.Call(place, joined, tuple(each.name for each in methods), owner, ())
 
 
 def call_methods(

@@ -5,7 +5,9 @@ from __future__ import annotations
 import ast
 import copy
 import dataclasses
+import itertools
 import typing
+from collections import Counter
 from collections.abc import Callable
 from types import MappingProxyType
 
@@ -21,7 +23,6 @@ from .compare import check_comparable, check_order, check_positions
 from .comprehensions import (
     list_members,
     lower_clauses,
-    lower_generator,
     lower_iterable,
     seq_comprehension,
     set_comprehension,
@@ -29,17 +30,21 @@ from .comprehensions import (
 from .convert import convert, dict_entries, to_integer
 from .evaluation import deferred_parts, may_fail, with_callees
 from .generators import flatten_generator
+from .iterators import as_generator, lower_map_or_filter, lower_pairwise, selecting
 from .operators import lower_condition
 from .ordered import needs_key, order_key
 from .origins import Operation
 from .scope import LocalScope
+from .selections import combinations, free_clauses, permutations
 from .sorting import lower_sorted
 from .static import MISSING, resolve_static, unsupported_error
 from .truth import truth
+from .types import dict_type
 from .unions import lower_isinstance
 
 Builtin = Callable[[LocalScope, ast.Call, ir.Type | None], ir.Expr]
 
+_ITERTOOLS = (itertools.pairwise, itertools.combinations, itertools.permutations)
 
 Comprehension = tuple[ir.Expr, tuple[ir.Generator, ...]]
 """The body of a comprehension, and its generators."""
@@ -66,6 +71,7 @@ def _quantified(quantifier: ir.Quantifier) -> Builtin:
         else:
             body, generators = _lower_items(scope, node.args[0])
             body = truth(scope, node.args[0], body)
+        generators, _ = free_clauses(scope, body, generators)
         lowered = ir.Quantified(scope.place(node), ir.Bool(), quantifier, body, generators)
         flat = flatten_generator(node.args[0]) if isinstance(node.args[0], ast.GeneratorExp) else None
         if flat and may_fail(with_callees(scope.compiler.functions, *(each.iterable for each in generators))):
@@ -88,7 +94,10 @@ def _sum(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> ir.Expr:
     keywords = check_arguments(scope, node, 1, 2, ("start",) if len(node.args) < 2 else ())
     body, generators = _lower_items(scope, node.args[0])
     number = to_integer(body) or scope.as_type(body, ir.Int(), "sum")
+    generators, repeats = free_clauses(scope, number, generators)
     total: ir.Expr = ir.Sum(scope.place(node), ir.Int(), number, generators)
+    if repeats > 1:
+        total = ir.Arithmetic(total.place, ir.Int(), ir.ArithmeticOp.DIVIDE, total, build.integer(total.place, repeats))
     for start in (*node.args[1:], *keywords.values()):
         total = ir.Arithmetic(scope.place(node), ir.Int(), ir.ArithmeticOp.ADD, total, scope.of(start, ir.Int(), "sum"))
     return total
@@ -124,6 +133,7 @@ def _extreme(extreme: ir.Extreme) -> Builtin:
             body, generators = (body, generators) if is_direct else _iterate(scope.place(node), items, body.type)
             key = body
         key = key and order_key(key)
+        generators = generators if key else free_clauses(scope, body, generators)[0]
         type_, body, default = _join_default(scope, body, keywords.get("default"))
         return ir.ExtremeOf(scope.place(node), type_, extreme, body, generators, default, key)
 
@@ -261,19 +271,21 @@ def _sorted(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> ir.Expr:
     return lower_sorted(scope, node, lower_iterable(scope, node.args[0])[0], keywords)
 
 
-def _lazily(is_filter: bool) -> Builtin:
-    def lower(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> ir.Expr:
-        check_arguments(scope, node, 2, 2)
-        name, body = split_key(scope, node.args[0], build.temporary(node, "item"))
-        clause = ast.comprehension(ast.Name(name, ast.Store()), node.args[1], [body] * is_filter, 0)
-        lowered = lower_generator(
-            scope, build.at(ast.GeneratorExp(build.name(name, node) if is_filter else body, [clause]), node)
-        )
-        if may_fail(with_callees(scope.compiler.functions, *deferred_parts(lowered))):
-            raise unsupported_error(scope, node, "map or filter with a function that may fail")
-        return lowered
-
-    return lower
+def _counts(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> ir.Expr:
+    """Translate `Counter(items)` to a dict. `containers` has checked that its uses allow that."""
+    if ast.unparse(node.func) != f"{build.BUILTIN_PREFIX}Counter":
+        raise unsupported_error(scope, node, "this use of a Counter")
+    check_arguments(scope, node, 1, 1)
+    (given,), place = node.args, scope.place(node)
+    if not isinstance(given, ast.GeneratorExp) and isinstance(scope.non_optional(given).type, ir.MapT):
+        raise unsupported_error(scope, node, "a Counter of a dict")
+    source, item = lower_iterable(scope, given)
+    keys, (key,) = build.each_item(place, ir.ToSet(build.fresh(place), ir.SetT(item), source), "counted$")
+    clause, (other,) = build.each_item(place, source, "candidate$")
+    clause = clause.replaced(conditions=(ir.Equal(build.fresh(place), ir.Bool(), other, key),))
+    count = scope.mark(ir.Sum(build.fresh(place), ir.Int(), build.integer(place, 1), (clause,)), "twice")
+    counts = ir.MapOf(place, ir.MapT(item, ir.Int()), key, count, (keys,))
+    return scope.mark(scope.as_type(counts, dict_type(item, ir.Int()), "Counter"), "dict")
 
 
 def _reversed(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> ir.Expr:
@@ -398,7 +410,10 @@ def _build_none_guard(place: ir.Place, type_: ir.OptionalT) -> ir.Function:
 
 def _next(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> ir.Expr:
     check_arguments(scope, node, 1, 2)
-    return lower_next(scope, node)
+    source = as_generator(scope, node.args[0]) or node.args[0]
+    if isinstance(source, ast.Call) and resolve_static(scope, source.func) in _ITERTOOLS:
+        source = build.call("iter", source, source)
+    return lower_next(scope, build.at(ast.Call(node.func, [source, *node.args[1:]], []), node))
 
 
 def _divmod(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> ir.Expr:
@@ -446,8 +461,12 @@ BUILTINS: MappingProxyType[object, Builtin] = MappingProxyType(
         set: _set,
         dict: _dict,
         dict.fromkeys: _fromkeys,
-        map: _lazily(False),
-        filter: _lazily(True),
+        map: lower_map_or_filter,
+        filter: lower_map_or_filter,
+        itertools.pairwise: lower_pairwise,
+        itertools.combinations: selecting(combinations),
+        itertools.permutations: selecting(permutations),
+        Counter: _counts,
         next: _next,
         divmod: _divmod,
         copy.deepcopy: _deepcopy,

@@ -8,7 +8,7 @@ import inspect
 import sys
 from enum import Enum
 from types import FunctionType, MethodType
-from typing import cast
+from typing import NewType, cast
 
 from ...models.language import Fifo, Process, Protocol, Sent, Symbol, require
 from ...models.language.aliases import resolve_keywords
@@ -16,6 +16,7 @@ from ...models.language.records import is_named_tuple, is_record_like
 from .. import ir
 from ..ir.printer import show_expr
 from . import build
+from .arguments import check_arguments, check_not_starred, expand_starred
 from .attributes import call_methods, call_value_method, value_classes, wrap_method
 from .builtins import BUILTINS, lower_replace
 from .closures import call_closure, closure_signature
@@ -40,6 +41,7 @@ _ONLY_STATEMENTS = {
 
 def lower_call(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> ir.Expr:
     """Translate `f(x)`, `self.f(x)` or `super().f(x)`."""
+    node = expand_starred(scope, node)
     if isinstance(node.func, ast.Attribute) and is_super(scope, node.func.value):
         return _lower_super_call(scope, node, node.func)
     if isinstance(node.func, ast.Name) and isinstance(closure := scope.locals.get(node.func.id), Closure):
@@ -68,6 +70,9 @@ _MODULE_ADVICE = {
     "time": "model the timeout as an @action: the checker tries it in every state",
     "datetime": "model the timeout as an @action: the checker tries it in every state",
     "breakpoint": "set it on the command line: python -m pdb -c 'b model.py:40' -c c -m quorate.checker check model.py",
+    "itertools": "use combinations, permutations or pairwise, or write a comprehension",
+    "operator": "pass attrgetter or itemgetter of constants directly as a key, or write a lambda",
+    "collections": "use a dict or a list",
     "copy": "use the method .copy(), or copy.deepcopy",
 }
 
@@ -81,6 +86,9 @@ def _static_call(scope: LocalScope, node: ast.Call, target: object, hint: ir.Typ
     known = BUILTINS.get(target) if isinstance(target, type) or callable(target) else None
     if known is not None:
         return known(scope, node, hint)
+    if isinstance(target, NewType):
+        check_arguments(scope, node, 1, 1)
+        return scope.expr(node.args[0], hint)
     if isinstance(target, type) and is_record_like(target) and target is not Sent:
         return _construct(scope, node, target)
     if isinstance(target, type) and issubclass(target, Enum) and _has_numbers(target):
@@ -116,7 +124,7 @@ def _construct(scope: LocalScope, node: ast.Call, cls: type) -> ir.Expr:
     type_ = scope.compiler.annotations.record(cls)
     defaults = dict(getattr(cls, "_field_defaults", {}))
     for field in dataclasses.fields(cls) if dataclasses.is_dataclass(cls) else ():
-        if field.default_factory in (list, set, dict):
+        if field.default_factory in (list, set, dict, tuple, frozenset):
             defaults[field.name] = build.call(field.default_factory.__name__, node)
         elif field.default is not dataclasses.MISSING:
             defaults[field.name] = field.default
@@ -138,13 +146,14 @@ def bind_arguments(scope: LocalScope, node: ast.Call, signature: Signature) -> t
     Raises:
         ModelError: `wrong-arguments` or `type-mismatch`.
     """
+    check_not_starred(scope, node)
     given: dict[str, ast.expr] = dict(zip(signature.names, node.args, strict=False))
     keywords = {keyword.arg: keyword.value for keyword in node.keywords if keyword.arg is not None}
     missing = [n for n in signature.names if n not in given and n not in keywords and n not in signature.defaults]
     unexpected = [
         name for name in keywords if name not in signature.names[signature.positional_only :] or name in given
     ]
-    starred = any(isinstance(a, ast.Starred) for a in node.args) or len(keywords) < len(node.keywords)
+    starred = len(keywords) < len(node.keywords)
     if missing or unexpected or starred or len(node.args) > len(signature.names) - signature.keyword_only:
         raise _arguments_error(scope, node, signature)
     given |= keywords
@@ -198,7 +207,7 @@ def _method_call(scope: LocalScope, node: ast.Call, func: ast.Attribute) -> ir.E
     _check_callable(scope, node, classes, func.attr)
     if (
         classes
-        and not hasattr(Process, func.attr)
+        and not (issubclass(classes[0], Process) and hasattr(Process, func.attr))
         and isinstance(inspect.getattr_static(classes[0], func.attr, None), staticmethod | classmethod)
     ):
         return _lower_static_method(scope, node, owner, classes, func.attr)

@@ -9,6 +9,7 @@ from types import MappingProxyType
 
 from .. import ir
 from . import build, dicts
+from .arguments import check_arguments, check_not_starred
 from .compare import as_key, check_comparable, check_positions
 from .convert import convert
 from .errors import suggest_name
@@ -69,6 +70,7 @@ def lower_collection_method(scope: LocalScope, node: ast.Call, owner: ir.Expr, n
 
 
 def _argument(scope: LocalScope, node: ast.Call) -> ast.expr:
+    check_not_starred(scope, node)
     if len(node.args) != 1 or node.keywords:
         details = {"wanted": "one argument", "actual": str(len(node.args) + len(node.keywords))}
         raise scope.error("wrong-arguments", node, function=ast.unparse(node.func), **details)
@@ -84,9 +86,9 @@ def other_set(scope: LocalScope, node: ast.expr, owner: ir.Expr) -> ir.Expr:
     return scope.expr(build.call("frozenset", node, node), owner.type)
 
 
-def _other_set(scope: LocalScope, node: ast.Call, owner: ir.Expr) -> tuple[ir.Expr, ir.Type]:
-    """Return the argument of a set method, and a type that holds both sets. Members that are None stay."""
-    other = other_set(scope, _argument(scope, node), owner)
+def _other_set(scope: LocalScope, node: ast.Call, owner: ir.Expr, given: ast.expr) -> tuple[ir.Expr, ir.Type]:
+    """Return an argument of a set method, and a type that holds both sets. Members that are None stay."""
+    other = other_set(scope, given, owner)
     joined = ir.unite(owner.type, other.type)
     if isinstance(joined, ir.SetT):
         return other, joined
@@ -94,18 +96,37 @@ def _other_set(scope: LocalScope, node: ast.Call, owner: ir.Expr) -> tuple[ir.Ex
 
 
 def _set_operation(scope: LocalScope, node: ast.Call, owner: ir.Expr) -> ir.Expr:
-    op = _SET_OPERATIONS[node.func.attr if isinstance(node.func, ast.Attribute) else ""]
-    return combine_sets(scope, node, owner, op, _other_set(scope, node, owner)[0])
+    assert isinstance(node.func, ast.Attribute)
+    op = _SET_OPERATIONS[node.func.attr]
+    is_variadic = op is not ir.SetOp.SYMMETRIC and node.args and not node.keywords
+    for given in node.args if is_variadic else [_argument(scope, node)]:
+        own = op
+        if isinstance(given, ast.Starred) and is_variadic:
+            lacking = node.func.value if op is ir.SetOp.INTERSECTION else None
+            given, own = _members_of_all(given, lacking), ir.SetOp.DIFFERENCE if lacking else op
+        owner = scope.mark(
+            combine_sets(scope, node, owner, own, _other_set(scope, node, owner, given)[0]), "set method"
+        )
+    return owner
+
+
+def _members_of_all(sets: ast.Starred, lacking: ast.expr | None) -> ast.expr:
+    """Return the union of several collections or, with `lacking`, the members of that set which one of them lacks."""
+    each, member = (build.name(build.temporary(sets, purpose), sets) for purpose in ("collection", "member"))
+    members = each if lacking is None else ast.Call(ast.Attribute(lacking, "difference", ast.Load()), [each], [])
+    clauses = [ast.comprehension(each, sets.value, [], 0), ast.comprehension(member, members, [], 0)]
+    return build.at(ast.SetComp(member, clauses), sets)
 
 
 def _inclusion(op: ir.OrderOp, scope: LocalScope, node: ast.Call, owner: ir.Expr) -> ir.Expr:
-    other, joined = _other_set(scope, node, owner)
+    other, joined = _other_set(scope, node, owner, _argument(scope, node))
     return ir.Order(scope.place(node), ir.Bool(), op, *(convert(side, joined) or side for side in (owner, other)))
 
 
 def _disjoint(scope: LocalScope, node: ast.Call, owner: ir.Expr) -> ir.Expr:
     place = scope.place(node)
-    common = combine_sets(scope, node, owner, ir.SetOp.INTERSECTION, _other_set(scope, node, owner)[0])
+    other, _ = _other_set(scope, node, owner, _argument(scope, node))
+    common = combine_sets(scope, node, owner, ir.SetOp.INTERSECTION, other)
     return ir.Equal(place, ir.Bool(), ir.Length(place, ir.Int(), common), ir.Literal(place, ir.Int(), 0))
 
 
@@ -135,15 +156,29 @@ def _count(scope: LocalScope, node: ast.Call, owner: ir.Expr) -> ir.Expr:
 
 
 def find_index(scope: LocalScope, node: ast.Call, owner: ir.Expr) -> ir.Expr:
-    """Translate `owner.index(x)`, which fails if there is no such item."""
-    count, place = _count(scope, node, owner), scope.place(node)
+    """Translate `owner.index(x, start, stop)`, which fails if there is no such item."""
+    check_arguments(scope, node, 1, 3)
+    count, place = _count(scope, build.at(ast.Call(node.func, node.args[:1], []), node), owner), scope.place(node)
     assert isinstance(count, ir.Count)
     pairs = ir.SeqT(ir.TupleT((ir.Int(), *ir.parts(count.value.type))))
     numbered = ir.Enumerate(build.fresh(place), pairs, count.value, build.integer(place, 0))
     clause, (index, item) = build.each_item(place, numbered, "position$", "candidate$")
-    clause = clause.replaced(conditions=(ir.Equal(build.fresh(place), ir.Bool(), item, count.item),))
+    bounds = [scope.of(each, ir.Int(), "an index") for each in node.args[1:]]
+    within = (
+        ir.Order(build.fresh(place), ir.Bool(), op, index, _from_start(bound, count.value))
+        for op, bound in zip((ir.OrderOp.GREATER_EQUAL, ir.OrderOp.LESS), bounds, strict=False)
+    )
+    clause = clause.replaced(conditions=(ir.Equal(build.fresh(place), ir.Bool(), item, count.item), *within))
     first = ir.ExtremeOf(place, ir.Int(), ir.Extreme.LEAST, index, (clause,), None)
-    return scope.explain(first, Operation("index", (count.value, count.item)))
+    return scope.explain(first, Operation("index", (count.value, count.item, *bounds)))
+
+
+def _from_start(index: ir.Expr, sequence: ir.Expr) -> ir.Expr:
+    """Return the position that an index stands for, which counts from the end if it is negative."""
+    place = build.fresh(index.place)
+    is_negative = ir.Order(place, ir.Bool(), ir.OrderOp.LESS, index, build.integer(place, 0))
+    from_end = ir.Arithmetic(place, ir.Int(), ir.ArithmeticOp.ADD, index, build.length(sequence))
+    return ir.Conditional(place, ir.Int(), is_negative, from_end, index)
 
 
 def _copy(scope: LocalScope, node: ast.Call, owner: ir.Expr) -> ir.Expr:

@@ -16,6 +16,7 @@ from .operators import infer_narrowing, lower_condition
 from .ordered import as_tuple
 from .origins import Operation
 from .scope import LocalScope
+from .selections import free_clauses
 from .static import unsupported_error
 from .variables import UNBOUND, Ambiguous
 
@@ -159,7 +160,7 @@ def set_comprehension(
     """Translate `{body for ...}`."""
     inner, generators = lower_clauses(scope, node.generators)
     body = _as_item(inner, inner.expr(node.elt, _item_hint(hint, ir.SetT)), hint, ir.SetT)
-    return ir.SetOf(scope.place(node), ir.SetT(body.type), body, generators)
+    return ir.SetOf(scope.place(node), ir.SetT(body.type), body, free_clauses(scope, body, generators)[0])
 
 
 def seq_comprehension(scope: LocalScope, node: Body, hint: ir.Type | None) -> ir.Expr:

@@ -284,7 +284,7 @@ ERROR_TEMPLATES: Mapping[str, ErrorTemplate] = MappingProxyType(
         "unknown-attribute": ErrorTemplate("{owner} has no {name}", "", "{near}"),
         "unknown-call": ErrorTemplate(
             "{name} cannot be called in a model",
-            "a step may depend only on the state and its arguments, not on randomness, time or I/O",
+            "only the model's own functions and some of Python's can be compiled",
             "{advice}",
         ),
         "undeclared-field": ErrorTemplate(
@@ -294,7 +294,7 @@ ERROR_TEMPLATES: Mapping[str, ErrorTemplate] = MappingProxyType(
         ),
         "mutable-global": ErrorTemplate(
             "{name} is a mutable {type}",
-            "the state consists only of declared fields, so globals must be constants",
+            "it outlives the step, and the checker cannot tell here that it never changes",
             "make it a tuple, a frozenset or a Map, or a field",
         ),
         # immutability

@@ -14,7 +14,7 @@ from .compare import lower_compare
 from .comprehensions import lower_display, make_map, map_comprehension, seq_comprehension, set_comprehension
 from .operators import lower_binary, lower_boolean, lower_conditional, lower_unary
 from .scope import LocalScope
-from .static import lower_constant, resolve_static, unsupported_error
+from .static import lower_global, resolve_static, unsupported_error
 from .unions import narrow_class
 from .variables import read_variable
 
@@ -56,13 +56,13 @@ def lower(scope: LocalScope, node: ast.expr, hint: ir.Type | None) -> ir.Expr:
 def _constant(scope: LocalScope, node: ast.Constant, hint: ir.Type | None) -> ir.Expr:
     if type(node.value) in _UNSUPPORTED_CONSTANTS:
         raise unsupported_error(scope, node, _UNSUPPORTED_CONSTANTS[type(node.value)])
-    return lower_constant(scope, node, node.value)
+    return lower_global(scope, node, node.value, hint)  # the items of a constant collection come here too
 
 
 def _name(scope: LocalScope, node: ast.Name, hint: ir.Type | None) -> ir.Expr:
     type_ = scope.locals.get(node.id)
     if type_ is None:
-        return lower_constant(scope, node, resolve_static(scope, node))
+        return lower_global(scope, node, resolve_static(scope, node), hint)
     if node.id == scope.self_name:
         return ir.Self(scope.place(node), type_)
     return read_variable(scope, node)

@@ -20,6 +20,7 @@ from .. import ir
 from ..ir.callgraph import direct_callees
 from .aliasing import AliasAnalysis
 from .assignments import widen_binding
+from .desugar import desugar
 from .errors import make_error, suggest_name
 from .expressions import lower
 from .narrowing import reads_local
@@ -204,6 +205,7 @@ class FunctionCompiler:
         depth = nesting_depth(definition, function.__code__.co_filename)
         defined_in = self._class_of(function, owner)
         unit = self._unit(key, definition, defined_in)
+        unit = replace(unit, definition=desugar(LocalScope(unit, self, lower, lower_block)))
         parameters = self._parameters(unit, extra)
         lowered = self._compile_with_widening(unit, parameters)
         self._depths[lowered.name] = depth + max(

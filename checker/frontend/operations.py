@@ -14,6 +14,7 @@ from .order import source_text
 Operands = Sequence[tuple[ir.Expr, Value]]
 
 _VIEWS = {ir.MapValues: "values", ir.MapPairs: "items"}
+_CONSTANT = ob.Object("constant")
 
 
 def result(node: ir.Expr, operands: Operands, origin: str, maps: bool) -> Value:
@@ -83,7 +84,9 @@ def _collection(node: ir.Expr, operands: Operands, origin: str, maps: bool) -> V
             kinds = {"set"} if is_set else set()
             return _each_of(kinds | (first & {"plain"}), _merged(values))
         case ir.MapUpdate():
-            kinds = first & {"dict"} | ({"Map" if maps else "plain"} if first - {"dict", "repeated"} else set())
+            kinds = first & {"dict"} | (
+                {"Map" if maps else "plain"} if first - {"dict", "repeated", "constant"} else set()
+            )
             return _each_of(kinds, _merged(values))
         case ir.Slice() | ir.Concat() | ir.Repeat():
             items = _merged(values) if isinstance(node, ir.Concat) else ob.part(values[0], ITEMS)
@@ -141,18 +144,20 @@ def derived(name: str, operands: Operands) -> Value:
         case "has":
             _check_hashable(*operands[1])
             return PLAIN
+        case "constant":
+            return _with_constant_mark(first, True)
         case "same":
             return first
         case "deep copy":  # it preserves the sharing within the value
             _check_kinds(source, first, {*ob.ITERATORS, "keys", "values", "items"})
-            return ob.renew(first)
+            return _with_constant_mark(ob.renew(first), False)
         case "listed":
             return ob.create("plain", ob.items_of(first, source.type))
         case "size":
             return PLAIN
         case "index":
             _check_alike(source, items, *operands[1])
-            _check_kinds(source, first, ob.ITERATORS)
+            _check_kinds(source, first, ob.ITERATORS | ({"range"} if rest[1:] else set()))  # its method takes no bounds
             return PLAIN
         case "iteration":
             return Value(first.objects)
@@ -173,6 +178,13 @@ def derived(name: str, operands: Operands) -> Value:
             _check_alike(source, keys, source, keys)
             return ob.create("list", items)
     raise AssertionError(name)
+
+
+def _with_constant_mark(value: Value, is_constant: bool) -> Value:
+    """Add or remove the mark that forbids changing the mutable objects in a value."""
+    objects = value.objects | {_CONSTANT} if is_constant and value.select(*ob.MUTABLE) else value.objects - {_CONSTANT}
+    parts = {step: _with_constant_mark(each, is_constant) for step, each in value.parts.items()}
+    return value if (objects, parts) == value else Value(objects, parts)
 
 
 def check_operands(node: ir.Node, operands: Operands, origin: str) -> None:
@@ -204,6 +216,8 @@ def _supports(kind: str, node: ir.Node, position: int, origin: str) -> bool:
         case "a cluster" | "an Enum class":
             as_tuple = isinstance(node, ir.SeqItem | ir.Slice | ir.Concat | ir.Repeat)
             return not (compared or as_tuple or isinstance(node, ir.Reversed if kind == "a cluster" else ir.MakeRecord))
+        case "constant":
+            return position > 0 or origin not in ("in place", "extends a list")
         case "values":
             return not compared
         case "tuple" | "list":
@@ -319,6 +333,7 @@ def check_stored(operand: ir.Expr, value: Value, wanted: Value, name: str) -> No
 _UNSTORABLE = frozenset(("list", "dict", "range", "keys", "an Enum class"))
 
 _MISUSES = {
+    "constant": ("changing a constant in place", "every later step would see the change", "change a .copy() of it"),
     "dict": ("a dict used as a Map", "a dict never equals a Map", "write Map({...}) where it is made"),
     "keys": ("keys() used as a frozenset", "it is a view of the map", "write frozenset(m)"),
     "values": ("comparing values()", "Python compares these views by identity", "compare the maps or sorted(...)"),

@@ -6,8 +6,9 @@ import ast
 from types import MappingProxyType
 
 from .. import ir
-from . import dicts
-from .convert import convert, dict_entries
+from . import build, dicts
+from .convert import convert, dict_entries, to_integer
+from .evaluation import may_fail, with_callees
 from .scope import LocalScope
 from .static import resolve_static, unsupported_error
 from .truth import false_part, truth
@@ -93,7 +94,15 @@ def _apply_operator(
         # A cluster is iterable but has no tuple operators.
         return None
     left, right = (convert(each, ir.Int()) or each if ir.is_int_enum(each.type) else each for each in (left, right))
+    if type(op) in ARITHMETIC:
+        left, right = (to_integer(each) or each if isinstance(each.type, ir.Bool) else each for each in (left, right))
     match left.type, right.type:
+        case ir.Bool(), ir.Bool() if type(op) in SETS:
+            return _combine_bools(scope, place, left, op, right)
+        case (ir.Int(), ir.SeqT() | ir.TupleT()) if isinstance(op, ast.Mult):
+            if scope.has_effects(left, right) and not isinstance(left, ir.Literal):
+                raise scope.error("effect-out-of-order", node, helper="an operand", does="has a side effect")
+            return _apply_operator(scope, node, right, op, left)
         case ir.Int(), ir.Int() if type(op) in ARITHMETIC:
             return ir.Arithmetic(place, ir.Int(), ARITHMETIC[type(op)], left, right)
         case ir.SetT(), ir.SetT() if type(op) in SETS:
@@ -106,6 +115,18 @@ def _apply_operator(
         case (ir.SeqT() | ir.TupleT(), ir.SeqT() | ir.TupleT()) if isinstance(op, ast.Add):
             return _concat(left, right, place_of=place)
     return None
+
+
+def _combine_bools(scope: LocalScope, place: ir.Place, left: ir.Expr, op: ast.operator, right: ir.Expr) -> ir.Expr:
+    """Apply `|`, `&` or `^`, which evaluate both operands."""
+    if isinstance(op, ast.BitXor):
+        return ir.Not(place, ir.Bool(), ir.Equal(build.fresh(place), ir.Bool(), left, right))
+    is_or = isinstance(op, ast.BitOr)
+    if not (scope.has_effects(right) or may_fail(with_callees(scope.compiler.functions, right))):
+        return ir.Logic(place, ir.Bool(), ir.LogicOp.OR if is_or else ir.LogicOp.AND, (left, right))
+    counts = (to_integer(each) or each for each in (left, right))
+    total = ir.Arithmetic(build.fresh(place), ir.Int(), ir.ArithmeticOp.ADD, *counts)
+    return ir.Order(place, ir.Bool(), ir.OrderOp.GREATER_EQUAL, total, build.integer(place, 1 if is_or else 2))
 
 
 def _without_none(right: ir.Expr, item: ir.Type) -> ir.Expr:
@@ -162,7 +183,8 @@ def lower_unary(scope: LocalScope, node: ast.UnaryOp, hint: ir.Type | None) -> i
     """Translate `not x`, `-x` or `+x`."""
     if isinstance(node.op, ast.Not):
         return ir.Not(scope.place(node), ir.Bool(), lower_condition(scope, node.operand))
-    value = scope.of(node.operand, ir.Int(), "a unary operator")
+    value = scope.non_optional(node.operand)
+    value = to_integer(value) or scope.as_type(value, ir.Int(), "a unary operator")
     if isinstance(node.op, ast.UAdd):
         return value
     if isinstance(node.op, ast.Invert):

@@ -12,6 +12,7 @@ from ...models.language import ModelError, require
 from ...models.language.loop_limit import MAX_ITERATIONS
 from .. import ir
 from . import build
+from .arguments import expand_starred
 from .assignments import declare, is_simple_unpacking, lower_annotated, lower_assign, lower_augmented, widen_binding
 from .closures import define_function, lambda_definition
 from .comprehensions import bind_pattern, lower_loop_source
@@ -26,6 +27,7 @@ from .orderings import is_unordered, walk_statements
 from .patterns import rewrite_cases, rewrite_unpacking, split_subject
 from .raising import lower_raise
 from .scope import CompilationAborted, LocalScope
+from .selections import free_loop
 from .sending import lower_broadcast, lower_disconnect, lower_send
 from .static import resolve_static, unsupported_error
 from .variables import Invalid, merge_types, set_bound_flag
@@ -174,7 +176,7 @@ def _lower_change(scope: LocalScope, node: ast.stmt) -> Block | None:
         case ast.Delete(targets=[deleted]):
             return lower_delete(scope, node, deleted)
         case ast.Expr(value=ast.Call() as call):
-            return lower_method(scope, node, call)
+            return lower_method(scope, node, expand_starred(scope, call))
         case ast.Assign(targets=[ast.Name(id=name)], value=ast.Call(func=ast.Attribute(attr="pop")) as call):
             return lower_method(scope, node, call, name)
     return None
@@ -264,7 +266,7 @@ def _for(scope: LocalScope, node: ast.For) -> Block:
         scope.narrowed |= lasting_links(known[0] & inner.narrowed, loop)
     inlined = inline_generator(scope, node, loop) or index_loop(before, node, loop)
     if inlined is None:
-        return _hoist_declarations(scope, loop)
+        return _hoist_declarations(scope, free_loop(scope, loop))
     scope.narrowed, scope.locals = before.narrowed, before.locals
     return lower_statement(scope, inlined)
 
@@ -389,7 +391,7 @@ def _expression(scope: LocalScope, node: ast.Expr) -> Block:
     if isinstance(node.value, ast.Constant) and isinstance(node.value.value, str | type(...)):
         return ()
     if isinstance(node.value, ast.Call):
-        return _call(scope, node.value)
+        return _call(scope, expand_starred(scope, node.value))
     scope.expr(node.value)
     raise unsupported_error(scope, node, "an unused expression")
 

@@ -6,22 +6,26 @@ import ast
 import builtins
 import enum
 import typing
+from collections import Counter
 from functools import lru_cache
 from types import MappingProxyType, ModuleType, SimpleNamespace
-from typing import Final
+from typing import Any, Final
 
 from ...models.language import Map, Process, Protocol, only
 from ...models.language.enums import enum_members
 from ...models.language.parameters import parameter_type
 from ...models.language.records import is_record_like
 from .. import ir
+from . import build
 from .build import BUILTIN_PREFIX
 from .constants import constant_type
 from .convert import literal
 from .errors import suggest_name
 from .objects import PLAIN, declared, field_hints
 from .operations import check_stored
+from .origins import Operation
 from .scope import LocalScope
+from .types import dict_type
 
 MISSING: Final = object()
 """The result of `resolve_static` for an expression with no compile-time value."""
@@ -66,7 +70,7 @@ def evaluate_annotation(scope: LocalScope, annotation: ast.expr) -> object:
 
 def _global(scope: LocalScope, name: str) -> object:
     if name.startswith(BUILTIN_PREFIX):
-        return {**vars(builtins), "only": only}.get(name.removeprefix(BUILTIN_PREFIX), MISSING)
+        return {**vars(builtins), "only": only, "Counter": Counter}.get(name.removeprefix(BUILTIN_PREFIX), MISSING)
     if name in bound_names(scope.unit.definition) and not _is_receiver(scope, name):
         return MISSING
     return scope.unit.names.get(name, getattr(builtins, name, MISSING))
@@ -138,6 +142,40 @@ def lower_constant(scope: LocalScope, node: ast.expr, value: object) -> ir.Expr:
     raise unsupported_error(scope, node, f"{_article(value)} as a value")
 
 
+def lower_global(scope: LocalScope, node: ast.expr, value: object, hint: ir.Type | None) -> ir.Expr:
+    """Translate a constant of a module or class. The alias analysis rejects every change of a list, set or dict."""
+    if not _is_literal(value):
+        return lower_constant(scope, node, value)
+    display = scope.expr(build.at(_display(node, value), node), hint)
+    constant = scope.explain(display, Operation("constant", (display,)))
+    if (
+        isinstance(constant.type, ir.MapT)
+        and value
+        and not isinstance(hint, ir.MapT)
+        and not ir.strings(constant.type.key)
+    ):
+        return scope.as_type(constant, dict_type(*ir.parts(constant.type)), "the dict")  # which the engines can store
+    return constant
+
+
+def _display(node: ast.expr, value: Any) -> ast.expr:
+    """Return the source of a copy of a list, set or dict."""
+    items: list[ast.expr] = [ast.Constant(each) for each in (sorted(value, key=repr) if type(value) is set else value)]
+    if isinstance(value, dict):
+        return ast.Dict([*items], list(map(ast.Constant, value.values())))
+    if isinstance(value, list):
+        return ast.List(items, ast.Load())
+    return ast.Set(items) if items else build.call("set", node)
+
+
+def _is_literal(value: Any, enclosing: tuple[int, ...] = ()) -> bool:
+    """Return whether a value is a list, set or dict that does not contain itself."""
+    if type(value) not in (list, set, dict) or id(value) in enclosing:
+        return False
+    items = value.values() if isinstance(value, dict) else value
+    return all(_is_literal(each, (*enclosing, id(value))) for each in items if isinstance(each, _MUTABLE))
+
+
 def _suggest_instance(name: str, cls: type) -> str:
     if issubclass(cls, Process):
         return f"pass the identity of a process, or use broadcast(m, to={name})"
@@ -180,7 +218,31 @@ UNSUPPORTED: MappingProxyType[str, tuple[str, str]] = MappingProxyType(
         "a float": ("domains must be finite", "use an int with a Range"),
         "a complex number": ("domains must be finite", "use an int with a Range"),
         "del of a variable or field": ("only items and slices can be deleted", "assign None or an empty value"),
-        "this := in a comprehension": ("", "make it the start of an if clause, or write a for loop"),
+        "this := in a comprehension": (
+            "",
+            "make it the start of the item or of an if clause and use the name only there, or write a for loop",
+        ),
+        "* before this argument": (
+            "the number of arguments must be the same in every state",
+            "use a tuple of fixed length, or list the arguments",
+        ),
+        "a selection of this size": (
+            "the size must be a constant from 1 to 8",
+            "for a size that varies, filter self.domain(frozenset[...]) by len",
+        ),
+        "this use of a Counter": (
+            "it is compiled as a dict, so it must stay in one local variable",
+            "use only counts[key], in, len, iteration, keys, values, items, get and total; or use a dict",
+        ),
+        "a Counter of a dict": ("", "write Counter(d.values()) to count the values, or dict(d) to copy counts"),
+        "this use of a deque": (
+            "it is compiled as a list, so it must stay in one local variable and have no maxlen",
+            "use a list, with pop(0) for popleft()",
+        ),
+        "a stored generator whose items may fail": (
+            "Python computes only the items that are used",
+            "write a list comprehension, or pass it directly to a function such as any or sum",
+        ),
         "an assignment at the end of a chained comparison": ("", "split the comparison with and"),
         "a generator before an operand with a side effect": ("", "write tuple(...) around the generator"),
         "an augmented assignment to a slice": ("", "write x[i:j] = x[i:j] + ..."),
@@ -209,7 +271,7 @@ UNSUPPORTED: MappingProxyType[str, tuple[str, str]] = MappingProxyType(
         "a guard after alternatives that bind names": ("", "write one case for each alternative"),
         "a nonlocal statement": ("", "return the new value, and assign it in the outer function"),
         "a generator": (
-            "it can be consumed only once",
+            "here it would be used as a value, but it can only be iterated over",
             "write a list comprehension, or pass it directly to a function such as any or sum",
         ),
         "print": (

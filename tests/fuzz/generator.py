@@ -13,6 +13,7 @@ from hypothesis import strategies as st
 
 from .everyday import EverydayRules
 from .grammar import COMPOUNDS, CONTAINERS, HOLE, KEYS, LITERALS, RECORDS, admits, find_rules, parse_type
+from .idioms import IdiomRules
 from .source import (
     BASES,
     BOOL,
@@ -39,7 +40,7 @@ def programs(shrinkable=False):
     return (st.randoms() if shrinkable else seeded).map(lambda random: Generator(random).program())
 
 
-class Generator(EverydayRules):
+class Generator(EverydayRules, IdiomRules):
     """The generator of one model."""
 
     def __init__(self, random):
@@ -177,6 +178,8 @@ class Generator(EverydayRules):
         self.need(name)
         # The parentheses mark the entry as an expression, which cannot be assigned.
         inner.names[f"({name})"] = type_[1] if type_[0] == "opt" else ("entry",)
+        if type_[0] == "opt" and self.chance(0.4):
+            return name, inner
         return f"{name} is not None" if type_[0] == "opt" else f"isinstance({name}, Entry)", inner
 
     def narrow(self, scope, type_):

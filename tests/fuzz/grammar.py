@@ -102,6 +102,12 @@ T    1    <@walrus[T]>
 T    1    next((<@comprehension[iter,T]>), <T>)
 T    .2   next(iter(<seq[T]>))
 T    1    (<opt[T]> or <T>)
+T    .7   (<T> and <T>)
+T    .5   (<opt[T]> or <T> or <T>)
+T    .5   next(filter(<@key[T,test]>, <iter[T]>), <T>)
+T    .3   next(filter(None, <iter[opt[T]]>), <T>)
+T    .3   max(<iter[pair[O,T]]>, key=itemgetter(0), default=(<O>, <T>))[1]
+opt[T]  1  (<opt[T]> and <T>)
 opt[T]  2  <mdict[K,T]>.get(<K>)
 opt[T]  1  next((<@comprehension[iter,T]>), None)
 
@@ -110,6 +116,7 @@ list[T]  4   list(<iter[T]>)
 list[T]  4   [<@comprehension[iter,T]>]
 list[T]  2   (<list[T]> + <list[T]>)
 list[T]  1   (<list[T]> * <index>)
+list[T]  .5  (<index> * <list[T]>)
 list[T]  2   <list[T]>[<int>:<int>]
 list[T]  1   <list[T]>[::-1]
 list[T]  2   [<T>, *<iter[T]>]
@@ -118,12 +125,17 @@ list[T]  1   deepcopy(<list[T]>)
 list[T]  2   sorted(<iter[T]>, key=<@key[T,O]>)
 list[T]  1   sorted(<iter[T]>, key=<@key[T,O]>, reverse=True)
 list[O]  2   sorted(<each[O]>, reverse=True)
+list[int]  2  STEPS
+list[entry]  3  sorted(<iter[entry]>, key=attrgetter("done", "weight"))
+mset[int]  2  EVEN
+mdict[int,int]  2  WEIGHTS
 mset[E]  4   <mset[E]>.copy()
 mset[E]  4   set(<each[E]>)
 mset[E]  3   {<@comprehension[each,E]>}
 mset[E]  2   (<mset[E]> | <set[E]>)
 mset[E]  2   (<mset[E]> - <mset[E]>)
 mset[E]  1   <mset[E]>.union(<each[E]>)
+mset[E]  1   set().union(<each[E]>, *<iter[set[E]]>)
 mdict[K,T]  4  <mdict[K,T]>.copy()
 mdict[K,T]  1  dict(<mdict[K,T]>)
 mdict[K,T]  3  {<K>: <T>, <K>: <T>}
@@ -136,12 +148,23 @@ mdict[K,T]  1  (<mdict[K,T]> if <test> else {})
 phase    3  Phase(<index>)
 phase    6  <ballot>.phase
 ballot   9  Ballot(<index>, <phase>)
+ballot   2  Ballot(*<ballot>)
 ballot   3  <ballot>._replace(number=<index>)
 
 int  1    (<phase> + <int>)
 int  .5   <role>.value
 int  1    <ballot>[0]
 int  1    <list[T]>.index(<T>)
+int  .5   (*<seq[T]>, <T>).index(<T>, <int>)
+int  .2   <list[T]>.index(<T>, <int>, <int>)
+int  1    (<int> + <bool>)
+int  .5   (<bool> - <bool>)
+int  .5   Term(<int>)
+int  .5   <vote>.MOST
+int  .5   WEIGHTS.get(<int>, <int>)
+int  1    Counter(<each[K]>)[<K>]
+int  .5   max(Counter(<each[K]>).values(), default=0)
+int  .5   sum(<@pairs[E]>)
 int  1    <union>.size(<int>)
 int  .5   <entry>.weight
 int  1    (<int> or <int>)
@@ -196,6 +219,13 @@ bool  .5  <set[E]>.isdisjoint(<set[E]>)
 bool  .5  <set[E]>.isdisjoint({<opt[E]>})
 bool  3   all(<each[bool]>)
 bool  3   any(<each[bool]>)
+bool  1   any(<each[T]>)
+bool  .5  all(<each[opt[T]]>)
+bool  1   any(<@pairs[E]>)
+bool  .5  any(<@bound_item[T]>)
+bool  1   (<bool> | <bool>)
+bool  1   (<bool> & <bool>)
+bool  .5  (<bool> ^ <bool>)
 bool  1   <entry>.done
 bool  1   isinstance(<union>, Entry)
 bool  1   <@quorum>
@@ -204,6 +234,9 @@ bool  .5  (<phase> > <int>)
 bool  .5  (<ballot> <= (<int>, <phase>))
 bool  .5  (<word> in ("yes", "no"))
 bool  .2  (<list[T]> == <seq[T]>)
+test  4   <T>
+test  3   <opt[T]>
+test  .3  <view[T]>
 test  1   <list[T]>
 test  1   <mdict[K,T]>
 test  12  <bool>
@@ -218,6 +251,7 @@ symbol  1  Value.nth(<int>)
 entry   6  Entry(<index>, <bool>)
 entry   3  Entry(done=<bool>, term=<index>)
 entry   3  replace(<entry>, term=<index>)
+entry   2  Entry(*(<index>, <bool>))
 entry   3  replace(<entry>, done=<bool>)
 vote    9  Vote(<index>, <opt[role]>)
 vote    3  replace(<vote>, role=None)
@@ -254,6 +288,8 @@ set[E]  1   (<set[E]> ^ <set[E]>)
 set[E]  1   (<set[E]> - {<opt[E]>})
 set[E]  .5  <set[E]>.union(<set[E]>)
 set[E]  .5  <set[E]>.intersection(<set[E]>)
+set[E]  .5  <set[E]>.intersection(*<iter[set[E]]>)
+set[E]  .5  <set[E]>.difference(<each[E]>, <set[E]>)
 set[E]  .5  <set[E]>.difference({<opt[E]>})
 set[E]  .5  <set[E]>.symmetric_difference(<set[E]>)
 set[E]  1   (<set[E]> if <test> else frozenset())
@@ -285,6 +321,12 @@ iter[int]  .5  range(<int>, <int>, <int>)
 iter[pair[T,U]]    9  zip(<iter[T]>, <iter[U]>)
 iter[pair[T,U]]    2  zip(<iter[T]>, <iter[U]>, strict=True)
 iter[pair[T,U]]    .3 zip(<iter[T]>, <iter[U]>, strict=<bool>)
+iter[pair[T,T]]    6  pairwise(<iter[T]>)
+iter[pair[T,T]]    6  combinations(<iter[T]>, 2)
+iter[pair[T,T]]    2  permutations(<iter[T]>, 2)
+iter[T]    .5  filter(None, <iter[T]>)
+iter[T]    .3  (b for _, b in combinations(<iter[T]>, 2))
+iter[T]    .3  (a for a, _ in pairwise(<iter[T]>))
 iter[pair[int,T]]  9  enumerate(<iter[T]>)
 iter[pair[int,T]]  4  enumerate(<iter[T]>, start=<int>)
 each[T]    4   <iter[T]>
@@ -326,11 +368,18 @@ stmt  1.5 <@nested_function>
 stmt  .7  <@guard>
 stmt  .7  <@send>
 stmt  .3  assert <test> or <test>
+stmt  .7  <@fail>
+stmt  1   <@count>
+stmt  .7  <@queue>
+stmt  .7  <@search>
 
 update[int]        3  += <int>
 update[int]        1  -= <int>
 update[int]        1  *= <int>
 update[int]        1  %= 2
+update[int]        1  += <bool>
+update[bool]       1  |= <bool>
+update[bool]       1  &= <bool>
 update[seq[T]]     3  += (<T>,)
 update[seq[T]]     1  += <seq[T]>
 update[set[E]]     3  |= <set[E]>

@@ -10,12 +10,16 @@ INT, BOOL, REF, NONE, STMT = ("int",), ("bool",), ("ref",), ("none",), ("stmt",)
 
 HEADER = """\
 from __future__ import annotations
+from collections import Counter, deque
 from copy import deepcopy
 from dataclasses import dataclass, replace
 from enum import Enum, IntEnum
-from typing import Annotated, Literal, NamedTuple
+from itertools import combinations, pairwise, permutations
+from operator import attrgetter, itemgetter
+from typing import Annotated, ClassVar, Literal, NamedTuple, NewType
 from quorate.models.language import *
-LIMIT = 2
+LIMIT, EVEN, STEPS, WEIGHTS = 2, {0, 2}, [1, 0], {0: 2, 2: 1}
+Term = NewType("Term", int)
 Small = Annotated[int, Range(0, 2)]
 Signed = Annotated[int, Range(-2, 3)]
 Bounded = Annotated[int, Range(0, "top")]
@@ -46,6 +50,7 @@ class Entry:
 class Vote:
     term: Small
     role: Role | None = None
+    MOST: ClassVar[int] = 2
     def size(self, n: int) -> int:
         return n - self.term
 """
