@@ -39,9 +39,10 @@ from .flags import check_flags
 from .functions import FunctionCompiler, has_interface
 from .ghosts import check_ghosts
 from .guards import check_guards
+from .identities import symmetric_names
 from .nesting import too_deep
 from .objects import declared as declared_value
-from .order import check_order_free, symmetric_names
+from .order import check_order_free
 from .proofs import check_premises, check_proof_histories
 from .scope import CompilationAborted
 from .source import SourceIndex, is_bundled_file, name_place

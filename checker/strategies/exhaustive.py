@@ -30,7 +30,7 @@ def make_reference_explorer(problem: Problem, options: Options) -> ReferenceExpl
 
 def explore(engine: Engine, compiled: CompiledProblem, options: Options) -> Result:
     """Explore a problem's state space in memory."""
-    if compiled.problem.reduction is None and can_flood(compiled.problem.system.protocol):
+    if compiled.problem.reduction is None and can_flood(compiled.problem.system):
         return explore_with_limit(compiled, options, partial(_explore, engine))
     return _explore(engine, compiled, options)
 

@@ -8,7 +8,7 @@ from contextlib import suppress
 from dataclasses import replace
 from itertools import islice
 
-from ...models.language import Bag, Fifo, Protocol
+from ...models.language import Bag, Fifo
 from ...models.language.protocol import as_instance_of
 from ...models.semantics import Outcome, PropertyEvaluator, PropertyFailed, State, System
 from ...models.semantics.retransmissions import declared_retransmissions, takes_retransmissions
@@ -23,12 +23,12 @@ MAX_LIMIT = 16
 """The value above which the bound is not doubled, even if the state space is small."""
 
 
-def can_flood(protocol: Protocol) -> bool:
+def can_flood(system: System) -> bool:
     """Return whether a protocol retransmits over a network that holds any number of equal messages."""
-    model = type(protocol)
+    model = type(system.protocol)
     match model.network:
         case Bag(copies=None, capacity=None) | Fifo(capacity=None):
-            return takes_retransmissions(model) and bool(declared_retransmissions(model))
+            return takes_retransmissions(model) and any(map(system.takes, declared_retransmissions(model)))
     return False
 
 

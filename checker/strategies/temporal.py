@@ -60,7 +60,7 @@ def check_temporal(
 
     Raises: `ModelError`, `ModelFailed`, `SelfCheckFailed`.
     """
-    if can_flood(compiled.problem.system.protocol):
+    if can_flood(compiled.problem.system):
         compiled, _ = limit_network(compiled, drops=False)
     search = _TemporalSearch(compiled, names, options, follows_up_to)
     try:
