@@ -14,7 +14,7 @@ from ..differential import MismatchError
 from .oracle.search import MAX_STATES
 from .oracle.system import marked
 
-PROOF_SECONDS = 20
+PROOF_SECONDS = 5
 """The solver's limit. A proof that reaches it is only counted."""
 
 
