@@ -78,6 +78,29 @@ class ObligationResult:
 
 
 @dataclass(frozen=True)
+class LeftOut:
+    """A property that a proof does not cover. If it is `searched`, a violation of it refutes the model all the same."""
+
+    name: str
+    kind: Literal["invariant", "step invariant", "recovery goal", "temporal property"]
+    searched: bool = False
+
+
+@dataclass(frozen=True)
+class UnboundedChecks:
+    """The extent of the checks of a proof above its given parameters."""
+
+    instances: int
+    """The sets of raised bounds that were searched for a violation."""
+    searched_states: int
+    states: int
+    """The states that were confirmed to satisfy the unbounded formulas."""
+    transitions: int
+    undecided: int
+    """The states and transitions that the solver neither confirmed nor refuted."""
+
+
+@dataclass(frozen=True)
 class Proof:
     """The result of an inductive proof. It is truthy only if every obligation was proved."""
 
@@ -116,6 +139,10 @@ class Proof:
     """The ways in which the proof covers less than requested, each with its reason."""
     inferred: str = ""
     """The source of the inferred lemmas and their ghost fields, as the body of a proof class."""
+    unbounded_check: UnboundedChecks | None = None
+    """The checks outside the given parameters, if the proof lifts a bound and its obligations were proved."""
+    left_out: tuple[LeftOut, ...] = ()
+    """The properties of the model that the proof says nothing about."""
 
     def __bool__(self) -> bool:
         return self.answer is Answer.PROVED

@@ -17,7 +17,7 @@ from ..engines.symbolic.prove import Progress, ProofOptions
 from ..frontend.overrides import specification_warnings
 from ..runtime.resources import available_cpus
 from .inference import infer_lemmas
-from .proof_goal import ProofModel, choose_goal, describe_error, has_own_lemmas
+from .proof_goal import ProofModel, choose_goal, describe_error, has_own_lemmas, left_out
 from .proof_induction import ProofAttempt
 from .proof_request import ProofRequest
 from .proof_scope import Scope, Scopes, disabled_faults, fixed_limits
@@ -99,13 +99,14 @@ class ProofDriver:
         while True:
             scope, *scopes = scopes
             try:
-                proof = ProofAttempt(self._goal, model, replace(self._options, unbounded=scope)).run(lemmas, houdini)
+                options = replace(self._options, unbounded=scope)
+                proof = ProofAttempt(self._goal, model, options, self._search).run(lemmas, houdini)
             except ModelError as error:
                 if error.code not in ENCODING_ERRORS or not scopes or must_encode:
                     raise
                 reasons.append(describe_error(error))
                 continue
-            if proof or not scopes or not _is_inductive(proof):
+            if proof or proof.violation or not scopes or not _is_inductive(proof):
                 break
             try:
                 if self._search.thorough:
@@ -120,7 +121,7 @@ class ProofDriver:
         return _Result(proof, model, scope, tuple(f"bound kept on {kept}; without it, {why}" for why in reasons[:1]))
 
     def _repair(self, failed: _Result) -> _Result | None:
-        """Look for other lemmas if the induction failed and the invariants seem true. Return only a full proof."""
+        """Look for other lemmas if the induction failed and the invariants seem true. Return only a decided proof."""
         if failed.proof or _is_inductive(failed.proof) or self._search.quick:
             return None
         # Inherited proof classes must not break a proof for which a subclass has its own lemmas.
@@ -169,18 +170,20 @@ class ProofDriver:
     def _attempt_again(
         self, failed: _Result, model: ProofModel, lemmas: Sequence[str] | None, houdini: Sequence[str]
     ) -> _Result | None:
-        """Return a full proof with other lemmas, whose induction succeeds in the scope where the first one failed."""
+        """Return a proof or violation, if other lemmas are inductive in the scope where the first ones failed."""
         scopes = self._scopes.descending()
         result = self._attempt(model, lemmas, houdini, scopes[scopes.index(failed.scope) :], must_encode=True)
         if result.proof.interrupted:
             raise KeyboardInterrupt
-        return result._replace(notes=tuple(dict.fromkeys((*failed.notes, *result.notes)))) if result.proof else None
+        if not result.proof and not result.proof.violation:
+            return None
+        return result._replace(notes=tuple(dict.fromkeys((*failed.notes, *result.notes))))
 
     def _with_violation(self, result: _Result) -> _Result:
-        """Add a reachable violation, unless the proof succeeded for the unchanged model in the widest scope."""
+        """Add a reachable violation, unless the proof is complete and the unchanged model was already searched."""
         proof, has_ghosts = result.proof, bool(proof_ghosts(type(result.model.protocol)))
-        is_complete = bool(proof) and result.scope == self._scopes.widest
-        if proof.violation or (is_complete and not has_ghosts):
+        is_complete = bool(proof) and result.scope == self._scopes.widest and not self._unproved(proof)
+        if proof.violation or (is_complete and (proof.unbounded_check or not has_ghosts)):
             return result
         # The cross-check ran on the model with the proof's ghost fields, whose bounds may have pruned its steps.
         found = self._search.quick if is_complete else self._search.thorough or _real_failure(proof)
@@ -189,21 +192,29 @@ class ProofDriver:
             if proof or self._request.invariants is None:
                 raise found
             return result._replace(notes=(*result.notes, f"a reachable step fails: {describe_error(found)}"))
-        if found and found.found and proof and not has_ghosts and _is_within(found, proof):
+        is_claimed = found and found.found and proof and found.name not in self._unproved(proof)
+        if found and is_claimed and not has_ghosts and _is_within(found, proof):
             raise SelfCheckFailed(f"the solver proved {found.name}, but a run of {found.length} steps violates it")
         return result._replace(proof=replace(proof, violation=found))
+
+    def _unproved(self, proof: Proof) -> list[str]:
+        """Return the invariants of a subclass that only a search examines."""
+        return [name for name in self._goal.added if name not in proof.lemmas]
 
     def _describe(self, result: _Result) -> Proof:
         """Complete the proof's description of its scope."""
         model, proof = self._goal.plain, result.proof
         free = dependent_parameters(type(model.protocol), (*result.scope, *proof.any))
         derived = [name for name in proof.parameters if name in free and name not in (*result.scope, *proof.any)]
+        if proof and (names := ", ".join(self._unproved(proof))):
+            self._warnings.append(f"only searched for a violation, because the default proof does not name it: {names}")
         return replace(
             proof,
+            left_out=tuple(left_out(self._goal, (*proof.invariants, *proof.lemmas))),
             unbounded=(*result.scope, *derived),
             limits=tuple(fixed_limits(model.program, free)),
             disabled=tuple(dict.fromkeys(disabled_faults(model, free))),
-            warnings=(*self._warnings, *result.notes, *specification_warnings(model.program)),
+            warnings=(*self._warnings, *proof.warnings, *result.notes, *specification_warnings(model.program)),
             elapsed_seconds=time.monotonic() - self._started,
         )
 

@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 from functools import reduce
 
 from ...models.language import ModelError, Protocol
 from ...models.language.proofs import declared_proof, has_property, proof_classes, with_proof, with_proofs_defining
 from ...models.language.protocol import as_instance_of
+from ...models.language.recovery import recovery_goals
 from ...models.language.temporal import temporal_declarations
+from ...models.semantics.retransmissions import with_retransmissions
+from ..core.proof import LeftOut
 from ..frontend import check_unused, compile_model
 from ..ir import Program
 from .proof_request import ProofRequest
@@ -45,17 +48,52 @@ class ProofGoal:
     extended: ProofModel
     """The same model with the proof classes of the invariants."""
     notes: tuple[str, ...]
+    added: tuple[str, ...] = ()
+    """The invariants that a subclass adds or overrides, and that its inherited default proof does not name."""
+
+    @property
+    def searched(self) -> tuple[str, ...]:
+        """The invariants whose violation refutes the model."""
+        return (*self.invariants, *self.added)
 
 
 def choose_goal(protocol: Protocol, request: ProofRequest) -> ProofGoal:
     """Decide what to prove, and on which model. Raises: `ModelError`."""
+    protocol = with_retransmissions(protocol)
     plain = ProofModel.compile(as_instance_of(with_proofs_defining(type(protocol), request.named), protocol))
     for name in temporal_declarations(type(protocol)).keys() & request.named:
         what = f"{name} is a temporal property, which induction cannot prove"
         raise ModelError("temporal-property", what, instead=f"run quorate check with --property {name}")
     invariants, notes = _default_invariants(plain) if request.invariants is None else (request.invariants, ())
     extended, skipped = add_proof_classes(plain, invariants if request.lemmas is None else ())
-    return ProofGoal(tuple(dict.fromkeys(invariants)), plain, extended, (*notes, *skipped))
+    added = tuple(name for name in _own_invariants(plain) if request.invariants is None and name not in invariants)
+    return ProofGoal(tuple(dict.fromkeys(invariants)), plain, extended, (*notes, *skipped), added)
+
+
+def _own_invariants(model: ProofModel) -> Iterator[str]:
+    """Yield the invariants that are new or overridden since the class that declares the default proof."""
+    cls, program = type(model.protocol), model.program
+    author = next(base for base in reversed(cls.__mro__) if declared_proof(base) is declared_proof(cls))
+    for name in (each.name for each in (*program.invariants, *program.step_invariants)):
+        if _definitions(cls, name) != _definitions(author, name):
+            yield name
+
+
+def _definitions(cls: type, name: str) -> tuple[object, ...]:
+    """Return a class's method of this name, and the functions of this name that it lists as invariants."""
+    listed = (*getattr(cls, "invariants", ()), *getattr(cls, "step_invariants", ()))
+    return getattr(cls, name, None), *(each for each in listed if getattr(each, "__name__", "") == name)
+
+
+def left_out(goal: ProofGoal, proved: Collection[str]) -> Iterator[LeftOut]:
+    """Yield the model's properties other than the `proved` ones. Lemmas are no claims of the model."""
+    program, cls = goal.plain.program, type(goal.plain.protocol)
+    for each in (*program.invariants, *program.step_invariants):
+        if each.name not in proved:
+            on_step = each in program.step_invariants
+            yield LeftOut(each.name, "step invariant" if on_step else "invariant", each.name in goal.added)
+    yield from (LeftOut(each.name, "recovery goal") for each in recovery_goals(cls))
+    yield from (LeftOut(name, "temporal property") for name in temporal_declarations(cls))
 
 
 def _default_invariants(model: ProofModel) -> tuple[Sequence[str], tuple[str, ...]]:

@@ -18,7 +18,9 @@ from ..engines.symbolic.houdini import drop_reasons, prove_with_candidates
 from ..engines.symbolic.prove import ProofOptions, Prover
 from ..strategies.problem import build_problem
 from .api import check
+from .proof_checks import check_above_bounds
 from .proof_goal import ProofGoal, ProofModel, add_proof_classes
+from .proof_search import ViolationSearch
 
 REFUTATION_LIMITS = Limits(states=100_000, seconds=10.0)
 """Limits of the explicit search that refutes candidate lemmas."""
@@ -34,6 +36,7 @@ class ProofAttempt:
     goal: ProofGoal
     model: ProofModel
     options: ProofOptions
+    search: ViolationSearch
 
     @cached_property
     def _prover(self) -> Prover:
@@ -72,18 +75,24 @@ class ProofAttempt:
             if finding.sort == "error":
                 raise ModelFailed(trace, finding.cause, finding.name)
             return _extend(proof, [_failed_assertion(trace)])
-        counts = len(found.parents), prover.cross_check(proof, found.transitions)
+        compared, supplied = prover.cross_check(proof, found.transitions)
         result = _extend(proof, prover.exclude_failures(proof))
         bounded = not (proof.unbounded or proof.any)
         # A search prunes the steps that exceed the bound of a proof's ghost field, although the model has them.
         if bounded and found.exhaustive and not proof_ghosts(type(prover.protocol)):
             result = _discharge(result)
-        result = result or self._retry_with_lemmas(proof) or result
+        if not result and (stronger := self._retry_with_lemmas(proof)):
+            result, prover = stronger
         if bounded and not result:
             result = self._search_for_failures(proof, result)
-        return replace(result, checked_states=counts[0], checked_transitions=counts[1])
+        result = replace(result, checked_states=len(found.parents), checked_transitions=compared)
+        if bounded or not result:
+            return result
+        # Further proof classes have ghost fields that the solver's states lack.
+        supplied = supplied if prover.protocol is self.model.protocol else []
+        return check_above_bounds(result, prover, self.search, (problem.system, found), supplied)
 
-    def _retry_with_lemmas(self, proof: Proof) -> Proof | None:
+    def _retry_with_lemmas(self, proof: Proof) -> tuple[Proof, Prover] | None:
         """Try the other lemmas and proof classes: excluding failures may need some that the invariants did not."""
         with suppress(ModelError):  # the user did not ask for these lemmas
             if stronger := self._with_other_lemmas(self.model, proof):
@@ -92,7 +101,7 @@ class ProofAttempt:
             return None if model is self.model else self._with_other_lemmas(model, proof)
         return None
 
-    def _with_other_lemmas(self, model: ProofModel, proof: Proof) -> Proof | None:
+    def _with_other_lemmas(self, model: ProofModel, proof: Proof) -> tuple[Proof, Prover] | None:
         others = [name for name in model.lemmas if name not in (*proof.invariants, *proof.lemmas, *proof.dropped)]
         if not others:
             return None
@@ -102,7 +111,8 @@ class ProofAttempt:
             raise KeyboardInterrupt
         if not stronger:
             return None
-        return _extend(replace(stronger, dropped=proof.dropped), prover.exclude_failures(stronger))
+        whole = _extend(replace(stronger, dropped=proof.dropped), prover.exclude_failures(stronger))
+        return (whole, prover) if whole else None
 
     def _search_for_failures(self, proof: Proof, undecided: Proof) -> Proof:
         """Decide by exhaustive search whether a failure that the hypothesis allows is reachable."""

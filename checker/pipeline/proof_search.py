@@ -1,16 +1,31 @@
-"""Search for a reachable violation of invariants that were not proved, raising only the bounds that the proof lifts."""
+"""Search for a reachable violation of a proof's invariants, raising only the bounds that the proof lifts."""
 
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from functools import cached_property
+from functools import cached_property, reduce
+from typing import NamedTuple
 
 from ...models.language import ModelError
-from ..core import Limits, ModelFailed, NotSymmetric, Options, Parameters, Result, Violation, reconstruct_trace
-from ..engines.reference.sampling import survey
+from ...models.language.parameters import dependent_parameters, without_derived
+from ...models.semantics import PropertyEvaluator, System
+from ..core import (
+    Limits,
+    ModelFailed,
+    NotSymmetric,
+    Options,
+    Parameters,
+    Problem,
+    Result,
+    Violation,
+    reconstruct_trace,
+    symmetry_of,
+)
+from ..engines.reference.coverage import CoverageTarget
+from ..engines.reference.sampling import Survey, survey
 from ..ir.roles import ParameterRole
 from ..runtime.resources import available_memory
 from ..strategies.auto_bounds.search import AutoBoundsSearch
@@ -27,6 +42,15 @@ WIDENINGS = (1, 2, 4, 8)
 SMALL_WIDENING = 2
 """A model is small, and needs no compiled search, if a survey is still exhaustive with the bounds this much higher."""
 
+GROWTH = 2
+"""The largest number of members that the search above a proof's bounds adds to a group of any size."""
+
+TRANSITIONS_PER_BOUND = 900
+"""With a lower budget for each lifted bound, a large model gets fewer surveys, since each takes time to set up."""
+
+TOGETHER = 4
+"""The share of a survey that raises all bounds, relative to one that raises a single bound."""
+
 SHORTEST_STATES = 5_000
 """The limit of the search for a shorter trace than a survey's."""
 
@@ -35,6 +59,14 @@ MAX_STATES = 5_000_000
 
 Evidence = Violation | ModelFailed | None
 """A reachable violation, a reachable step that raises, or neither."""
+
+
+class RaisedSearch(NamedTuple):
+    """The result of the search above a proof's bounds, each system that it surveyed, and what they covered."""
+
+    found: Evidence
+    surveys: Sequence[tuple[System, Survey]]
+    covered: Collection[CoverageTarget]
 
 
 @dataclass(frozen=True)
@@ -72,10 +104,60 @@ class ViolationSearch:
             raise KeyboardInterrupt
         return result.violation if result is not None else None
 
+    def above(self, lifted: Sequence[str], sizes: Collection[str], budget: int, is_small: bool) -> RaisedSearch:
+        """Survey the model with the `lifted` parameters raised, in `budget` transitions. `sizes` are those of groups.
+
+        Each is raised on its own as well as with the others, since a bug may need one bound to overtake another. A
+        model `is_small` if the survey at its given parameters is exhaustive.
+        """
+        model, given = self.goal.plain, self._bounds.given
+        own = without_derived(type(model.protocol), given)
+        names = tuple(name for name in own if name in lifted and type(given[name]) is int)
+        is_tight = not is_small and budget < TRANSITIONS_PER_BOUND * len(names)
+        plan = list(_raises(names, is_tight))
+        budget //= 2 if is_tight else 1  # the other half pays for setting up the surveys
+        shares, covered, large = sum(share for _, _, share in plan), set[CoverageTarget](), set[tuple[str, ...]]()
+        surveys, tried = list[tuple[System, Survey]](), [given]
+        for some, by, share in plan:
+            allowed, shares = budget * share // shares, shares - share
+            if by == WIDENINGS[-1] and some in large:  # a few transitions would not get near such a bound
+                continue
+            parameters = self._raise({name: min(by, GROWTH) if name in sizes else by for name in some}, lifted)
+            if parameters in tried or (compiled := self._problem_at(parameters)) is None:
+                continue
+            tried.append(parameters)
+            self.heartbeat()
+            surveyed = survey(compiled.problem, allowed, covered, branches=not is_tight or some == names)
+            if found := self._evidence(compiled, surveyed):
+                return RaisedSearch(self._at_lower_bounds(found, parameters), surveys, covered)
+            surveys.append((compiled.problem.system, surveyed))
+            budget -= surveyed.tried
+            large |= set() if surveyed.exhaustive else {some}
+        return RaisedSearch(None, surveys, covered)
+
+    def _problem_at(self, parameters: Parameters) -> CompiledProblem | None:
+        """Return the problem without analysing the program again, or None if its steps are too many to enumerate."""
+        model = self.goal.plain
+        try:
+            system = System(type(model.protocol)(**parameters))
+        except ModelError:
+            return None
+        problem = Problem(system, PropertyEvaluator(system, self.goal.searched), symmetry_of(system, wanted=False))
+        return CompiledProblem(model.program, problem, ())
+
+    def _raise(self, amounts: dict[str, int], lifted: Collection[str]) -> Parameters:
+        """Raise as many of these parameters as the model allows, without changing one that the proof keeps."""
+        bounds = self._bounds
+        wanted = {name: bounds.given[name] + by for name, by in amounts.items()}
+        if (raised := bounds.update(bounds.given, wanted)) == bounds.given:
+            raised = reduce(lambda current, name: bounds.update(current, {name: wanted[name]}), wanted, raised)
+        free = dependent_parameters(type(self.goal.plain.protocol), lifted)
+        return raised if all(name in free or raised[name] == bounds.given[name] for name in raised) else bounds.given
+
     @cached_property
     def _query(self) -> SearchQuery:
         model, options = self.goal.plain, Options(threads=self.threads, progress=lambda statistics: self.heartbeat())
-        return SearchQuery(model.program, model.protocol, self.goal.invariants, (), False, options)
+        return SearchQuery(model.program, model.protocol, self.goal.searched, (), False, options)
 
     @cached_property
     def _bounds(self) -> Bounds:
@@ -123,17 +205,20 @@ class ViolationSearch:
 
     def _survey(self, compiled: CompiledProblem) -> tuple[Evidence, bool]:
         surveyed = survey(compiled.problem)
+        return self._evidence(compiled, surveyed), surveyed.exhaustive
+
+    def _evidence(self, compiled: CompiledProblem, surveyed: Survey) -> Evidence:
         if (finding := surveyed.finding) is None:
-            return None, surveyed.exhaustive
+            return None
         trace = reconstruct_trace(finding, compiled.problem)
         if finding.sort == "error":
-            return ModelFailed(trace, finding.cause, finding.name), False
+            return ModelFailed(trace, finding.cause, finding.name)
         with suppress(ModelFailed):
             again = compiled._replace(problem=compiled.problem.fresh_copy())
             shortest = explore("reference", again, Options(Limits(states=SHORTEST_STATES).begun())).violation
             if shortest and shortest.found:
-                return shortest, False
-        return Violation(trace.violated, finding.sort, trace, shortest=False), False
+                return shortest
+        return Violation(trace.violated, finding.sort, trace, shortest=False)
 
     def _explore_once(self) -> Result:
         limits = Limits(states=MAX_STATES, seconds=self.seconds).begun()
@@ -160,3 +245,12 @@ class ViolationSearch:
         except NotSymmetric:
             found = run(symmetry=False)
         return None if found is None else shrink_result(found, self._bounds.given, options)
+
+
+def _raises(names: tuple[str, ...], is_tight: bool) -> Iterator[tuple[tuple[str, ...], int, int]]:
+    """Yield the parameters to raise, the amount, and the share of the budget."""
+    for by in WIDENINGS:
+        if len(names) > 1 and (by == SMALL_WIDENING or not is_tight):
+            yield from (((name,), by, 1) for name in names)
+        if not is_tight or by in WIDENINGS[1:-1]:
+            yield names, by, TOGETHER

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from dataclasses import asdict
 from typing import Any
 
 from ...traces import write
@@ -36,6 +37,7 @@ def _header(proof_report: ProofReport) -> dict[str, Any]:
         "bounds": list(proof.bounds),
         "disabled": list(proof.disabled),
         "invariants": list(proof.invariants),
+        "left_out": [asdict(each) for each in proof.left_out],
         "lemmas": list(proof.lemmas),
         "dropped": list(proof.dropped),
         "inferred": proof.inferred or None,
@@ -88,5 +90,6 @@ def _basis(proof: Proof) -> dict[str, Any]:
         "assumptions": list(proof.assumptions),
         "checked_states": proof.checked_states,
         "checked_transitions": proof.checked_transitions,
+        "unbounded_check": proof.unbounded_check and asdict(proof.unbounded_check),
         "elapsed_seconds": round(proof.elapsed_seconds, 3),
     }

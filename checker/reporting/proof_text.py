@@ -123,6 +123,8 @@ def _value(proof: Proof, name: str, value: object) -> str:
 
 def _summary_rows(proof: Proof) -> Iterator[tuple[str, str]]:
     yield ("found", reason(proof)) if proof.violation else ("covered", _covered(proof))
+    if proof.left_out:
+        yield "left out", _left_out(proof)
     if proof.bounds:
         yield "bounds", ", ".join(proof.bounds)
     if proof.disabled:
@@ -136,11 +138,28 @@ def _summary_rows(proof: Proof) -> Iterator[tuple[str, str]]:
     yield "answers", _count_statuses(proof.outcomes)
     if proof.checked_states:
         counts = f"{pluralise(proof.checked_transitions, 'transition')} and {pluralise(proof.checked_states, 'state')}"
-        yield "checked", f"{counts} on the reference engine"
+        yield "checked", f"{counts} on the reference engine{_unbounded_checks(proof)}"
     yield "time", f"{proof.elapsed_seconds:.2f} s, {_seconds(proof.outcomes):.2f} s in the solver, seed {proof.seed}"
     yield from (("dropped", f"{name}, a conjecture that {why}") for name, why in proof.dropped.items())
     yield from (("weakened", text) for text in proof.weakened)
     yield from (("assumes", text) for text in proof.assumes)
+
+
+def _left_out(proof: Proof) -> str:
+    """List the properties by kind, such as `invariant: a, b; recovery goal: c`."""
+    names: dict[str, list[str]] = {}
+    for each in proof.left_out:
+        names.setdefault(each.kind, []).append(f"{each.name} (searched)" if each.searched else each.name)
+    return "; ".join(f"{kind}: {', '.join(found)}" for kind, found in names.items())
+
+
+def _unbounded_checks(proof: Proof) -> str:
+    if (checks := proof.unbounded_check) is None:
+        return ""
+    searched = f"{pluralise(checks.searched_states, 'state')} at raised bounds"
+    compared = f"{pluralise(checks.transitions, 'transition')} and {pluralise(checks.states, 'state')}"
+    undecided = f", {checks.undecided} undecided" if checks.undecided else ""
+    return f"; {searched}; {compared} in the unbounded formulas{undecided}"
 
 
 def _covered(proof: Proof) -> str:

@@ -201,6 +201,8 @@ FIELDS: dict[str, Any] = {
     "seed": {"type": "integer"},
     "checked_states": {"type": "integer"},
     "checked_transitions": {"type": "integer"},
+    "unbounded_check": {"type": ["object", "null"], "additionalProperties": {"type": "integer"}},
+    "left_out": {"type": "array", "items": {"type": "object", "required": ["name", "kind", "searched"]}},
     "weakened": NAMES,
     "assumptions": NAMES,
     "assumes": NAMES,

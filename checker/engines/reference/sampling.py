@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections import deque
+from collections import Counter, deque
 from dataclasses import dataclass, field, replace
 from random import Random
 
@@ -16,12 +16,21 @@ BUDGET = 2000
 
 @dataclass
 class Survey:
-    """The result of `survey`. `parents` has every visited state; `exhaustive` is true if no other is reachable."""
+    """The result of `survey`. `parents` has every visited state; `exhaustive` is true if no other is reachable.
+
+    `transitions` has the first one that covers each step and branch, and `drawn` a random one for each step title.
+    """
 
     parents: dict[State, State | None] = field(default_factory=dict)
     transitions: list[tuple[State | None, Step, State]] = field(default_factory=list)
     finding: Finding | None = None
     exhaustive: bool = False
+    steps: dict[State, Step] = field(default_factory=dict)
+    """The step from its parent to each state."""
+    drawn: dict[str, tuple[State | None, Step, State]] = field(default_factory=dict)
+    targets: list[set[CoverageTarget]] = field(default_factory=list)
+    """What each of `transitions` covers."""
+    tried: int = 0
 
     def stop_at(self, finding: Finding) -> Survey:
         """Return the survey with a finding and the path to it."""
@@ -32,27 +41,40 @@ class Survey:
         return replace(self, finding=replace(finding, path=tuple(reversed(path)), shortest=False))
 
 
-def survey(problem: Problem) -> Survey:
-    """Search until the first finding, the last state or the end of the budget."""
-    system, found, random, left = problem.system, Survey(), Random(0), BUDGET
-    parts, covered = CoverageTargets(system), set[CoverageTarget]()
+def survey(
+    problem: Problem, budget: int | None = None, covered: set[CoverageTarget] | None = None, *, branches: bool = True
+) -> Survey:
+    """Search until the first finding, the last state or the end of the budget, by default `BUDGET`.
+
+    `covered` has the targets that need no transition, and receives those that get one. Without `branches`, which
+    take time to trace, the only targets are the steps.
+    """
+    budget, covered = BUDGET if budget is None else budget, set() if covered is None else covered
+    system, found, random, lots = problem.system, Survey(), Random(0), Random(budget)
+    parts, seen = CoverageTargets(system) if branches else None, Counter[str]()
     frontier = deque[State | None]([None])
     while frontier:
-        before, new = frontier.popleft() if left > BUDGET // 2 else frontier.pop(), []
+        before, new = frontier.popleft() if 2 * found.tried < budget else frontier.pop(), []
         for step, tried in system.attempts(before):
             if isinstance(tried, StepFailed):
                 return found.stop_at(failed_step(tried, before))
-            if (left := left - 1) < 0:
+            if found.tried == budget:
                 return found
+            found.tried += 1
             if not isinstance(tried, Outcome):
                 continue
             if finding := first_violation(problem, before, step, tried.state):
                 return found.stop_at(finding)
-            if not covered >= (met := {step.title, *parts.covered_by(before, step)}):
+            if not covered >= (met := {step.title, *(parts.covered_by(before, step) if parts else ())}):
                 covered |= met
                 found.transitions.append((before, step, tried.state))
+                found.targets.append(met)
+            if tried.state != before:
+                seen[step.title] += 1
+                if lots.randrange(seen[step.title]) == 0:  # reservoir sampling
+                    found.drawn[step.title] = before, step, tried.state
             if tried.state not in found.parents and system.within(tried.state):
-                found.parents[tried.state] = before
+                found.parents[tried.state], found.steps[tried.state] = before, step
                 new.append(tried.state)
         random.shuffle(new)
         frontier += new

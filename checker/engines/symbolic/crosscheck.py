@@ -32,6 +32,8 @@ class CrossCheck:
         self._system = System(instance.protocol)
         self._judge = PropertyEvaluator(self._system, [p.name for p in instance.induction.assumed])
         self.count = 0
+        self.repeated: list[tuple[State, Step, State]] = []
+        """The solver's transitions that the reference engine confirmed."""
 
     def check_reference(self, before: State | None, step: Step, after: State) -> None:
         """Require that the encoding has a transition of the reference engine."""
@@ -74,11 +76,13 @@ class CrossCheck:
                 )
 
     def _repeat(self, move: Move, before: State, after: State) -> None:
-        ends = [tried for step, tried in self._system.attempts(before) if step.title == move.title]
+        ends = [(step, tried) for step, tried in self._system.attempts(before) if step.title == move.title]
+        same = (step for step, end in ends if isinstance(end, Outcome) and _without_sent(end.state) == after)
         # In a state that may be unreachable, whether something raises can depend on the order of a set.
-        if after in (_without_sent(end.state) for end in ends if isinstance(end, Outcome)):
+        if (step := next(same, None)) is not None:
             self.count += 1
-        elif not any(isinstance(end, StepFailed) for end in ends):
+            self.repeated.append((before, step, after))
+        elif not any(isinstance(end, StepFailed) for _, end in ends):
             raise SelfCheckFailed(f"only the encoding has the step {move.title} from {before} to {after}")
         try:
             for broken in self._judge.broken(before):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import time
+from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing, suppress
 from dataclasses import dataclass, field, replace
@@ -35,6 +36,7 @@ from .induction import Induction
 from .instances import SmallInstance
 from .obligations import POSTPONED, ObligationSolver, SolverDecision
 from .quorums import require_quorums
+from .unbounded_check import Sample, UnboundedCheck
 from .workers import DecisionEvent, ProgressEvent, decide_all
 
 ENCODING_TIMEOUT = "the time limit was reached while encoding the model"
@@ -160,10 +162,15 @@ class Prover:
                     return
             raise no_initial_state(system)
 
-    def cross_check(self, proof: Proof, transitions: Sequence[tuple[State | None, Step, State]]) -> int:
-        """Compare the encoding with the reference engine; return on how many transitions. Raises: `SelfCheckFailed`."""
+    def cross_check(
+        self, proof: Proof, transitions: Sequence[tuple[State | None, Step, State]]
+    ) -> tuple[int, list[Sample]]:
+        """Compare the encoding at the given parameters with the reference engine. Raises: `SelfCheckFailed`.
 
-        def work() -> Iterator[int]:
+        Return the number of transitions compared, and those that the solver supplied.
+        """
+
+        def work() -> Iterator[tuple[int, list[tuple[State, Step, State]]]]:
             general = self.context()
             context = replace(general, free=frozenset(), sparse=bool(general.free))
             comparison = CrossCheck(SmallInstance(self.protocol, Induction(context, self._established(proof))))
@@ -172,9 +179,19 @@ class Prover:
                 # The bounded instance of an unbounded proof can be too large to encode.
                 with suppress(ModelError, EncodingTimeout), encoding_limit(self.options.time_limit):
                     compare()
-            yield comparison.count
+            yield comparison.count, comparison.repeated
 
-        return sum(run_forked(work))
+        ((count, repeated),) = run_forked(work)
+        system = System(self.protocol)
+        return count, [Sample(system, *each, reachable=False) for each in repeated]
+
+    def check_unbounded(self, proof: Proof, samples: Sequence[Sample], optional: int) -> Counter[str]:
+        """Compare the unbounded encoding with the reference engine. Returns and raises: as `UnboundedCheck.run`."""
+        on_steps = tuple(p for p in self.find_properties(proof.invariants) if p in self.program.step_invariants)
+        induction = Induction(self.context(), self._established(proof), on_steps)
+        comparison = UnboundedCheck(induction, proof.k, self.options.time_limit, optional)
+        (counts,) = run_forked(lambda: [comparison.run(samples)])
+        return counts
 
     def exclude_failures(self, proof: Proof) -> tuple[ObligationResult, ...]:
         """Decide for each kind of step whether it can fail in a state that satisfies what was proved."""

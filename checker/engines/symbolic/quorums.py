@@ -32,15 +32,15 @@ def as_quorum(f: SymbolicFrame, function: ir.Function, some: v.Set) -> Formula:
     Losa, Sagiv and Shoham, "Paxos made EPR", OOPSLA 2017, section 4.1. Each `@quorum` method has its own sort, because
     quorums of different methods need not intersect.
     """
-    return _contains_quorum(_membership(function.name, f.context.sort(member_type(function))), some)
+    return _contains_quorum(membership(function.name, f.context.sort(member_type(function))), some)
 
 
 def as_majority(cluster: str, some: v.Set) -> Formula:
     """Encode that a set contains a majority of a cluster of any size."""
-    return _contains_quorum(_membership(cluster, z3.DeclareSort(cluster)), some)
+    return _contains_quorum(membership(cluster, z3.DeclareSort(cluster)), some)
 
 
-def _membership(name: str, members: z3.SortRef) -> z3.FuncDeclRef:
+def membership(name: str, members: z3.SortRef) -> z3.FuncDeclRef:
     """Return the relation between members and the quorums of one quorum system."""
     return z3.Function("in", members, z3.DeclareSort(f"Quorum of {name}"), z3.BoolSort())
 
@@ -57,8 +57,8 @@ def _intersection(belongs: z3.FuncDeclRef) -> Formula:
 
 def axioms(context: EncodingContext) -> list[Formula]:
     """Return the axiom that any two quorums intersect, for each abstracted `@quorum` method and cluster."""
-    methods = [_membership(each.name, context.sort(member_type(each))) for each in quorum_methods(context)]
-    clusters = [_membership(name, z3.DeclareSort(name)) for name in sorted(context.any_clusters)]
+    methods = [membership(each.name, context.sort(member_type(each))) for each in quorum_methods(context)]
+    clusters = [membership(name, z3.DeclareSort(name)) for name in sorted(context.any_clusters)]
     return [_intersection(belongs) for belongs in (*methods, *clusters)]
 
 
@@ -107,7 +107,7 @@ def _resize(protocol: Protocol, size: str, count: int) -> Protocol:
 def _test_axioms(function: ir.Function, cls: type[Symbol], count: int, protocol: Protocol) -> None:
     all_members = [cls.nth(i) for i in range(count)]
     sets = [frozenset(some) for n in range(count + 1) for some in itertools.combinations(all_members, n)]
-    quorums = [some for some in sets if _is_quorum(function, protocol, some)]
+    quorums = [some for some in sets if is_quorum(function, protocol, some)]
     if not quorums:
         raise _quorum_error(function, f"no subset of {_show(frozenset(all_members))} is a quorum")
     for one, other in itertools.combinations(quorums, 2):
@@ -119,7 +119,8 @@ def _test_axioms(function: ir.Function, cls: type[Symbol], count: int, protocol:
                 raise _quorum_error(function, f"{_show(one)} is a quorum but its superset {_show(more)} is not")
 
 
-def _is_quorum(function: ir.Function, protocol: Protocol, some: frozenset[Any]) -> bool:
+def is_quorum(function: ir.Function, protocol: Protocol, some: frozenset[Any]) -> bool:
+    """Call a `@quorum` method. Raises: `ModelError` if it raises."""
     assert function.quorum is not None
     try:
         return function.quorum(protocol, some)

@@ -104,6 +104,11 @@ def solve(variants: Sequence[Sequence[Formula]], budget: SolverBudget) -> Solver
     return SolverResult(Sat.UNKNOWN, attempts, reason or "timeout")
 
 
+def solve_once(formulas: Sequence[Formula], units: int, seconds: float | None) -> SolverResult:
+    """Check satisfiability in a single attempt, within a resource limit."""
+    return _attempt(formulas, {}, 0, units, None if seconds is None else time.monotonic() + seconds)
+
+
 def _schedule(variants: int, budget: SolverBudget) -> Iterator[tuple[int, Mapping[str, Any], int, int]]:
     """Yield the variant, configuration, seed and resource limit of each attempt."""
     for turn in itertools.count(budget.first) if budget.last is None else range(budget.first, budget.last):
