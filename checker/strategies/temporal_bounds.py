@@ -59,6 +59,7 @@ def check_with_increasing_bounds(
     higher = {name: bounds.increase(last.parameters, name)[name] for name in bounds.order if can_be_raised(name)}
     untried = tuple(name for name in higher if name not in tried)
     coverage = Coverage(bounds.given, seen, (), 0, bounds.given, higher, untried, bounds.fixed, minimum_met=bool(seen))
+    coverage = replace(coverage, unraised=bounds.left_unraised(last.cut, higher))
     faults = [name for name in higher if bounds.roles[name] is ParameterRole.FAULTS and not best.parameters[name]]
     warnings = [f"temporal properties were checked only with {name}=0; add -p {name}=1" for name in faults if best]
     elapsed = time.monotonic() - started
