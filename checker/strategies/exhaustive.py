@@ -30,12 +30,6 @@ def make_reference_explorer(problem: Problem, options: Options) -> ReferenceExpl
 
 def explore(engine: Engine, compiled: CompiledProblem, options: Options) -> Result:
     """Explore a problem's state space in memory."""
-    if compiled.problem.reduction is None and can_flood(compiled.problem.system):
-        return explore_with_limit(compiled, options, partial(_explore, engine))
-    return _explore(engine, compiled, options)
-
-
-def _explore(engine: Engine, compiled: CompiledProblem, options: Options) -> Result:
     return run_on_engine(engine, compiled, options, make_reference_explorer, NativeExplorer).result()
 
 
@@ -52,8 +46,12 @@ def run_on_engine(
 
     Raises: `ModelError` if `engine` is `native` and does not support the model.
     """
+    run = partial(_run_with_fallback, engine, reference=reference, native=native, walks=walks)
     try:
-        return _run_with_fallback(engine, compiled, options, reference, native, walks)
+        # A sharded search has one checkpoint, so it cannot be followed by a second search.
+        if walks or options.sharded or compiled.problem.reduction or not can_flood(compiled.problem.system):
+            return run(compiled, options)
+        return explore_with_limit(compiled, options, run)
     except (LimitExceeded, KeyboardInterrupt) as cause:
         return aborted_run(engine, compiled, cause)
 
@@ -71,6 +69,7 @@ def _run_with_fallback(
     engine: Engine,
     compiled: CompiledProblem,
     options: Options,
+    *,
     reference: Callable[[Problem, Options], Runner],
     native: Callable[[NativeModel, Options], Runner],
     walks: bool,

@@ -12,9 +12,11 @@ from ...models.language import Bag, Fifo
 from ...models.language.protocol import as_instance_of
 from ...models.semantics import Outcome, PropertyEvaluator, PropertyFailed, State, System
 from ...models.semantics.retransmissions import declared_retransmissions, takes_retransmissions
-from ..core import Options, Result
+from ..core import FinishedRun, Options
 from ..ir import UnderWay, walk
 from .problem import CompiledProblem
+
+FLOOD_WARNING = "retransmissions can fill the network"
 
 SAMPLE_STATES = 2_000
 """The size of the searches that choose the bound."""
@@ -33,20 +35,20 @@ def can_flood(system: System) -> bool:
 
 
 def explore_with_limit(
-    compiled: CompiledProblem, options: Options, explore: Callable[[CompiledProblem, Options], Result]
-) -> Result:
+    compiled: CompiledProblem, options: Options, explore: Callable[[CompiledProblem, Options], FinishedRun]
+) -> FinishedRun:
     """Explore a flooding protocol on a limited network. A pass covers every behaviour without a retransmission."""
     # Dropping copies leaves far fewer states than a capacity, but could cause a false alarm if absence is observable.
     drops = not options.deadlock and not any(
         isinstance(n, UnderWay) for n in walk(*compiled.program.functions.values())
     )
     limited, is_enough = limit_network(compiled, drops)
-    result = explore(limited, options)
-    if is_enough or result.violations or not result.exhaustive:
-        return result
+    run = explore(limited, options)
+    if is_enough or run.findings or run.ended:
+        return run
     plain = _with_system(compiled, _without_retransmissions(compiled.problem.system))
     rest = explore(plain, replace(options, deadlock=False))
-    return replace(rest, without=result.without) if rest.violations or not rest.exhaustive else result
+    return replace(rest, problem=compiled.problem) if rest.findings or rest.ended else run
 
 
 def limit_network(compiled: CompiledProblem, drops: bool) -> tuple[CompiledProblem, bool]:
@@ -76,7 +78,7 @@ def limit_network(compiled: CompiledProblem, drops: bool) -> tuple[CompiledProbl
         limit *= 2
     scope = "copies of a message" if counts_copies else "messages" + " per channel" * isinstance(network, Fifo)
     warning = (
-        f"retransmissions can fill the network, so they were checked with at most {limit} {scope} in flight; "
+        f"{FLOOD_WARNING}, so they were checked with at most {limit} {scope} in flight; "
         f"to choose the bound, give the network {'copies or ' * isinstance(network, Bag)}a capacity"
     )
     bounded = _with_system(compiled, limited(limit))

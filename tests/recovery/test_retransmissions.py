@@ -98,6 +98,12 @@ def test_a_true_repeat_reaches_a_handler_that_is_not_idempotent(network):
     assert replay(violation.trace, model).outcome is Replay.REPRODUCED
 
 
+@pytest.mark.long
+def test_automatic_bounds_finish_on_a_network_without_bounds():
+    result = check_for(Shop.with_network(Fifo())(banks=1, most=1))
+    assert (result.verdict, any("in flight" in warning for warning in result.warnings)) == (Verdict.HOLDS, True)
+
+
 class BurstingTill(tills.Till):
     def sell(self, price: tills.Amount, bank: Ref[tills.Bank]) -> None:
         super().sell(price, bank)
