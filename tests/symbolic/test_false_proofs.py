@@ -286,6 +286,28 @@ def test_positions_stay_exact_beside_abstracted_integers(build):
     assert not can_be_false(build(ORDERED.format(claim), "top", "voters"))
 
 
+@pytest.mark.parametrize("claim", ["self.one != FIRST", "self.one not in {FIRST}", "FIRST not in self.some"])
+def test_a_constant_is_not_a_stranger_to_a_group_of_any_size(build, claim):
+    text = f"""
+    class Key(Symbol, size="keys"):
+        pass
+
+    FIRST = Key.nth(0)
+
+    class Model(Protocol):
+        keys: int = 2
+        one: Key | None = shared(None)
+        some: frozenset[Key] = shared(frozenset())
+
+        @invariant
+        def claim(self) -> bool:
+            return {claim}
+    """
+    with pytest.raises(ModelError) as raised:
+        can_be_false(build(text, "keys"))
+    assert raised.value.code == "no-symbolic-meaning"
+
+
 NAMED = """
 @message
 class Ping:

@@ -12,7 +12,7 @@ from typing import Any
 
 import z3
 
-from ....models.language import ModelError
+from ....models.language import ModelError, Ref
 from . import order
 from . import values as v
 from .logic import (
@@ -254,10 +254,9 @@ def _equal_terms(one: Value, other: Value) -> Formula:
 
 def _are_of_different_groups(one: Value, other: Value) -> bool:
     """Return whether two scalars are identities, of which only one is in a certain group of any size."""
-    terms = [each for each in (one, other) if not isinstance(each, v.Cases)]
-    if any(map(v.is_number, terms)):
-        return False
-    return len(terms) == 1 or not one.sort().eq(other.sort())
+    if isinstance(one, v.Cases) or isinstance(other, v.Cases):
+        return isinstance(next(iter((one if isinstance(one, v.Cases) else other).of)), Ref)
+    return not (v.is_number(one) or v.is_number(other) or one.sort().eq(other.sort()))
 
 
 def _equal_maybe(one: v.SymOptional, other: v.SymOptional) -> Formula:

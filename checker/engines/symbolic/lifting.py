@@ -8,7 +8,7 @@ from typing import Any
 
 import z3
 
-from ....models.language import Map, Sent
+from ....models.language import Map, ModelError, Sent
 from ...ir import types as t
 from . import values as v
 from .algebra import has_index
@@ -47,7 +47,13 @@ def lift(context: EncodingContext, type_: t.Type, concrete: Any) -> Value:
             return make_bit_set(context, item, ((p, True) for p in concrete))
         case t.MapT(key=key, value=value):
             return v.SymTable({k: lift(context, value, concrete[k]) for k in concrete}, lifter(context, key))
+        case t.SymbolT() | t.RefT() if context.free and _is_of_any_size(context, type_, concrete):
+            raise ModelError("no-symbolic-meaning", f"cannot name {concrete!r}, because its group may have any size")
     return v.constant(concrete)
+
+
+def _is_of_any_size(context: EncodingContext, type_: t.Type, member: Any) -> bool:
+    return member.cluster in context.any_clusters if isinstance(type_, t.RefT) else context.is_unbounded_symbol(type_)
 
 
 def lifter(context: EncodingContext, type_: t.Type) -> Callable[[Any], Value]:
