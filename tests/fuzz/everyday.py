@@ -6,7 +6,7 @@ from dataclasses import replace
 from .grammar import COMPOUNDS, MUTABLE, find_rules
 from .source import INT, annotate, is_mutable, optional, suite
 
-# Bodies of a loop over `k, v` that update the dict `d`. Whether they depend on the order is for the front end to decide.
+# Bodies of a loop over `k, v` that update the dict `d`. The front end decides whether the order matters.
 TALLIES = (
     "d[v] = d.get(v, <small>) + <small>",
     "d[v] = d.get(v, 0) - k",
