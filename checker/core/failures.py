@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from ...models.language import ModelError, Place
 from ...models.semantics import OutOfDomainError
-from ...models.semantics.locate import locate_assignment
+from ...models.semantics.locate import locate_assignment, locate_method
+from ...models.semantics.mutable import MISPLACED_NONE
 from ...traces import Trace
 from .source_files import locate_exception
 
@@ -44,7 +45,13 @@ class NotSymmetric(SelfCheckFailed):
     """Symmetry reduction is unsound for this model. A search without it is still valid."""
 
 
+def _is_none(cause: Exception | None) -> bool:
+    return isinstance(cause, OutOfDomainError) and (cause.value is None or cause.value is MISPLACED_NONE)
+
+
 def _code(cause: Exception | None) -> str:
+    if _is_none(cause):
+        return "misplaced-none"  # unlike an overflow, raising a bound does not excuse it
     return "outside-domain" if isinstance(cause, OutOfDomainError) else "failed-step"
 
 
@@ -56,6 +63,8 @@ def _what(cause: Exception | None, name: str) -> str:
 
 
 def _because(cause: Exception | None) -> str:
+    if _is_none(cause):
+        return "its declared type does not include None"
     if isinstance(cause, OutOfDomainError):
         return "a literal bound is an assertion; only a bound that names a parameter prunes the search"
     return "every step is tried in every reachable state; the trace shows how to reach this one"
@@ -63,6 +72,8 @@ def _because(cause: Exception | None) -> str:
 
 def _instead(cause: Exception | None) -> str:
     match cause:
+        case OutOfDomainError() if _is_none(cause):
+            return "test for None first, or add `| None` to the type"
         case OutOfDomainError():
             return "bound it with a parameter, or guard the step so that it does not happen"
         case IndexError():
@@ -76,7 +87,8 @@ def _instead(cause: Exception | None) -> str:
 
 def _assignment(trace: Trace | None, cause: Exception | None) -> Place | None:
     """Locate the assignment of the out-of-domain value."""
-    before = trace.moments[-2].state if trace and trace.length else None
-    if trace is None or before is None or not isinstance(cause, OutOfDomainError):
+    if trace is None or not isinstance(cause, OutOfDomainError):
         return None
-    return locate_assignment(trace.system, before, trace.moments[-1].step, cause.field)
+    before, step = trace.moments[-2].state if trace.length else None, trace.moments[-1].step
+    found = before and locate_assignment(trace.system, before, step, cause.field)
+    return found or locate_method(trace.system, step, cause.field)

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Callable
-from contextlib import suppress
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
+from types import FrameType
 from typing import Any
 
 from ..language import Place
@@ -14,17 +15,57 @@ from .system import System
 
 
 def locate_assignment(system: System, before: State, step: Step, field: str) -> Place | None:
-    """Rerun a step with tracing and return the location of its last assignment to `field`.
+    """Rerun a step with tracing and return the location of its last assignment to `field`, or change of it in place.
 
-    Return None if the step itself does not assign it, for example because a history method does.
+    Return None if the step itself does neither, for example because a history method does.
     """
     view = system.filled_view(before)
     owner: Any = view.protocol if step.process is None else view.processes[system.number(step.process)]
     noted: list[Place] = []
     owner.__class__ = trace_assignments(type(owner), field, noted.append)
-    with suppress(Exception):
+    with suppress(Exception), _trace_changes(lambda: getattr(owner, field), noted):
         getattr(owner, step.name)(*system.shape.thaw_arguments(step.process, step.name, step.arguments))
     return noted[-1] if noted and step.kind in (Kind.ACTION, Kind.RECEIVE, Kind.DUPLICATE) else None
+
+
+def locate_method(system: System, step: Step, field: str) -> Place | None:
+    """Return the first line of the method that gave a step's message or `field` its value."""
+    protocol, shape = type(system.protocol), system.shape
+    owner: type = protocol if step.process is None else shape.classes[step.process.cluster]
+    restart = step.process and shape.shapes[step.process.cluster].restart
+    methods = [getattr(owner, step.name, None) or getattr(owner, restart or "", None)]
+    methods += [each for name in shape.histories if field in (each := getattr(protocol, name)).__code__.co_names]
+    code = getattr(methods[-1], "__code__", None)
+    return code and Place(code.co_filename, code.co_firstlineno)
+
+
+@contextmanager
+def _trace_changes(read: Callable[[], object], noted: list[Place]) -> Iterator[None]:
+    """Add each line that changes a value to `noted`, unless it ends with a place on that line."""
+    shown: str = repr(read())
+    running: list[Place] = []  # the current line of each active call
+
+    def trace(frame: FrameType, event: str, _: object) -> Any:
+        nonlocal shown
+        previous, shown = shown, repr(read())
+        if shown != previous and running and (not noted or noted[-1].line != running[-1].line):
+            noted.append(running[-1])
+        if event != "call":
+            running.pop()
+        if event != "return":
+            running.append(Place(frame.f_code.co_filename, frame.f_lineno))
+        return trace
+
+    def trace_model(frame: FrameType, event: str, argument: object) -> Any:
+        is_library = frame.f_globals.get("__name__", "").startswith((Place.__module__.rpartition(".")[0], __name__))
+        return None if is_library else trace(frame, event, argument)
+
+    outer = sys.gettrace()
+    sys.settrace(trace_model)
+    try:
+        yield
+    finally:
+        sys.settrace(outer)
 
 
 def trace_assignments(cls: type, field: str, note: Callable[[Place], None]) -> type:

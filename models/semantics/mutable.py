@@ -86,12 +86,12 @@ class _MisplacedNone:
         return "None"
 
 
-_MISPLACED_NONE = _MisplacedNone()
+MISPLACED_NONE = _MisplacedNone()
 
 
 def _freeze_dict(domain: d.DictDomain, parts: Sequence[Conversion], value: dict[Any, Any]) -> Map[Any, Any]:
     stored = {parts[0](key): parts[1](domain.box(item)) for key, item in value.items()}
-    return Map(dict.fromkeys(domain.keys) | {k: _MISPLACED_NONE if v is None else v for k, v in stored.items()})
+    return Map(dict.fromkeys(domain.keys) | {k: MISPLACED_NONE if v is None else v for k, v in stored.items()})
 
 
 def _lift(domain: d.Domain, parts: Sequence[Conversion]) -> Conversion:

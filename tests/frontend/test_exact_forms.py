@@ -5,6 +5,8 @@ from pathlib import Path
 
 import pytest
 
+from quorate.checker import check
+from quorate.checker.core import ModelFailed
 from quorate.checker.frontend import ModelErrors, compile_model
 from quorate.models.semantics import Outcome, StepFailed, System
 from quorate.models.semantics.domains import OutOfDomainError
@@ -60,6 +62,23 @@ def test_none_in_a_dict_that_excludes_it_fails_the_step(name, tmp_path):
     assert isinstance(failure, StepFailed)
     assert isinstance(failure.cause, OutOfDomainError)
     assert repr(failure.cause.value) == "None"
+
+
+@pytest.mark.parametrize(
+    ("case", "line"),
+    [
+        ("out = 1\nacks[small] = maybe\nflag = True", "self.acks[self.small] = self.maybe"),
+        ("self.put()\nflag = True\n--- process\ndef put(self) -> None:\n    log.append(maybe)\n", "self.log.append"),
+        ("table[0] = maybe\nflag = True", "self.table[0]"),
+        (CASES["none-in-a-message"], "@action"),
+    ],
+    ids=["dict", "helper", "map", "message"],
+)
+def test_misplaced_none_is_reported_at_its_line(case, line, tmp_path):
+    with pytest.raises(ModelFailed) as raised:
+        check(load(tmp_path, source_of(case + "\n")).Model(), engine="reference", exactly=True, deadlock=True)
+    assert raised.value.code == "misplaced-none"
+    assert raised.value.place.source().strip().startswith(line)
 
 
 def test_argument_takes_each_named_flag_once(tmp_path):
