@@ -30,7 +30,6 @@ from quorate.models.language import (
     require,
     vacuous_unless,
 )
-from quorate.models.language.recovery import recovery_goals
 
 
 @message
@@ -261,6 +260,4 @@ class Recovering(Vending):
 
 @pytest.mark.parametrize(("coins", "verdict"), [(1, Verdict.INCONCLUSIVE), (2, Verdict.HOLDS)])
 def test_precondition_of_a_goal_must_be_concrete(coins, verdict):
-    protocol = Recovering(coins=coins)
-    result, [goal] = unbounded(protocol, properties=["stays_served"]), recovery_goals(Recovering)
-    assert witnesses.confirm_precondition(result, compile_problem(protocol, None), goal, Options()).verdict is verdict
+    assert unbounded(Recovering(coins=coins), properties=["stays_served"]).verdict is verdict
