@@ -34,7 +34,11 @@ def guarded_counter(draft, role, step, highest):
         role.members.append('top: int = parameter("top")')
     has_room = draft.helper(role, f"self.level < self.{highest}", "bool")
     step.body += draft.choice(
-        [[f"require({has_room})", "self.level += 1"]] * 2 + [[f"self.level = min(self.level + 1, self.{highest})"]]
+        [
+            [f"require({has_room})", "self.level += 1"],
+            [f"if {has_room}:\n    self.level += 1"],
+            [f"self.level = min(self.level + 1, self.{highest})"],
+        ]
     )
 
 
