@@ -38,7 +38,7 @@ def find_links(scope: LocalScope, node: ast.stmt) -> frozenset[str]:
         case ast.Assign(targets=[ast.Name(id=name)], value=path) | ast.AnnAssign(
             ast.Name(id=name), _, ast.expr() as path
         ):
-            if not _changes_variables(scope.unit.definition):
+            if not _may_change(scope.unit.definition, name):
                 return frozenset()
         case _:
             return frozenset()
@@ -47,11 +47,36 @@ def find_links(scope: LocalScope, node: ast.stmt) -> frozenset[str]:
             if not isinstance(scope.inner().non_optional(owner).type, ir.MapT):
                 return frozenset()
             path = build.subscript(owner, key, path)  # without the key, a change fails in both forms
-    location = _stable_location(scope, path)
+    location = stable_location(scope, path)
     if location is None or name in read_names(scope.compiler.functions, location.value):
+        return frozenset()
+    if not _needs_link(scope, node, name, location.root):
         return frozenset()
     # The line keeps a nested function, which inherits facts but not all variables, from using the link.
     return frozenset((f"{name} is ({ast.unparse(path)}, {scope.unit.definition.lineno})",))
+
+
+def _needs_link(scope: LocalScope, node: ast.stmt, name: str, root: ast.expr) -> bool:
+    """Return whether the root of a path may be read after a change, and is not first assigned from the variable."""
+    if isinstance(root, ast.Name):
+        return is_read_later(scope, root.id, node) or is_linked(scope, root.id)
+    for each in ast.walk(scope.unit.definition):
+        match each:
+            case ast.Assign([target], ast.Name(id=value)) if value == name and each.lineno > node.lineno:
+                if ast.unparse(target) == ast.unparse(root):
+                    return False
+    return True
+
+
+def is_linked(scope: LocalScope, name: str) -> bool:
+    """Return whether a variable has a link."""
+    return name in dict(_links(scope, scope.unit.definition))
+
+
+def is_read_later(scope: LocalScope, name: str, node: ast.stmt) -> bool:
+    """Return whether a line after a statement reads a variable."""
+    names = (each for each in ast.walk(scope.unit.definition) if isinstance(each, ast.Name) and each.id == name)
+    return any(isinstance(each.ctx, ast.Load) and each.lineno > node.lineno for each in names)
 
 
 def redirect_change(scope: LocalScope, node: ast.stmt, lowered: Sequence[ir.Stmt]) -> list[ast.stmt] | None:
@@ -101,7 +126,7 @@ def index_loop(scope: LocalScope, node: ast.For, loop: ir.For) -> ast.stmt | Non
         case _:
             return None
     written = _written_names(scope, *loop.body)
-    location = _stable_location(scope, path) if item.id in written else None
+    location = stable_location(scope, path) if item.id in written else None
     if location is None or not isinstance(_present(location.value.type), kind):
         return None
     inputs = read_names(scope.compiler.functions, location.value)
@@ -119,7 +144,7 @@ def _written_names(scope: LocalScope, *body: ir.Stmt) -> frozenset[str]:
     return scope.compiler.written_fields(*body) | own | {getattr(each, "name", "") for each in ir.walk(*loops)}
 
 
-def _stable_location(scope: LocalScope, path: ast.expr) -> Location | None:
+def stable_location(scope: LocalScope, path: ast.expr) -> Location | None:
     """Resolve a path to a collection or record, unless a change at the path could change its indices."""
     root = _root(path)
     if root is None or root.id not in scope.locals:
@@ -203,15 +228,19 @@ def _changed_variable(node: ast.AST) -> ast.Name | None:
 
 
 @lru_cache(maxsize=256)
-def _changes_variables(function: ast.FunctionDef) -> bool:
-    """Return whether a function may change a collection through a variable. Only then are links worth finding."""
+def _may_change(function: ast.FunctionDef, name: str) -> bool:
+    """Return whether a function passes a variable to a helper, or changes a collection through any variable."""
     for node in ast.walk(function):
         match node:
-            case ast.Subscript(ctx=ast.Store() | ast.Del()) | ast.Attribute(ctx=ast.Load()) if (
+            case ast.Subscript(ctx=ast.Store() | ast.Del()) | ast.Attribute() if (
                 isinstance(node, ast.Subscript) or node.attr in MUTATORS
             ):
                 if (root := _root(node)) is None or root.id != "self":
                     return True
             case ast.AugAssign(target=ast.Name()):
                 return True
+            case ast.Expr(value=ast.Call() as call) | ast.Assign(value=ast.Call() as call):
+                arguments = (*call.args, *(each.value for each in call.keywords))
+                if any(getattr(_root(each), "id", "") == name for each in arguments):
+                    return True
     return False

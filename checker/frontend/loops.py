@@ -22,7 +22,7 @@ from .accumulate import (
     target_key,
     value_children,
 )
-from .updates import rewrite_updates
+from .updates import drop_mirrors, rewrite_updates
 
 
 def pattern_names(pattern: ir.Pattern) -> Iterator[str]:
@@ -58,6 +58,7 @@ def find_order_hazards(
 
     `known` holds the locals defined before the loop, and `selves` the aliases of `self`.
     """
+    loop = drop_mirrors(program, loop)
     nodes = _nodes(program, loop.body)
     unique = frozenset(_unique_locals(loop)) - assigned_locals(nodes)
     helpers = [

@@ -7,14 +7,17 @@ that may be None or missing is read as `cell if present else start`, which is al
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from itertools import pairwise
 from typing import NamedTuple
 
 from ...models.language import Map
 from .. import ir
+from ..ir.callgraph import walk_reachable
 from . import build
 
 HasEffects = Callable[[ir.Expr], bool]
 
+_BLOCKS = ("body", "then", "other")
 _FIRST_OPERAND = "the first operand"
 """The start of an accumulation that has no neutral value."""
 
@@ -49,6 +52,49 @@ def rewrite_updates(body: Sequence[ir.Stmt], has_effects: HasEffects) -> tuple[i
         else:
             found.insert(0, start.rebuild(read))
     return tuple(found)
+
+
+def drop_mirrors(program: ir.Program, loop: ir.For) -> ir.For:
+    """Remove the assignments to a variable that only follows a collection, as a linked one does (see `links`).
+
+    It is assigned the same cell after each change of the collection, so its final value is that of the cell.
+    """
+    blocks = (getattr(node, name, ()) for node in ir.walk(loop) if isinstance(node, ir.Stmt) for name in _BLOCKS)
+    mirrors: dict[tuple[str, str, object], list[ir.Assign]] = {}
+    for change, mirror in (pair for block in blocks for pair in pairwise(block)):
+        match change, mirror:
+            case ir.Assign(targets=[owner]), ir.Assign(targets=[ir.ToLocal(name=name)], values=[cell]) if (
+                name != owner.name and _is_cell_of(cell, owner)
+            ):
+                mirrors.setdefault((name, owner.name, shape(cell)), []).append(mirror)
+    nodes = list(walk_reachable(program, loop)) if mirrors else []
+    written = [node.name for node in nodes if isinstance(node, ir.ToLocal | ir.ToField | ir.Pattern)]
+    read = {node.name for node in nodes if isinstance(node, ir.Local)}
+    removed: list[ir.Stmt] = []
+    for (name, owner_name, _), found in mirrors.items():
+        inputs = [
+            node for node in walk_reachable(program, *found[0].values) if isinstance(node, ir.Local | ir.ReadField)
+        ]
+        is_fixed = [node.name for node in inputs if node.name in written] == [owner_name]
+        if is_fixed and name not in read and written.count(name) == written.count(owner_name) == len(found):
+            removed += found
+    return loop.replaced(body=_without(loop.body, removed)) if removed else loop
+
+
+def _is_cell_of(cell: ir.Expr, owner: ir.Target) -> bool:
+    while isinstance(cell := strip(cell), ir.MapItem):
+        cell = cell.value
+    if isinstance(owner, ir.ToLocal):
+        return isinstance(cell, ir.Local) and cell.name == owner.name
+    return isinstance(cell, ir.ReadField) and isinstance(cell.owner, ir.Self) and cell.name == owner.name
+
+
+def _without(body: Sequence[ir.Stmt], removed: Sequence[ir.Stmt]) -> tuple[ir.Stmt, ...]:
+    return tuple(
+        stmt.replaced(**{name: _without(getattr(stmt, name), removed) for name in _BLOCKS if hasattr(stmt, name)})
+        for stmt in body
+        if not any(stmt is each for each in removed)
+    )
 
 
 def _rewrite(stmt: ir.Stmt, has_effects: HasEffects) -> ir.Stmt:
