@@ -1,0 +1,142 @@
+"""Inline a helper that changes its caller's collection in place, because a function of the IR receives only values."""
+
+from __future__ import annotations
+
+import ast
+import copy
+from collections.abc import Sequence
+from types import FunctionType
+
+from .. import ir
+from . import build
+from .evaluation import read_names
+from .links import is_linked, is_read_later, stable_location
+from .origins import Change
+from .scope import LocalScope
+from .source import SourceIndex
+from .static import bound_names, resolve_static
+from .symbols import find_method
+from .variables import Closure
+
+_BINDERS = (ast.FunctionDef, ast.Lambda, ast.Match, ast.Nonlocal, ast.Global)
+"""The constructs with names that `_rename` does not handle."""
+
+
+def inline_helper(scope: LocalScope, node: ast.stmt, lowered: Sequence[ir.Stmt]) -> list[ast.stmt] | None:
+    """Return the body of the helper in `f(items)` or `x = f(items)`, if it changes a collection that is still needed.
+
+    `lowered` is the translation of the statement as a call. Return None to keep that, for the alias analysis to check.
+    """
+    match node, lowered:
+        case ast.Expr(value=ast.Call() as call), [ir.Perform(call=translated)]:
+            result = ""
+        case ast.Assign([ast.Name(id=result)], ast.Call() as call), [ir.Assign(values=[ir.Call() as translated])]:
+            pass
+        case _:
+            return None
+    changed = _changed_parameters(scope, translated)
+    found = _find_definition(scope, call) if changed and not scope.has_effects(*translated.arguments) else None
+    if found is None:
+        return None
+    definition, names = found
+    keywords = {each.arg or "": each.value for each in call.keywords}
+    arguments = dict(zip(names, call.args, strict=False)) | keywords
+    if arguments.keys() != set(names) or any(isinstance(each, ast.Starred) for each in call.args):
+        return None
+    shared = {name: arguments.get(name) or build.name(name, call) for name in changed}
+    own = {
+        each.id for each in ast.walk(definition) if isinstance(each, ast.Name) and not isinstance(each.ctx, ast.Load)
+    }
+    if not own.isdisjoint(changed) or not _can_share(scope, node, list(shared.values()), translated):
+        return None
+    renamed = {name: f"{name}__{call.lineno}_{call.col_offset}" for name in (own | set(names)) - changed}
+    body = _without_returns(_rename(definition, renamed, shared), result, call)
+    if body is None:
+        return None
+    inlined = [
+        build.at(build.Evaluate(value), value) if name in changed else build.assign(renamed[name], value, value)
+        for name, value in arguments.items()
+    ] + body
+    trial = scope.trial()
+    trial.block(inlined)
+    return None if trial.failures else inlined
+
+
+def _changed_parameters(scope: LocalScope, call: ir.Call) -> set[str]:
+    """Return the parameters that a callee changes in place. Those of a nested function include its outer variables."""
+    callee = scope.compiler.functions[call.functions[0]]
+    parameters = {each.name.partition("$")[0] for each in callee.parameters if ir.parts(each.type)}
+    changes = (each for each in ir.walk(*callee.body) if isinstance(each, ir.Assign)) if parameters else ()
+    targets = (each.targets[-1] for each in changes if isinstance(scope.compiler.origins.meaning(each), Change))
+    return parameters & {each.name for each in targets if isinstance(each, ir.ToLocal)}
+
+
+def _find_definition(scope: LocalScope, call: ast.Call) -> tuple[ast.FunctionDef, list[str]] | None:
+    """Return a callee's source and its parameters without `self`, if its other names mean the same in the caller."""
+    function: object = None
+    receiver: list[str] = []
+    match call.func:
+        case ast.Name(id=name) if isinstance(closure := scope.locals.get(name), Closure):
+            function = closure
+        case ast.Attribute(ast.Name(id=name), method) if name == scope.self_name:
+            (cls, *others), receiver = ir.owner_classes(scope.unit.owner), [name]
+            function = None if others else next(iter(find_method(cls, method) or ()), None)
+        case _:
+            function = resolve_static(scope, call.func)
+    if isinstance(function, Closure):
+        definition = function.definition
+    elif isinstance(function, FunctionType) and function.__globals__ is scope.unit.function.__globals__:
+        definition = SourceIndex().function(function)
+        used = {each.id for part in definition.body for each in ast.walk(part) if isinstance(each, ast.Name)}
+        hidden = {*scope.locals, *bound_names(scope.unit.definition), *scope.unit.function.__code__.co_freevars}
+        if function.__closure__ or hidden & (used - bound_names(definition)):
+            return None
+    else:
+        return None
+    given = definition.args
+    names = [each.arg for each in (*given.posonlyargs, *given.args, *given.kwonlyargs)]
+    is_simple = not any(isinstance(each, _BINDERS) for part in definition.body for each in ast.walk(part))
+    is_plain = not definition.decorator_list and names[: len(receiver)] == receiver
+    return (definition, names[len(receiver) :]) if is_simple and is_plain else None
+
+
+def _can_share(scope: LocalScope, node: ast.stmt, paths: Sequence[ast.expr], call: ir.Call) -> bool:
+    """Return whether each argument keeps naming one object during the call, and some other code can see the change."""
+    if all(isinstance(each, ast.Name) and each.id in scope.locals for each in paths):
+        outer = {each.arg for each in ast.walk(scope.unit.definition.args) if isinstance(each, ast.arg)}
+        names = map(ast.unparse, paths)
+        return any(each in outer or is_read_later(scope, each, node) or is_linked(scope, each) for each in names)
+    location = stable_location(scope, paths[0]) if len(paths) == 1 else None
+    inputs = read_names(scope.compiler.functions, location.value) if location else set()
+    return location is not None and inputs.isdisjoint(scope.compiler.written_fields(call))
+
+
+def _rename(definition: ast.FunctionDef, renamed: dict[str, str], shared: dict[str, ast.expr]) -> list[ast.stmt]:
+    """Copy a body with new names for its own variables, and with the caller's paths for the shared ones."""
+    replacements: dict[int, ast.expr] = {}
+    for node in (each for each in ast.walk(definition) if isinstance(each, ast.Name)):
+        if node.id in renamed:
+            replacements[id(node)] = build.at(ast.Name(renamed[node.id], node.ctx), node)
+        elif node.id in shared:
+            replacements[id(node)] = path = copy.deepcopy(shared[node.id])
+            for part in ast.walk(path):
+                ast.copy_location(part, node)
+    return copy.deepcopy(definition.body, replacements)
+
+
+def _without_returns(body: list[ast.stmt], result: str, call: ast.Call) -> list[ast.stmt] | None:
+    """Rewrite a body so that it assigns its result and ends. Return None if it returns from a loop."""
+    for position, stmt in enumerate(body):
+        if not any(isinstance(each, ast.Return) for each in ast.walk(stmt)):
+            continue
+        if isinstance(stmt, ast.Return):
+            value = stmt.value or build.at(ast.Constant(None), stmt)
+            return [*body[:position], build.assign(result or build.temporary(stmt), value, stmt)]
+        if not isinstance(stmt, ast.If):
+            return None
+        rest = body[position + 1 :]
+        then, other = (_without_returns([*each, *rest], result, call) for each in (stmt.body, stmt.orelse))
+        if then is None or other is None:
+            return None
+        return [*body[:position], build.at(ast.If(stmt.test, then, other), stmt)]
+    return [*body, build.assign(result, ast.Constant(None), call)] if result else body
