@@ -35,7 +35,7 @@ def content_type(type_: ir.Type) -> ir.Type:
 
 def _contents(cls: type[Enum]) -> dict[Enum, Any]:
     """Return the integer or string that each member is, which need not be its `value`."""
-    plain = int.__int__ if issubclass(cls, int) else str.__str__
+    plain: Any = int.__int__ if issubclass(cls, int) else str.__str__
     return {each: plain(each) for each in enum_members(cls)}
 
 
@@ -90,4 +90,5 @@ def may_be_equal(one: ir.Type, other: ir.Type) -> bool:
 
 
 def _subclasses(cls: type) -> list[type]:
-    return [cls, *(each for direct in cls.__subclasses__() for each in _subclasses(direct))]
+    direct: list[type] = cls.__subclasses__()
+    return [cls, *(each for child in direct for each in _subclasses(child))]

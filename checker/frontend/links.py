@@ -185,8 +185,9 @@ def _declared_kind(scope: LocalScope, path: ast.expr) -> str:
     field = scope.lower(scope.inner(), location.root, None)
     if not isinstance(field, ir.ReadField):
         return ""
-    symbols = scope.compiler.symbols
-    value = ob.declared(symbols.fields[symbols.class_of(field.owner.type)[0]][field.name].hint, False)
+    symbols, owner = scope.compiler.symbols, field.owner.type
+    assert isinstance(owner, ir.ProcessT | ir.ProtocolT)
+    value = ob.declared(symbols.fields[symbols.class_of(owner)[0]][field.name].hint, False)
     for step in location.path:
         value = ob.part(value, step)
     return min(value.kinds) if len(value.kinds) == 1 else ""

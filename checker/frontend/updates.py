@@ -128,7 +128,7 @@ def _merge_branches(stmt: ir.If, has_effects: HasEffects) -> ir.Stmt | None:
     *others, last = stmt.test.items if isinstance(stmt.test, ir.Logic) and is_conjunction else (stmt.test,)
     best = _match_extreme(last, first)
     if best is None or not others:
-        return best and first.rebuild(best)
+        return None if best is None else first.rebuild(best)
     return stmt.replaced(test=stmt.test.replaced(items=tuple(others)), then=(first.rebuild(best),))
 
 
