@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 from ....models.language import Protocol
 from ....models.language.recovery import RecoveryGoal
 from ....models.semantics import State, System
-from ....models.semantics.lineage import is_bundled_class
+from ....models.semantics.lineage import has_only_bundled_code
 from ....models.semantics.recovery import RecoveryChecker, RecoveryScope
 from ....traces.recovery import recovery_checker
 from ...core import (
@@ -167,7 +167,7 @@ class StuckSearch:
         name = self._goal.name
         if sample.is_short or (self._is_spent and self._given.work < EXHAUSTIVE_WORK):
             yield _SHORT_WARNING
-        elif self._is_spent and not _is_bundled_goal(type(self._given.system.protocol), name):
+        elif self._is_spent and not _is_as_bundled(self._given.system.protocol):
             yield (
                 f"{name} was checked in only the first {self._given.applied:,} states within the initial bounds; "
                 "to check all, add --exactly --symmetry --recovery, give a longer --time, or lower the bounds"
@@ -179,9 +179,9 @@ class StuckSearch:
             )
 
 
-def _is_bundled_goal(model: type[Protocol], name: str) -> bool:
-    """Return whether the goal comes from a bundled protocol, whose bounds a user did not choose and need not lower."""
-    return any(is_bundled_class(base) and name in vars(base) for base in model.__mro__)
+def _is_as_bundled(protocol: Protocol) -> bool:
+    """Return whether neither the code nor the bounds are the user's, who could then do nothing about a warning."""
+    return has_only_bundled_code(type(protocol)) and protocol.parameters == type(protocol)().parameters
 
 
 def describe_stuck(result: Result) -> Result:
