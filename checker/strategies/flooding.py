@@ -67,7 +67,9 @@ def limit_network(compiled: CompiledProblem, drops: bool) -> tuple[CompiledProbl
         return max(Counter(keys).values(), default=0)
 
     def limited(limit: int) -> System:
-        bounded = Bag(network.duplicates, network.loses, limit) if counts_copies else replace(network, capacity=limit)
+        bounded = replace(network, capacity=limit)
+        if counts_copies and isinstance(network, Bag):
+            bounded = replace(network, copies=limit)
         model = type(system.protocol).with_network(bounded)
         return System(as_instance_of(model, system.protocol), system.without, system.first)
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Collection, Hashable, Iterable, Iterator
 from functools import cache
+from itertools import chain
 from typing import Any
 
 from ...models.language import Bag, Fifo
@@ -72,7 +73,7 @@ class Outlines:
 
 
 def _fields(shape: Shape) -> Iterator[d.NamedDomain]:
-    return (field for owner in (shape, *shape.shapes.values()) for field in owner.fields)
+    return chain(shape.fields, *(each.fields for each in shape.shapes.values()))
 
 
 def _domains(shape: Shape) -> list[d.Domain]:
