@@ -80,6 +80,10 @@ class BeyondBounds:
             and (isinstance(end, Cut) or (isinstance(end, Outcome) and end.state != state))
         ]
 
+    def changes(self, node: int, step: Step, target: int) -> bool:
+        """Return whether a step within the bounds is disabled at the higher ones, or has another result."""
+        return self.successors(self.state(node)).get(step) != self.state(target)
+
     def follow(self, goal: Atom, allowed: int, pending: Iterable[int], unblocks: bool) -> Continuation | None:
         """Continue the behaviours that leave the bounds from the `pending` nodes while in the `allowed` set.
 

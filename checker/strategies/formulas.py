@@ -78,8 +78,8 @@ class FormulaJudge:
         bounds = self._bounds_among(self._limiting)
         steps = self._blocked(bounds, lasso)
         if not any(map(self._was_fair, steps)):
-            names, steps = (bounds, steps) if steps else (self._limiting, self._blocked(self._limiting, lasso))
-            return Judgement(lasso, warning=f"is violated {self._describe(names, steps)}" if steps else "")
+            warning = f"is violated {self._describe(bounds, steps)}" if steps else self._caveat(lasso)
+            return Judgement(lasso, warning=warning)
         beyond, edges = self._view(bounds), {}
         for node in self._cycles.fair_nodes():
             edges[node] = [
@@ -92,6 +92,16 @@ class FormulaJudge:
         if self._loops_beyond(goal, pattern, bounds):
             return Judgement(lasso, warning=f"is violated {stall}")
         return Judgement(undecided=f"it is violated only {stall}", is_suspect=True)
+
+    def _caveat(self, lasso: LassoPath) -> str:
+        """Return a warning if higher values of any parameters would enable a fair step, or change one that is taken."""
+        if not (names := self._limiting):
+            return ""
+        if blocked := self._blocked(names, lasso):
+            return f"is violated {self._describe(names, blocked)}"
+        taken = zip(lasso.nodes, (self._graph.steps[label] for label in lasso.labels), lasso.nodes[1:], strict=False)
+        changed = [step for node, step, target in taken if self._view(names).changes(node, step, target)]
+        return f"is violated {self._describe(names, changed, 'affects the step')}" if changed else ""
 
     def _loops_beyond(self, goal: Atom, pattern: Pattern, unblocked: Collection[str]) -> bool | None:
         """Return whether a violating loop appears when the behaviours continue past the bounds, or None if unknown."""
@@ -152,9 +162,9 @@ class FormulaJudge:
     def _conditions(self) -> set[object]:
         return {each for step in self._graph.steps.values() for each in self._graph.specification.conditions(step)}
 
-    def _describe(self, names: frozenset[str], steps: Collection[Step]) -> str:
+    def _describe(self, names: frozenset[str], steps: Collection[Step], effect: str = "disables the fair step") -> str:
         methods, given = {step.name for step in steps}, self._graph.system.protocol.parameters
         functions = [name for name in self._program.steps if name.rpartition(".")[2] in methods]
         used = names & self._bounds.uses.limiting_steps(functions) or names
         values = " or ".join(f"{name}={given[name]}" for name in sorted(used))
-        return f"where {values} disables the fair step {' and '.join(sorted({step.title for step in steps}))}"
+        return f"where {values} {effect} {' and '.join(sorted({step.title for step in steps}))}"

@@ -237,6 +237,20 @@ class AuctionPerPrice(Auction):
     fairness: Fairness = (WeakFairness("bid", per="price"), WeakFairness("win"))
 
 
+class ResigningAuction(Auction):
+    """The bound acts in an earlier step, so no step is disabled in the last state."""
+
+    has_resigned: bool = shared(False)
+
+    def lose_lead(self) -> None:
+        super().lose_lead()
+        self.has_resigned = self.price == self.most
+
+    def bid(self, price: Count) -> None:
+        require(not self.has_resigned)
+        super().bid(price)
+
+
 class EndlessAuction(Auction):
     """Violated at any bounds."""
 

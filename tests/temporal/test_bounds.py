@@ -55,7 +55,9 @@ def test_a_stall_at_a_bound_is_no_violation(protocol):
     assert (result.verdict, "most=" in result.temporal.undecided["wins"]) == (Verdict.INCONCLUSIVE, True)
 
 
-@pytest.mark.parametrize("protocol", [bounded.EndlessAuction(), bounded.AuctionPerPrice()], ids=name)
+@pytest.mark.parametrize(
+    "protocol", [bounded.EndlessAuction(), bounded.AuctionPerPrice(), bounded.ResigningAuction()], ids=name
+)
 def test_a_lasso_that_stalls_at_a_bound_names_it(protocol):
     result = explore(protocol)
     assert (result.verdict, any("most=2" in warning for warning in result.warnings)) == (Verdict.VIOLATED, True)
