@@ -10,9 +10,9 @@ import copy
 from collections.abc import Iterator, Sequence
 
 from ...models.language import require
-from .. import ir
 from . import build
 from .evaluation import read_names
+from .links import resolve_links
 from .mutation import is_mutator
 from .scope import LocalScope
 from .static import MISSING, resolve_static, unsupported_error
@@ -180,19 +180,22 @@ class Hoister:
         self.prelude.append(build.at(ast.If(missing, [build.assign(item, default, node)], []), node))
         return item
 
-    def _translate(self, *nodes: ast.expr) -> list[ir.Expr]:
-        """Translate operands as they are after the prelude, or none if that has an error, which is reported later."""
+    def _scope_after_prelude(self) -> LocalScope | None:
+        """Return a scope for trial translations, or None if the prelude has an error, which is reported later."""
         trial = self._scope.trial()
         trial.block(self.prelude)
-        return [] if trial.failures else [trial.expr(each) for each in nodes]
+        return None if trial.failures else trial
 
     def _has_effects(self, *operands: ast.expr) -> bool:
-        return self._scope.has_effects(*self._translate(*operands))
+        trial = self._scope_after_prelude()
+        return trial is not None and trial.has_effects(*map(trial.expr, operands))
 
     def _depends_on(self, key: ast.expr, owner: ast.expr) -> bool:
         """Return whether a key and a collection read a common variable or field, also through helpers."""
-        reads = [read_names(self._scope.compiler.functions, each) for each in self._translate(key, owner)]
-        return bool(reads and reads[0] & reads[1])
+        if (trial := self._scope_after_prelude()) is None:
+            return False
+        changed = read_names(trial.compiler.functions, *map(trial.expr, (owner, resolve_links(trial, owner))))
+        return not changed.isdisjoint(read_names(trial.compiler.functions, trial.expr(key)))
 
     def _expression(self, node: ast.expr) -> ast.expr:
         if not self._needs(node):

@@ -156,7 +156,8 @@ def stable_location(scope: LocalScope, path: ast.expr) -> Location | None:
     except ModelError:  # a property, a slice or a field of another process
         return None
     functions = scope.compiler.functions
-    changed = read_names(functions, scope.inner().expr(location.root))
+    changed = read_names(functions, scope.inner().expr(resolve_links(scope, location.root)))
+    changed |= read_names(functions, scope.inner().expr(location.root))
     return None if changed & read_names(functions, *location.indices) or scope.has_effects(location.value) else location
 
 
@@ -178,10 +179,7 @@ def _method_of_operator(scope: LocalScope, node: ast.AugAssign, path: ast.expr) 
 
 def _declared_kind(scope: LocalScope, path: ast.expr) -> str:
     """Return the kind of object at a path into a field, or an empty string if the path starts elsewhere."""
-    links = dict(_links(scope, path))
-    while (root := _root(path)) and root.id in links:
-        path = copy.deepcopy(path, {id(root): links.pop(root.id)})
-    location = locate(scope.inner(), path)
+    location = locate(scope.inner(), resolve_links(scope, path))
     field = scope.lower(scope.inner(), location.root, None)
     if not isinstance(field, ir.ReadField):
         return ""
@@ -191,6 +189,14 @@ def _declared_kind(scope: LocalScope, path: ast.expr) -> str:
     for step in location.path:
         value = ob.part(value, step)
     return min(value.kinds) if len(value.kinds) == 1 else ""
+
+
+def resolve_links(scope: LocalScope, path: ast.expr) -> ast.expr:
+    """Return the path to the same object from the variable or field that a change of it is redirected to."""
+    links = dict(_links(scope, path))
+    while (root := _root(path)) and root.id in links:
+        path = copy.deepcopy(path, {id(root): links.pop(root.id)})
+    return path
 
 
 def _links(scope: LocalScope, source: ast.AST) -> Iterator[tuple[str, ast.expr]]:
