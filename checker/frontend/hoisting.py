@@ -12,7 +12,7 @@ from collections.abc import Iterator, Sequence
 from ...models.language import require
 from . import build
 from .evaluation import read_names
-from .links import resolve_links
+from .links import follow_links
 from .mutation import is_mutator
 from .scope import LocalScope
 from .static import MISSING, resolve_static, unsupported_error
@@ -194,7 +194,7 @@ class Hoister:
         """Return whether a key and a collection read a common variable or field, also through helpers."""
         if (trial := self._scope_after_prelude()) is None:
             return False
-        changed = read_names(trial.compiler.functions, *map(trial.expr, (owner, resolve_links(trial, owner))))
+        changed = read_names(trial.compiler.functions, *map(trial.expr, follow_links(trial, owner)))
         return not changed.isdisjoint(read_names(trial.compiler.functions, trial.expr(key)))
 
     def _expression(self, node: ast.expr) -> ast.expr:

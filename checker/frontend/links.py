@@ -156,8 +156,7 @@ def stable_location(scope: LocalScope, path: ast.expr) -> Location | None:
     except ModelError:  # a property, a slice or a field of another process
         return None
     functions = scope.compiler.functions
-    changed = read_names(functions, scope.inner().expr(resolve_links(scope, location.root)))
-    changed |= read_names(functions, scope.inner().expr(location.root))
+    changed = read_names(functions, *map(scope.inner().expr, follow_links(scope, location.root)))
     return None if changed & read_names(functions, *location.indices) or scope.has_effects(location.value) else location
 
 
@@ -179,7 +178,7 @@ def _method_of_operator(scope: LocalScope, node: ast.AugAssign, path: ast.expr) 
 
 def _declared_kind(scope: LocalScope, path: ast.expr) -> str:
     """Return the kind of object at a path into a field, or an empty string if the path starts elsewhere."""
-    location = locate(scope.inner(), resolve_links(scope, path))
+    location = locate(scope.inner(), follow_links(scope, path)[-1])
     field = scope.lower(scope.inner(), location.root, None)
     if not isinstance(field, ir.ReadField):
         return ""
@@ -191,12 +190,12 @@ def _declared_kind(scope: LocalScope, path: ast.expr) -> str:
     return min(value.kinds) if len(value.kinds) == 1 else ""
 
 
-def resolve_links(scope: LocalScope, path: ast.expr) -> ast.expr:
-    """Return the path to the same object from the variable or field that a change of it is redirected to."""
-    links = dict(_links(scope, path))
-    while (root := _root(path)) and root.id in links:
-        path = copy.deepcopy(path, {id(root): links.pop(root.id)})
-    return path
+def follow_links(scope: LocalScope, path: ast.expr) -> list[ast.expr]:
+    """Return a path, followed by each path to the same object that a change of it is redirected to."""
+    links, paths = dict(_links(scope, path)), [path]
+    while (root := _root(paths[-1])) and root.id in links:
+        paths.append(copy.deepcopy(paths[-1], {id(root): links.pop(root.id)}))
+    return paths
 
 
 def _links(scope: LocalScope, source: ast.AST) -> Iterator[tuple[str, ast.expr]]:
