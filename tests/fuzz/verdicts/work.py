@@ -54,8 +54,8 @@ def _run_counted(run_job, query, job, deadline):
     return replace(run_job(query, replace(job, count=count), deadline), job=job)
 
 
-def _prefer_reference(run, engine, *arguments):
-    return run("reference" if engine == "auto" else engine, *arguments)
+def _prefer_reference(run, engine, *arguments, **options):
+    return run("reference" if engine == "auto" else engine, *arguments, **options)
 
 
 def _remember_hints(get_type_hints):
