@@ -24,8 +24,9 @@ def key_ranges(program: ir.Program) -> list[t.Int]:
     exempt = frozenset() if _collects_keys(program) else proof_ghosts(program.cls)
     shared = (field for field in program.shared if field.name not in exempt)
     arguments = (each for name in program.steps for each in program.functions[name].parameters)
-    declared = (*shared, *(field for process in program.processes for field in process.fields), *arguments)
-    return [each for part in _nested(each.type for each in declared) for each in _ranges_of_keys(part)]
+    fields = (*shared, *(field for process in program.processes for field in process.fields))
+    types = (*(each.type for each in fields), *(each.type for each in arguments))
+    return [each for part in _nested(types) for each in _ranges_of_keys(part)]
 
 
 def _collects_keys(program: ir.Program) -> bool:
