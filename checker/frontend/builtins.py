@@ -277,8 +277,8 @@ def _counts(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> ir.Expr:
         raise unsupported_error(scope, node, "this use of a Counter")
     check_arguments(scope, node, 1, 1)
     (given,), place = node.args, scope.place(node)
-    if not isinstance(given, ast.GeneratorExp) and isinstance(scope.non_optional(given).type, ir.MapT):
-        raise unsupported_error(scope, node, "a Counter of a dict")
+    if not isinstance(given, ast.GeneratorExp) and isinstance(scope.expr(given).type, ir.MapT | ir.OptionalT):
+        raise unsupported_error(scope, node, "a Counter of a dict or an optional")
     source, item = lower_iterable(scope, given)
     keys, (key,) = build.each_item(place, ir.ToSet(build.fresh(place), ir.SetT(item), source), "counted$")
     clause, (other,) = build.each_item(place, source, "candidate$")

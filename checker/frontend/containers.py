@@ -23,16 +23,21 @@ _SAME_METHODS = {
 }
 
 
+def container_class(scope: LocalScope, call: ast.Call) -> type | None:
+    """Return `Counter` or `deque` if a call creates one."""
+    found = resolve_static(scope, call.func)
+    return Counter if found is Counter else deque if found is deque else None
+
+
 def container_edits(scope: LocalScope, call: ast.Call, parents: Parents) -> Edits:
     """Return the edits for a call if it creates a `Counter` or a `deque`.
 
     Raises:
         ModelError: `outside-subset`, for a use in which a dict or list would behave differently.
     """
-    kind = resolve_static(scope, call.func)
-    if kind is not Counter and kind is not deque:
+    cls = container_class(scope, call)
+    if cls is None:
         return {}
-    cls: type = Counter if kind is Counter else deque
     if len(call.args) > 1 or call.keywords:
         raise unsupported_error(scope, call, f"this use of a {cls.__name__}")
     empty = ast.Dict([], []) if cls is Counter else ast.List([], ast.Load())
@@ -61,7 +66,7 @@ def _uses(scope: LocalScope, name: str, cls: type, parents: Parents) -> list[ast
         if isinstance(node, ast.Name) and node.id == name:
             is_target = isinstance(parent, ast.Assign | ast.AnnAssign) and isinstance(node.ctx, ast.Store)
             value = getattr(parent, "value", None) if is_target else None
-            found += [] if isinstance(value, ast.Call) and resolve_static(scope, value.func) is cls else [node]
+            found += [] if isinstance(value, ast.Call) and container_class(scope, value) is cls else [node]
         elif name in (getattr(node, "name", None), getattr(node, "arg", None)) and not isinstance(node, ast.keyword):
             raise unsupported_error(scope, build.name(name, node), f"this use of a {cls.__name__}")
     return found

@@ -10,7 +10,7 @@ from typing import Any
 
 from ...models.language import only
 from . import build
-from .containers import Edits, Parents, container_edits
+from .containers import Edits, Parents, container_class, container_edits
 from .generators import rename_variables
 from .scope import LocalScope
 from .static import resolve_static
@@ -21,12 +21,20 @@ _CONSUMERS = (all, any, sum, min, max, sorted, next, set, frozenset, list, tuple
 def desugar(scope: LocalScope) -> ast.FunctionDef:
     """Return the definition of the function that `scope` belongs to, without these idioms."""
     definition = scope.unit.definition
+    if not any(_may_be_idiom(scope, each) for each in ast.walk(definition)):
+        return definition
     if edits := _container_edits(scope, definition):
         definition = _apply(definition, edits)
     for find_edits in (_generator_edits, _assignment_edits):
         while edits := find_edits(scope, definition):  # each round removes a variable or a :=
             definition = _apply(definition, edits)
     return definition
+
+
+def _may_be_idiom(scope: LocalScope, node: ast.AST) -> bool:
+    if isinstance(node, ast.Call):
+        return container_class(scope, node) is not None
+    return isinstance(node.value, ast.GeneratorExp) if isinstance(node, ast.Assign) else isinstance(node, ast.NamedExpr)
 
 
 def _apply(node: Any, edits: Edits) -> Any:

@@ -73,8 +73,10 @@ class _NormalForm:
                 return node.op, *self._runs(_operands(node))
             case ir.Order() if node.op in _MIRRORED:
                 return self.of(node.replaced(op=_MIRRORED[node.op], left=node.right, right=node.left))
-            case ir.Equal() | ir.Arithmetic() | ir.SetOperation() if getattr(node, "op", None) in (None, *_COMMUTATIVE):
-                return type(node), getattr(node, "op", None), _multiset(map(self.of, (node.left, node.right)))
+            case ir.Equal(left=left, right=right):
+                return ir.Equal, _multiset(map(self.of, (left, right)))
+            case ir.Arithmetic() | ir.SetOperation() if node.op in _COMMUTATIVE:
+                return node.op, _multiset(map(self.of, _operands(node)))
             case ir.Absolute(value=ir.Arithmetic(op=ir.ArithmeticOp.SUBTRACT, left=left, right=right)):
                 return ir.Absolute, _multiset(map(self.of, (left, right)))
             case ir.MakeSet() | ir.ToSet() | ir.Sorted():
@@ -146,6 +148,10 @@ class _NormalForm:
         return None
 
 
-def _operands(node: ir.Logic) -> Iterator[ir.Expr]:
-    for each in node.items:
-        yield from _operands(each) if isinstance(each, ir.Logic) and each.op is node.op else (each,)
+def _operands(node: ir.Logic | ir.Arithmetic | ir.SetOperation) -> Iterator[ir.Expr]:
+    """Yield the operands of a chain of one associative operator."""
+    for each in node.items if isinstance(node, ir.Logic) else (node.left, node.right):
+        if isinstance(each, ir.Logic | ir.Arithmetic | ir.SetOperation) and each.op is node.op:
+            yield from _operands(each)
+        else:
+            yield each

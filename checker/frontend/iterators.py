@@ -10,6 +10,7 @@ from . import build
 from .arguments import check_arguments, split_key
 from .comprehensions import lower_generator, lower_iterable
 from .evaluation import deferred_parts, may_fail, with_callees
+from .origins import Operation
 from .scope import LocalScope
 from .static import resolve_static, unsupported_error
 
@@ -47,8 +48,9 @@ def lower_pairwise(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> i
     check_arguments(scope, node, 1, 1)
     (source, item), place = lower_iterable(scope, node.args[0]), scope.place(node)
     whole = ir.ToSeq(build.fresh(place), ir.SeqT(item), source)
-    rest = scope.mark(ir.Slice(build.fresh(place), whole.type, whole, build.integer(place, 1), None), "twice")
-    return ir.Zip(place, ir.SeqT(ir.TupleT((item, item))), (source, rest), False)
+    rest = ir.Slice(build.fresh(place), whole.type, whole, build.integer(place, 1), None)
+    pairs = ir.Zip(place, ir.SeqT(ir.TupleT((item, item))), (source, rest), False)
+    return scope.explain(pairs, Operation("pairwise", (source,)))
 
 
 def selecting(
@@ -63,6 +65,6 @@ def selecting(
         size = given and scope.expr(given)
         if not (isinstance(size, ir.Literal) and type(size.value) is int and 1 <= size.value <= _LARGEST_SELECTION):
             raise unsupported_error(scope, node, "a selection of this size")
-        return scope.mark(select(scope.place(node), source, size.value), "a generator")
+        return scope.explain(select(scope.place(node), source, size.value), Operation("selection", (source,)))
 
     return lower

@@ -150,7 +150,14 @@ def derived(name: str, operands: Operands) -> Value:
             return first
         case "deep copy":  # it preserves the sharing within the value
             _check_kinds(source, first, {*ob.ITERATORS, "keys", "values", "items"})
-            return _with_constant_mark(ob.renew(first), False)
+            # Two reads of a constant have different identities here, so only the copy of a single read is free.
+            is_one_constant = _CONSTANT in first.objects and len(first.select(*ob.MUTABLE)) == 1
+            return _with_constant_mark(ob.renew(first), False) if is_one_constant else ob.renew(first)
+        case "selection" | "pairwise":
+            items = ob.items_of(first, source.type)
+            made = ob.create("a generator", ob.frozen({ITEMS: ob.repeat(items, ob.identities(items))}))
+            # `combinations` and `permutations` copy their input at once.
+            return made._replace(objects=made.objects | ob.views(first)) if name == "pairwise" else made
         case "listed":
             return ob.create("plain", ob.items_of(first, source.type))
         case "size":

@@ -144,7 +144,7 @@ def lower_constant(scope: LocalScope, node: ast.expr, value: object) -> ir.Expr:
 
 def lower_global(scope: LocalScope, node: ast.expr, value: object, hint: ir.Type | None) -> ir.Expr:
     """Translate a constant of a module or class. The alias analysis rejects every change of a list, set or dict."""
-    if not _is_literal(value):
+    if not _is_literal(value, set()):
         return lower_constant(scope, node, value)
     display = scope.expr(build.at(_display(node, value), node), hint)
     constant = scope.explain(display, Operation("constant", (display,)))
@@ -168,12 +168,13 @@ def _display(node: ast.expr, value: Any) -> ast.expr:
     return ast.Set(items) if items else build.call("set", node)
 
 
-def _is_literal(value: Any, enclosing: tuple[int, ...] = ()) -> bool:
-    """Return whether a value is a list, set or dict that does not contain itself."""
-    if type(value) not in (list, set, dict) or id(value) in enclosing:
+def _is_literal(value: Any, seen: set[int]) -> bool:
+    """Return whether a value is a list, set or dict in which none of these occurs twice."""
+    if type(value) not in (list, set, dict) or id(value) in seen:
         return False
+    seen.add(id(value))
     items = value.values() if isinstance(value, dict) else value
-    return all(_is_literal(each, (*enclosing, id(value))) for each in items if isinstance(each, _MUTABLE))
+    return all(_is_literal(each, seen) for each in items if isinstance(each, _MUTABLE))
 
 
 def _suggest_instance(name: str, cls: type) -> str:
@@ -224,7 +225,7 @@ UNSUPPORTED: MappingProxyType[str, tuple[str, str]] = MappingProxyType(
         ),
         "* before this argument": (
             "the number of arguments must be the same in every state",
-            "use a tuple of fixed length, or list the arguments",
+            "use a tuple of fixed length, or list the arguments; a.union(*sets) and a.intersection(*sets) also work",
         ),
         "a selection of this size": (
             "the size must be a constant from 1 to 8",
@@ -234,7 +235,7 @@ UNSUPPORTED: MappingProxyType[str, tuple[str, str]] = MappingProxyType(
             "it is compiled as a dict, so it must stay in one local variable",
             "use only counts[key], in, len, iteration, keys, values, items, get and total; or use a dict",
         ),
-        "a Counter of a dict": ("", "write Counter(d.values()) to count the values, or dict(d) to copy counts"),
+        "a Counter of a dict or an optional": ("", "pass the items, as in Counter(d.values()) or Counter(items or [])"),
         "this use of a deque": (
             "it is compiled as a list, so it must stay in one local variable and have no maxlen",
             "use a list, with pop(0) for popleft()",
