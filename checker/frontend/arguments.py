@@ -57,7 +57,7 @@ def _apply_getter(scope: LocalScope, function: ast.expr, item: ast.expr) -> ast.
     kind: Any
     names: Any
     if isinstance(getter := resolve_static(scope, function), attrgetter | itemgetter):
-        kind, names = getter.__reduce__()[:2]
+        kind, names = type(getter), getter.__reduce__()[1]
     elif isinstance(function, ast.Call) and not function.keywords:
         kind = resolve_static(scope, function.func)
         try:

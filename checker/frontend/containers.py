@@ -17,7 +17,7 @@ Edits = dict[ast.AST, ast.AST | list[ast.stmt]]
 Parents = Mapping[ast.AST, ast.AST]
 
 _READERS = (len, bool, sorted, min, max, sum, any, all, set, frozenset, list, tuple, dict, enumerate, zip, only)
-_SAME_METHODS = {
+_SAME_METHODS: Mapping[type, tuple[str, ...]] = {
     Counter: ("keys", "values", "items", "get", "clear"),
     deque: ("append", "extend", "remove", "reverse", "clear", "count", "index"),
 }

@@ -80,7 +80,7 @@ class _NormalForm:
             case ir.Absolute(value=ir.Arithmetic(op=ir.ArithmeticOp.SUBTRACT, left=left, right=right)):
                 return ir.Absolute, _multiset(map(self.of, (left, right)))
             case ir.MakeSet() | ir.ToSet() | ir.Sorted():
-                return type(node), self._unordered(node if isinstance(node, ir.MakeSet) else node.value)
+                return type(node).__name__, self._unordered(node if isinstance(node, ir.MakeSet) else node.value)
             case ir.Contains():
                 return ir.Contains, self.of(node.item), self._unordered(node.collection)
             case ir.Quantified() | ir.Sum() | ir.SetOf() | ir.ExtremeOf(key=None):

@@ -191,7 +191,7 @@ def _with_constant_mark(value: Value, is_constant: bool) -> Value:
     """Add or remove the mark that forbids changing the mutable objects in a value."""
     objects = value.objects | {_CONSTANT} if is_constant and value.select(*ob.MUTABLE) else value.objects - {_CONSTANT}
     parts = {step: _with_constant_mark(each, is_constant) for step, each in value.parts.items()}
-    return value if (objects, parts) == value else Value(objects, parts)
+    return value if objects == value.objects and parts == value.parts else Value(objects, parts)
 
 
 def check_operands(node: ir.Node, operands: Operands, origin: str) -> None:
