@@ -18,6 +18,7 @@ from ...core import COMPLETED, Coverage, LimitExceeded, Parameters, Result, Stop
 from ...runtime.pool import WorkerPool
 from ..bounds import Bounds
 from ..exhaustive import FALLBACK_WARNING
+from ..flooding import FLOOD_WARNING
 from ..query import SearchQuery
 from ..unbounded_network import describe_fallback, has_messages
 from .coverage import CoverageTracker
@@ -352,5 +353,5 @@ def _merge_usage(result: Result, earlier: Result | None) -> Result:
         result,
         properties={**result.properties, **held},
         actions={name: times or earlier.actions.get(name, 0) for name, times in result.actions.items()},
-        warnings=tuple(text for text in result.warnings if text in earlier.warnings),
+        warnings=tuple(text for text in result.warnings if text in earlier.warnings or text.startswith(FLOOD_WARNING)),
     )
