@@ -16,15 +16,12 @@ from ..engines.reference.coverage import CoverageTarget, CoverageTargets
 from ..engines.reference.sampling import Survey
 from ..engines.symbolic.prove import Prover
 from ..engines.symbolic.unbounded_check import Sample
-from .proof_search import ViolationSearch
+from .proof_search import SEARCH_TRANSITIONS, ViolationSearch
 
 T = TypeVar("T")
 
-SEARCH_TRANSITIONS = 3000
-"""The least number of transitions to try at raised bounds."""
-
 TRANSITIONS_PER_OBLIGATION = 10
-"""Further transitions to try. The checks of a larger proof can afford more work."""
+"""The addition to `SEARCH_TRANSITIONS`. The checks of a larger proof can afford more work."""
 
 MAX_OPTIONAL = 8
 """The largest number of samples of each kind, besides those that cover a step or branch."""

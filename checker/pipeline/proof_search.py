@@ -42,6 +42,9 @@ WIDENINGS = (1, 2, 4, 8)
 SMALL_WIDENING = 2
 """A model is small, and needs no compiled search, if a survey is still exhaustive with the bounds this much higher."""
 
+SEARCH_TRANSITIONS = 3000
+"""The least number of transitions to try in the search above the bounds."""
+
 GROWTH = 2
 """The largest number of members that the search above a proof's bounds adds to a group of any size."""
 
@@ -92,8 +95,13 @@ class ViolationSearch:
     def thorough(self) -> Evidence:
         """The result of both stages."""
         found, is_small = self._surveys
-        if found or is_small:
+        if found:
             return found
+        if is_small:
+            groups = (ParameterRole.CLUSTER, ParameterRole.SYMBOLS)
+            sizes = [name for name in self.free if self._bounds.roles.get(name) in groups]
+            found = self.above(tuple(self.free), sizes, SEARCH_TRANSITIONS, is_small=True).found
+            return found if isinstance(found, Violation) else None  # see `_surveys` on overflows
         try:
             result = self._explore_automatically() if self._bounds.order else self._explore_once()
         except ModelFailed as failed:

@@ -189,6 +189,13 @@ def test_violation_above_the_bounds_overrules_the_solver(case, monkeypatch):
 
 
 @pytest.mark.exhaustive
+def test_search_after_a_failed_induction_also_raises_one_bound():
+    found = proof(Overtakes(), unbounded=["reads", "writes"])
+    assert found.failures
+    assert found.violation.takes == {"reads": 2}
+
+
+@pytest.mark.exhaustive
 def test_failing_step_above_the_bounds_overrules_the_solver(monkeypatch):
     drop_step(monkeypatch, "slip")
     with pytest.raises(ModelFailed):
