@@ -210,6 +210,7 @@ class Sample:
         world = replace(known, processes={**known.processes, ref: fields})
         (move,) = (move for move in TransitionRelation(setting, ()).all() if move.about == (ref,))
         transition = move.take(world, "step ")
+        source.known += [setting.symbolic_bound(name) == setting.parameters[name] for name in setting.symbolic]
 
         # Without a bound, `any` and `all` count the errors of items that CPython skips. That can only block a proof.
         has_quantifier = any(isinstance(node, ir.Quantified) for node in ir.walk(*self.program.functions.values()))
