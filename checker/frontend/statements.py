@@ -19,6 +19,7 @@ from .comprehensions import bind_pattern, lower_loop_source
 from .evaluation import may_fail, with_callees
 from .generators import inline_generator
 from .hoisting import Hoister, has_assignment, split_condition
+from .inlining import inline_helper
 from .links import find_links, index_loop, lasting_links, redirect_change
 from .loops import find_exits
 from .mutation import lower_delete, lower_item_assignment, lower_method
@@ -156,7 +157,7 @@ def _lower_simple(scope: LocalScope, node: ast.stmt, is_saved: bool) -> Block:
     elif not is_saved and scope.has_effects(*(each for each in ir.walk(*lowered) if isinstance(each, ir.Call))):
         scope.narrowed, scope.locals = before.narrowed, before.locals
         return _lower_hoisted(scope, node, True)
-    if redirected := redirect_change(before, node, lowered):
+    if redirected := redirect_change(before, node, lowered) or inline_helper(before, node, lowered):
         scope.narrowed, scope.locals = before.narrowed, before.locals
         return lower_block(scope, redirected)
     if scope.widened and isinstance(node, ast.Assign | ast.AnnAssign) and node.value:
