@@ -233,6 +233,7 @@ bool  1   (<opt[K]> in <mdict[K,T]>)
 bool  .5  (<phase> > <int>)
 bool  .5  (<ballot> <= (<int>, <phase>))
 bool  .5  (<word> in ("yes", "no"))
+bool  1   <@compare_contents>
 bool  .2  (<list[T]> == <seq[T]>)
 test  4   <T>
 test  3   <opt[T]>
@@ -363,6 +364,10 @@ stmt  2   <@perform>
 stmt  16  <@mutate>
 stmt  3   <@match>
 stmt  2   <@repeat>
+stmt  3   <@change_items>
+stmt  1   <@tally>
+stmt  1   <@running_extreme>
+stmt  1   <@search>
 stmt  1   <@unpack_star>
 stmt  1.5 <@nested_function>
 stmt  .7  <@guard>
@@ -371,7 +376,7 @@ stmt  .3  assert <test> or <test>
 stmt  .7  <@fail>
 stmt  1   <@count>
 stmt  .7  <@queue>
-stmt  .7  <@search>
+stmt  .7  <@witness>
 
 update[int]        3  += <int>
 update[int]        1  -= <int>

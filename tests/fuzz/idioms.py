@@ -31,7 +31,7 @@ class IdiomRules:
         inner.names[f"({name})"] = type_
         return f"({name} := {value}) {self.pick(('and', 'or'))} {self.generate(inner, BOOL)} {clause}"
 
-    def search(self, scope):
+    def witness(self, scope):
         """Use the item at which `any` or `all` stops."""
         self.need(scope.nesting < 2)
         type_, name = self.pick_type("E"), self.new_name("w")
