@@ -7,27 +7,35 @@ from importlib import import_module
 import click
 
 SUBCOMMANDS = {
-    "bmc": "Search for a violation of at most N steps with an SMT solver (bounded model checking).",
-    "check": "Check the properties of MODEL.",
-    "ci": "Replay the saved counterexamples, then run every configured check.",
-    "compare": "Compare a candidate change with its BASE protocol.",
-    "config": "Show the checks that quorate ci runs and the source of each setting.",
-    "cost": "Measure the cost of one decision in each MODEL: message delays, messages and disk writes.",
-    "explore": "Step through MODEL interactively in the browser.",
-    "export": "Write TRACE in another format.",
-    "follow": "Validate the LOGs of a real system against MODEL (trace validation).",
-    "graph": "Draw the state graph of MODEL.",
-    "init": "Create a configuration, an example candidate change, its test and a CI workflow.",
-    "ir": "Print MODEL as typed intermediate representation.",
-    "layout": "Show how the native engine encodes a state of MODEL.",
-    "list": "List the bundled models and their default parameters.",
-    "prove": "Prove invariants of MODEL by induction.",
-    "replay": "Replay each TRACE and report whether it still violates its property.",
-    "shrink": "Minimise the steps and parameters of a counterexample.",
-    "simulate": "Check the properties of MODEL along random walks.",
-    "traces": "Maintain folders of saved traces.",
+    "Check and prove": {
+        "check": "Check the properties of MODEL.",
+        "simulate": "Check the properties of MODEL along random walks.",
+        "bmc": "Search for a violation of at most N steps with an SMT solver (bounded model checking).",
+        "prove": "Prove invariants of MODEL by induction.",
+        "follow": "Validate the LOGs of a real system against MODEL (trace validation).",
+    },
+    "Work with counterexamples": {
+        "replay": "Replay each TRACE and report whether it still violates its property.",
+        "shrink": "Minimise the steps and parameters of a counterexample.",
+        "export": "Write TRACE in another format.",
+        "traces": "Maintain folders of saved traces.",
+    },
+    "Gate a change in CI": {
+        "init": "Create a configuration, an example candidate change, its test and a CI workflow.",
+        "ci": "Replay the saved counterexamples, then run every configured check.",
+        "config": "Show the checks that quorate ci runs and the source of each setting.",
+        "compare": "Compare a candidate change with its BASE protocol.",
+    },
+    "Inspect a model": {
+        "list": "List the bundled models and their default parameters.",
+        "explore": "Step through MODEL interactively in the browser.",
+        "graph": "Draw the state graph of MODEL.",
+        "cost": "Measure the cost of one decision in each MODEL: message delays, messages and disk writes.",
+        "ir": "Print MODEL as typed intermediate representation.",
+        "layout": "Show how the native engine encodes a state of MODEL.",
+    },
 }
-"""Summary of each subcommand, repeated here so that `--help` need not import their modules."""
+"""Summary of each subcommand by topic, repeated here so that `--help` need not import their modules."""
 
 
 class LazyGroup(click.Group):
@@ -38,6 +46,14 @@ class LazyGroup(click.Group):
     ) -> tuple[str | None, click.Command | None, list[str]]:
         name, listed, rest = super().resolve_command(ctx, args)
         return name, listed and import_module(f".{listed.name}", __name__).command, rest
+
+    def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
+        width = max(map(len, self.commands))
+        formatter.write("\nCommands:")
+        for topic, summaries in SUBCOMMANDS.items():
+            formatter.write(f"\n {topic}\n")
+            with formatter.indentation():
+                formatter.write_dl([(f"{name:{width}}", summary) for name, summary in summaries.items()])
 
 
 @click.group(cls=LazyGroup, context_settings={"help_option_names": ["-h", "--help"]})
@@ -59,5 +75,6 @@ def main() -> None:
     """
 
 
-for _name, _about in SUBCOMMANDS.items():
-    main.add_command(click.Command(_name, help=_about))
+for _summaries in SUBCOMMANDS.values():
+    for _name, _about in _summaries.items():
+        main.add_command(click.Command(_name, help=_about))
