@@ -9,7 +9,7 @@ from functools import partial
 from types import FunctionType
 from typing import Any
 
-from ..models.language import ModelError, design_rule, vacuous_unless
+from ..models.language import ModelError, design_rule, explanation, vacuous_unless
 from ..models.language.aliases import PROPERTY_ADAPTERS, is_bundled, mentions, methods_using, rewrite
 from ..models.language.errors import place_of
 from . import decisions, logs, reads
@@ -37,6 +37,7 @@ def _later_vote(p: KeepsVotes) -> bool:
 
 @design_rule
 @vacuous_unless(_later_vote)
+@explanation("{vote.value} has a vote in ballot {vote.ballot}, although {other} is or can be chosen in ballot {ballot}")
 def votes_safe(p: KeepsVotes) -> bool:
     """If a value has a vote, no other value is or can be chosen in a lower ballot.
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import typing
 from typing import Any
 
-from ..models.language import Has, Ref, design_rule, vacuous_unless
+from ..models.language import Has, Ref, design_rule, explanation, vacuous_unless
 from .elections import Votes
 from .logs import Commits, Leads, RemembersCommits
 
@@ -36,6 +36,10 @@ def _configuration_exists(p: Has[Appoints]) -> bool:
 
 
 @vacuous_unless(_configuration_exists)
+@explanation(
+    "{one} and {other} have the same entry at index {configuration.index}, but {other} lacks its configuration "
+    "{configuration}"
+)
 def configuration_matching(p: Has[Appoints]) -> bool:
     """Logs that share a configuration entry also share its configuration.
 
@@ -57,6 +61,10 @@ def _leader_has_configuration(p: RemembersAppointments) -> bool:
 
 @design_rule
 @vacuous_unless(_leader_has_configuration)
+@explanation(
+    "a leader's log has several uncommitted configurations, among those at indices {[index for index, _ in "
+    "configurations]}"
+)
 def one_configuration_in_flight(p: RemembersAppointments) -> bool:
     """A leader's log has at most one uncommitted configuration.
 
@@ -75,6 +83,10 @@ def _was_committed(p: RemembersAppointments, index: int, entry: Any) -> bool:
 
 @design_rule
 @vacuous_unless(_configuration_exists)
+@explanation(
+    "{one} and {other} can both win an election with disjoint quorums, drawn from {one.majorities()} and from "
+    "{other.majorities()}"
+)
 def active_configurations_overlap(p: Has[Appoints]) -> bool:
     """The quorums of any two electable processes intersect.
 
@@ -118,6 +130,10 @@ def _leader_exists(p: Has[Appoints]) -> bool:
 
 @design_rule
 @vacuous_unless(_leader_exists)
+@explanation(
+    "{new} became leader of term {new.epoch()} with the votes of {set(v.id for v in after.members if _votes_for(v, "
+    "new))}, which are no quorum of {new.majorities()}"
+)
 def elected_by_members(before: Has[Appoints], after: Has[Appoints]) -> bool:
     """A new leader has the votes of a quorum of its own configuration.
 
@@ -141,6 +157,10 @@ def _leader_committed(p: Has[Appoints]) -> bool:
 
 @design_rule
 @vacuous_unless(_leader_committed)
+@explanation(
+    "{new} committed index {new.commit}, which only {set(o.id for o in after.members if o.log[: new.commit] == "
+    "new.log[: new.commit])} hold: no quorum of {new.majorities()}"
+)
 def committed_by_members(before: Has[Appoints], after: Has[Appoints]) -> bool:
     """A leader commits only entries replicated on a quorum of its own configuration.
 

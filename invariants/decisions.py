@@ -5,7 +5,7 @@ from __future__ import annotations
 import typing
 from typing import Any
 
-from ..models.language import Has, Member, between_crashes, design_rule, vacuous_unless
+from ..models.language import Has, Member, between_crashes, design_rule, explanation, vacuous_unless
 
 
 class Chooses(typing.Protocol):
@@ -111,6 +111,7 @@ def _something_chosen(p: Chooses) -> bool:
 
 
 @vacuous_unless(_something_chosen, required=True)
+@explanation("both {value} and {another} are chosen")
 def agreement(p: Chooses) -> bool:
     """At most one value is chosen.
 
@@ -120,6 +121,7 @@ def agreement(p: Chooses) -> bool:
 
 
 @vacuous_unless(_something_chosen)
+@explanation("{p.chosen() - p.proposed()} was chosen but never proposed")
 def validity(p: ChoosesProposed) -> bool:
     """Every chosen value was proposed.
 
@@ -133,6 +135,7 @@ def _something_learned(p: Learns) -> bool:
 
 
 @vacuous_unless(_something_learned, required=True)
+@explanation("{p.learned() - p.chosen()} was learned, but the chosen values are {p.chosen()}")
 def learned_is_chosen(p: Learns) -> bool:
     """Every learned value has been chosen.
 
@@ -147,6 +150,7 @@ def _somebody_decided(p: Has[Decides]) -> bool:
 
 
 @vacuous_unless(_somebody_decided, required=True)
+@explanation("{one} decided {one.decision()} and {other} decided {other.decision()}")
 def decisions_agree(p: Has[Decides]) -> bool:
     """No two processes decide differently.
 
@@ -163,6 +167,7 @@ def decisions_agree(p: Has[Decides]) -> bool:
 
 @between_crashes
 @vacuous_unless(_somebody_decided)
+@explanation("{new} changed its decision from {old.decision()} to {new.decision()}")
 def decision_stable(before: Has[Decides], after: Has[Decides]) -> bool:
     """Between crashes, a process never changes or forgets its decision.
 
@@ -178,6 +183,7 @@ def _somebody_cast(p: Has[Casts]) -> bool:
 
 @design_rule
 @vacuous_unless(_somebody_cast)
+@explanation("in ballot {vote.ballot}, {one} voted for {vote.value} and {other} voted for {another.value}")
 def one_value_per_ballot(p: Has[Casts]) -> bool:
     """All votes of a ballot are for the same value.
 
@@ -195,6 +201,7 @@ def one_value_per_ballot(p: Has[Casts]) -> bool:
 
 @design_rule
 @vacuous_unless(_somebody_cast)
+@explanation("{process} voted for both {vote.value} and {another.value} in ballot {vote.ballot}")
 def casts_once(p: Has[Casts]) -> bool:
     """No process votes for two values in one ballot.
 
@@ -216,6 +223,9 @@ def _later_proposal(p: Recovers) -> bool:
 
 @design_rule
 @vacuous_unless(_later_proposal)
+@explanation(
+    "{proposal.value} is proposed in ballot {proposal.ballot}, although {other} is or can be chosen in ballot {ballot}"
+)
 def proposals_safe(p: Recovers) -> bool:
     """If a value is proposed, no other value is or can be chosen in a lower ballot.
 
@@ -238,6 +248,9 @@ def _somebody_promised(p: Promises) -> bool:
 
 @design_rule
 @vacuous_unless(_somebody_promised)
+@explanation(
+    "{process} promised ballot {ballot} and reported {told} as its last vote, yet it voted in ballot {vote.ballot}"
+)
 def promises_kept(p: Promises) -> bool:
     """A promise reports the acceptor's last earlier vote, and the acceptor never votes below that promise again.
 
@@ -252,6 +265,7 @@ def promises_kept(p: Promises) -> bool:
 
 @design_rule
 @vacuous_unless(_somebody_cast)
+@explanation("{process} voted in ballot {process.last_vote()}, above its promised ballot {process.epoch()}")
 def votes_keep_promises(p: Has[Reports]) -> bool:
     """An acceptor's last vote is never in a ballot higher than its promised ballot.
 

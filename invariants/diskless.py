@@ -5,7 +5,7 @@ from __future__ import annotations
 import typing
 from typing import Any
 
-from ..models.language import Has, Ref, between_crashes, design_rule, vacuous_unless
+from ..models.language import Has, Ref, between_crashes, design_rule, explanation, vacuous_unless
 from .elections import Numbered
 from .logs import Commits, Leads
 
@@ -63,6 +63,7 @@ def _two_normal_logs_exist(p: Has[Operates]) -> bool:
 
 
 @vacuous_unless(_two_normal_logs_exist)
+@explanation("{one} and {other} operate normally in view {one.epoch()}, but have {mine} and {theirs} at the same index")
 def logs_agree_within_epoch(p: Has[Operates]) -> bool:
     """For any two processes in normal operation in the same epoch, one log is a prefix of the other.
 
@@ -86,6 +87,7 @@ def _some_epoch_began(p: Has[Numbered]) -> bool:
 @design_rule
 @between_crashes
 @vacuous_unless(_some_epoch_began)
+@explanation("{new} went back from view {old.epoch()} to view {new.epoch()}")
 def epoch_monotonic_between_crashes(before: Has[Numbered], after: Has[Numbered]) -> bool:
     """A process's epoch never decreases, except in a crash.
 
@@ -101,6 +103,7 @@ def _commit_index_advanced(p: Has[Commits]) -> bool:
 
 @between_crashes
 @vacuous_unless(_commit_index_advanced)
+@explanation("{new} had committed {old.log[: old.commit]}, and its log is now {new.log}")
 def committed_log_kept_between_crashes(before: Has[Commits], after: Has[Commits]) -> bool:
     """A process keeps its committed entries, except in a crash.
 
@@ -116,6 +119,7 @@ def _some_later_epoch_operates(p: Has[TakesTurns]) -> bool:
 
 @design_rule
 @vacuous_unless(_some_later_epoch_operates)
+@explanation("{process} operates normally in view {process.epoch()}, which its leader {leader} has not begun")
 def epoch_begun_by_leader(p: Has[TakesTurns]) -> bool:
     """No process enters normal operation in an epoch before the leader of that epoch does.
 
@@ -138,6 +142,10 @@ def _normal_operation_suspended(p: Has[LeavesLog]) -> bool:
 @design_rule
 @between_crashes
 @vacuous_unless(_normal_operation_suspended)
+@explanation(
+    "{new} records {new.last_normal} as its last normal view, but that is {new.epoch() if new.is_normal() else "
+    "old.last_normal}"
+)
 def log_recency_honest(before: Has[LeavesLog], after: Has[LeavesLog]) -> bool:
     """`last_normal` is the latest epoch in which the process was in normal operation.
 
@@ -155,6 +163,7 @@ def _leader_committed(p: Has[Counts]) -> bool:
 
 @design_rule
 @vacuous_unless(_leader_committed)
+@explanation("{new} committed index {new.commit}, which at most {_holders(after, new)} hold: no quorum")
 def committed_by_quorum(before: Has[Counts], after: Has[Counts]) -> bool:
     """A leader commits only entries that a quorum has replicated.
 

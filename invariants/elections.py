@@ -5,7 +5,7 @@ from __future__ import annotations
 import typing
 from typing import Any
 
-from ..models.language import Has, Member, Ref, design_rule, vacuous_unless
+from ..models.language import Has, Member, Ref, design_rule, explanation, vacuous_unless
 
 
 class Numbered(Member, typing.Protocol):
@@ -65,6 +65,7 @@ def _leader_exists(p: Has[Elects]) -> bool:
 
 
 @vacuous_unless(_leader_exists, required=True)
+@explanation("{one} and {other} both lead epoch {one.epoch()}")
 def single_leader_per_epoch(p: Has[Elects]) -> bool:
     """At any time, no two processes lead the same epoch.
 
@@ -85,6 +86,7 @@ def _leader_was_elected(p: RemembersLeaders) -> bool:
 
 
 @vacuous_unless(_leader_was_elected, required=True)
+@explanation("{one} and {other} have both led epoch {epoch}")
 def single_leader_per_epoch_ever(p: RemembersLeaders) -> bool:
     """Each epoch has at most one leader over the whole execution.
 
@@ -104,6 +106,7 @@ def _some_epoch_began(p: Has[Numbered]) -> bool:
 
 @design_rule
 @vacuous_unless(_some_epoch_began)
+@explanation("{new} went back from epoch {old.epoch()} to epoch {new.epoch()}")
 def epoch_monotonic(before: Has[Numbered], after: Has[Numbered]) -> bool:
     """A process's epoch never decreases, even across a crash.
 
@@ -120,6 +123,7 @@ def _something_promised(p: Promises) -> bool:
 
 @design_rule
 @vacuous_unless(_something_promised)
+@explanation("a process lowered its promise from {old} to {new}")
 def promise_monotonic(before: Promises, after: Promises) -> bool:
     """A process's promised epoch never decreases, even across a crash.
 
@@ -135,6 +139,7 @@ def _vote_exists(p: Has[Votes]) -> bool:
 
 @design_rule
 @vacuous_unless(_vote_exists)
+@explanation("{new} changed its vote in term {new.epoch()} from {old.vote()} to {new.vote()}")
 def vote_once(before: Has[Votes], after: Has[Votes]) -> bool:
     """A vote is never withdrawn or changed within an epoch, even across a crash.
 
@@ -150,6 +155,7 @@ def _some_candidate_leads(p: Has[StandsForElection]) -> bool:
 
 @design_rule
 @vacuous_unless(_some_candidate_leads)
+@explanation("{process} leads term {process.epoch()}, but its vote is {process.vote()}")
 def leader_votes_for_itself(p: Has[StandsForElection]) -> bool:
     """A leader has voted for itself in its epoch.
 
@@ -160,6 +166,7 @@ def leader_votes_for_itself(p: Has[StandsForElection]) -> bool:
 
 @design_rule
 @vacuous_unless(_some_candidate_leads, required=True)
+@explanation("{new} became leader of term {new.epoch()} with at most the votes of {_voters(after, new)}: no quorum")
 def elected_by_quorum(before: Has[CountsVotes], after: Has[CountsVotes]) -> bool:
     """A new leader has the votes of a quorum in its epoch.
 

@@ -11,7 +11,7 @@ from __future__ import annotations
 import typing
 from typing import Any
 
-from ..models.language import vacuous_unless
+from ..models.language import explanation, vacuous_unless
 
 
 class Operates(typing.Protocol):
@@ -38,6 +38,7 @@ def _something_was_read(p: Operates) -> bool:
     return any(not operation.writes and operation.ended is not None for operation in p.past_operations())
 
 
+@explanation("{one.client} and {other.client} both write {one.value}, so the history cannot be checked")
 def _writes_differ(p: Operates) -> bool:
     return all(
         one.begun == other.begun
@@ -48,6 +49,7 @@ def _writes_differ(p: Operates) -> bool:
     )
 
 
+@explanation("{read.client} read {read.value}, which nobody had begun to write")
 def _reads_come_from_writes(p: Operates) -> bool:
     return all(
         any(write.writes and write.value == read.value and write.begun < read.ended for write in p.past_operations())
@@ -56,6 +58,9 @@ def _reads_come_from_writes(p: Operates) -> bool:
     )
 
 
+@explanation(
+    "{read.client} read the initial value after an operation of {earlier.client} had ended with {earlier.value}"
+)
 def _first_value_is_gone(p: Operates) -> bool:
     return all(
         earlier.value is None or earlier.ended is None or earlier.ended > read.begun
@@ -65,6 +70,7 @@ def _first_value_is_gone(p: Operates) -> bool:
     )
 
 
+@explanation("{back.client} saw {back.value} again, although {other.value} had replaced it")
 def _no_value_returns(p: Operates) -> bool:
     return not any(
         back.begun > again.ended
@@ -90,6 +96,7 @@ def linearizable_register(p: Operates) -> bool:
     return _writes_differ(p) and _reads_come_from_writes(p) and _first_value_is_gone(p) and _no_value_returns(p)
 
 
+@explanation("{one.client} read {one.seen} and {other.client} read {other.seen}; neither is a prefix of the other")
 def _lists_are_prefixes(p: Appends) -> bool:
     return all(
         mine == theirs
@@ -101,6 +108,7 @@ def _lists_are_prefixes(p: Appends) -> bool:
     )
 
 
+@explanation("{later.client} read {later.seen} after {earlier.client} had read {earlier.seen}")
 def _lists_grow(p: Appends) -> bool:
     return all(
         len(later.seen) >= len(earlier.seen)
@@ -111,6 +119,7 @@ def _lists_grow(p: Appends) -> bool:
     )
 
 
+@explanation("{read.client} read {value}, which nobody had begun to append")
 def _lists_hold_what_was_appended(p: Appends) -> bool:
     return all(
         any(write.writes and write.value == value and write.begun < read.ended for write in p.past_operations())
@@ -120,6 +129,7 @@ def _lists_hold_what_was_appended(p: Appends) -> bool:
     )
 
 
+@explanation("{read.client} read {read.seen}, without the acknowledged append of {write.value}")
 def _lists_hold_what_was_acknowledged(p: Appends) -> bool:
     return all(
         write.value in read.seen
@@ -130,6 +140,7 @@ def _lists_hold_what_was_acknowledged(p: Appends) -> bool:
     )
 
 
+@explanation("{read.client} read {read.seen}, although {earlier.value} was appended before {later.value}")
 def _lists_keep_the_order(p: Appends) -> bool:
     return all(
         earlier.value in read.seen[:position]

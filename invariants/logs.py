@@ -5,7 +5,7 @@ from __future__ import annotations
 import typing
 from typing import Any
 
-from ..models.language import Has, Map, Member, Ref, between_crashes, design_rule, vacuous_unless
+from ..models.language import Has, Map, Member, Ref, between_crashes, design_rule, explanation, vacuous_unless
 from .elections import Elects
 
 
@@ -92,6 +92,10 @@ def _logs_share_a_term(p: Has[Keeps]) -> bool:
 
 
 @vacuous_unless(_logs_share_a_term)
+@explanation(
+    "{one} and {other} both have term {one.log[index].term} at index {index + 1}, but their logs up to there are "
+    "{one.log[: index + 1]} and {other.log[: index + 1]}"
+)
 def log_matching(p: Has[Keeps]) -> bool:
     """If two logs have an entry with the same index and term, they are the same up to that entry.
 
@@ -113,6 +117,10 @@ def _log_entry_exists(p: Has[Leads]) -> bool:
 
 @design_rule
 @vacuous_unless(_log_entry_exists)
+@explanation(
+    "{process} is in term {process.epoch()}, but has an entry from term {entry.term}",
+    "the log of {process} has term {process.log[index].term} after term {process.log[index - 1].term}",
+)
 def log_terms(p: Has[Leads]) -> bool:
     """The terms in a log never decrease, and none is later than the process's own.
 
@@ -130,6 +138,10 @@ def _something_committed(p: RemembersCommits) -> bool:
 
 
 @vacuous_unless(_something_committed)
+@explanation(
+    "{leader} leads term {term} without the entry that was committed at index {committed.index} in term "
+    "{committed.term}"
+)
 def leader_completeness(p: RemembersCommits) -> bool:
     """An entry committed in some term is in the log of every leader of a later term.
 
@@ -145,6 +157,10 @@ def leader_completeness(p: RemembersCommits) -> bool:
 
 
 @vacuous_unless(_something_committed, required=True)
+@explanation(
+    "a process has committed {log[committed.index - 1]} at index {committed.index}, where {committed.entry} was "
+    "committed first"
+)
 def state_machine_safety(p: RemembersCommits) -> bool:
     """A process's committed entry at an index equals the entry first committed there.
 
@@ -161,6 +177,7 @@ def state_machine_safety(p: RemembersCommits) -> bool:
 
 @design_rule
 @vacuous_unless(_something_committed)
+@explanation("the entry committed at index {committed.index} is not on the disks of a quorum")
 def committed_is_durable(p: StoresCommits) -> bool:
     """Every entry ever committed is on the disks of a quorum, so that no crash can lose it.
 
@@ -174,6 +191,7 @@ def _two_have_committed(p: Has[Commits]) -> bool:
 
 
 @vacuous_unless(_two_have_committed)
+@explanation("{one} has committed {mine} where {other} has committed {theirs}")
 def committed_prefix_agreement(p: Has[Commits]) -> bool:
     """Of any two committed logs, one is a prefix of the other.
 
@@ -193,6 +211,10 @@ def _commit_index_advanced(p: Has[Commits]) -> bool:
 
 @design_rule
 @vacuous_unless(_commit_index_advanced)
+@explanation(
+    "{process} has committed index {process.commit}, which only {set(o.id for o in p.members if o.log[: "
+    "process.commit] == process.log[: process.commit])} hold: no quorum"
+)
 def quorum_log(p: Has[Counts]) -> bool:
     """Each process's committed prefix is in the logs of a quorum.
 
@@ -208,6 +230,7 @@ def quorum_log(p: Has[Counts]) -> bool:
 
 @design_rule
 @vacuous_unless(_commit_index_advanced)
+@explanation("{new} had committed {old.log[: old.commit]}, and its log is now {new.log}")
 def committed_log_append_only(before: Has[Commits], after: Has[Commits]) -> bool:
     """A process keeps its committed entries, even across a crash.
 
@@ -230,6 +253,7 @@ def committed_log_append_only_between_crashes(before: Has[Commits], after: Has[C
 @design_rule
 @between_crashes
 @vacuous_unless(_commit_index_advanced, required=True)
+@explanation("{new} lowered its commit index from {old.commit} to {new.commit}")
 def commit_monotonic(before: Has[Commits], after: Has[Commits]) -> bool:
     """A commit index never decreases, except in a crash.
 
@@ -244,6 +268,7 @@ def _leader_has_entries(p: Has[Leads]) -> bool:
 
 
 @vacuous_unless(_leader_has_entries)
+@explanation("while leading epoch {new.epoch()}, {new} changed its log from {old.log} to {new.log}")
 def leader_append_only(before: Has[Leads], after: Has[Leads]) -> bool:
     """A leader never overwrites or deletes entries of its log; it only appends.
 
@@ -263,6 +288,7 @@ def _match_index_advanced(p: Has[Tracks]) -> bool:
 
 @design_rule
 @vacuous_unless(_match_index_advanced)
+@explanation("{new} lowered its match index for {process} from {known} to {new.match_index[process]}")
 def match_monotonic(before: Has[Tracks], after: Has[Tracks]) -> bool:
     """A leader's match indices never decrease within its term.
 
@@ -279,6 +305,10 @@ def match_monotonic(before: Has[Tracks], after: Has[Tracks]) -> bool:
 
 @design_rule
 @vacuous_unless(_match_index_advanced)
+@explanation(
+    "{leader} believes that {other} matches its log up to index {leader.match_index[other.id]}, but their logs are "
+    "{leader.log} and {other.log}"
+)
 def match_sound(p: Has[Tracks]) -> bool:
     """A follower's log equals the leader's up to its match index, unless the follower is in a later term.
 
@@ -296,6 +326,7 @@ def match_sound(p: Has[Tracks]) -> bool:
 
 @design_rule
 @vacuous_unless(_match_index_advanced)
+@explanation("{leader} has next index {leader.next_index[process]} and match index {known} for {process}")
 def next_after_match(p: Has[Replicates]) -> bool:
     """A leader's next index for each follower is greater than its match index.
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import typing
 from typing import Any
 
-from ..models.language import design_rule, vacuous_unless
+from ..models.language import design_rule, explanation, vacuous_unless
 
 
 class Delivers(typing.Protocol):
@@ -65,6 +65,7 @@ def _delivered_of_two_epochs(p: Delivers) -> bool:
 
 
 @vacuous_unless(_transaction_delivered, required=True)
+@explanation("{txn} was delivered but never broadcast")
 def integrity(p: Broadcasts) -> bool:
     """Every delivered transaction was broadcast by a primary.
 
@@ -74,6 +75,7 @@ def integrity(p: Broadcasts) -> bool:
 
 
 @vacuous_unless(_two_delivered)
+@explanation("one process delivered {mine} where another delivered {theirs}")
 def prefix_consistency(p: Delivers) -> bool:
     """For any two processes, one delivered sequence is a prefix of the other.
 
@@ -89,6 +91,7 @@ def prefix_consistency(p: Delivers) -> bool:
 
 
 @vacuous_unless(_two_delivered)
+@explanation("one process delivered {one[first]} before {one[last]}, and another delivered {one[last]} without it")
 def total_order(p: Delivers) -> bool:
     """If a process delivers a before b, every process that delivers b delivers a first.
 
@@ -106,6 +109,7 @@ def total_order(p: Delivers) -> bool:
 
 
 @vacuous_unless(_two_delivered)
+@explanation("one process delivered {mine} and another {theirs}, but neither delivered both")
 def broadcast_agreement(p: Delivers) -> bool:
     """If one process delivers a and another delivers b, one of them delivers both.
 
@@ -121,6 +125,7 @@ def broadcast_agreement(p: Delivers) -> bool:
 
 
 @vacuous_unless(_delivered_two_of_one_epoch)
+@explanation("{latter.txn} was delivered without {former.txn}, which {former.primary} broadcast before it")
 def local_primary_order(p: Broadcasts) -> bool:
     """A primary's transactions of one epoch are delivered in broadcast order, without gaps.
 
@@ -140,6 +145,7 @@ def local_primary_order(p: Broadcasts) -> bool:
 
 
 @vacuous_unless(_delivered_of_two_epochs)
+@explanation("{log[last]} was delivered after {log[first]}, which is from a later epoch")
 def global_primary_order(p: Delivers) -> bool:
     """No process delivers a transaction of an earlier epoch after one of a later epoch.
 
@@ -158,6 +164,9 @@ def _something_delivered_ever(p: Remembers) -> bool:
 
 
 @vacuous_unless(_something_delivered_ever)
+@explanation(
+    "{sent.primary} broadcast {sent.txn} without first delivering {delivered.entry}, which is from an earlier epoch"
+)
 def primary_integrity(before: Remembers, after: Remembers) -> bool:
     """Before it broadcasts, a primary has delivered every transaction of an earlier epoch that is ever delivered.
 
@@ -184,6 +193,7 @@ def _leader_has_history(p: Synchronises) -> bool:
 
 @design_rule
 @vacuous_unless(_leader_has_history)
+@explanation("a process joined epoch {epoch} without {txn}, which is in the history of its leader {leader}")
 def epoch_begun_with_history(p: Synchronises) -> bool:
     """A process that has joined an epoch has the leader's whole initial history.
 

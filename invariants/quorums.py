@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing
 from typing import Any
 
-from ..models.language import Ref, design_rule, vacuous_unless
+from ..models.language import Ref, design_rule, explanation, vacuous_unless
 
 
 class Gathers(typing.Protocol):
@@ -46,6 +46,7 @@ def _later_ballot_exists(p: Gathers) -> bool:
 
 @design_rule
 @vacuous_unless(_later_ballot_exists)
+@explanation("{one} can start ballot {later} without hearing from {two}, which can choose a value in ballot {earlier}")
 def quorums_intersect(p: Gathers) -> bool:
     """Every phase 1 quorum intersects every phase 2 quorum of an earlier ballot.
 
@@ -67,6 +68,10 @@ def _fast_ballot_has_successor(p: Hurries) -> bool:
 
 @design_rule
 @vacuous_unless(_fast_ballot_has_successor)
+@explanation(
+    "{one} can start ballot {later}, but has no member in both {two} and {three}, which are quorums of fast ballot "
+    "{fast}"
+)
 def fast_quorums_intersect(p: Hurries) -> bool:
     """Any phase 1 quorum and any two quorums of an earlier fast ballot have a common member.
 

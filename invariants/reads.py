@@ -5,7 +5,7 @@ from __future__ import annotations
 import typing
 from typing import Any
 
-from ..models.language import Has, Ref, design_rule, vacuous_unless
+from ..models.language import Has, Ref, design_rule, explanation, vacuous_unless
 from .elections import Elects
 from .logs import Leads
 
@@ -57,6 +57,10 @@ def _read_follows_commit(p: AnswersReads) -> bool:
 
 
 @vacuous_unless(_read_follows_commit)
+@explanation(
+    "{reader} answered a read with the state at index {returned}, although index {committed} was committed before "
+    "the read began"
+)
 def read_current(p: AnswersReads) -> bool:
     """A read returns a state at least as new as everything that was committed when it was invoked.
 
@@ -73,6 +77,7 @@ def _some_read_is_answered(p: Has[Confirms]) -> bool:
 
 @design_rule
 @vacuous_unless(_some_read_is_answered)
+@explanation("{new} answered a read at once, without confirming that it still leads")
 def read_confirmed(before: Has[Confirms], after: Has[Confirms]) -> bool:
     """A leader does not answer a read in the step that receives it, unless it is a quorum by itself.
 
@@ -93,6 +98,7 @@ def _lease_is_held(p: Has[HoldsLease]) -> bool:
 
 @design_rule
 @vacuous_unless(_lease_is_held)
+@explanation("{leader} holds a lease in term {leader.epoch()}, while {other} leads term {other.epoch()}")
 def lease_excludes_others(p: Has[HoldsLease]) -> bool:
     """While a leader holds a lease, no later epoch has a leader.
 
@@ -113,6 +119,10 @@ def _read_index_assigned(p: Has[NotesReads]) -> bool:
 
 @design_rule
 @vacuous_unless(_read_index_assigned)
+@explanation(
+    "{leader} leads term {leader.epoch()} and gave a read the index {read.index}, before an entry from term "
+    "{entry.term}"
+)
 def read_covers_predecessors(p: Has[NotesReads]) -> bool:
     """A read index covers all entries of earlier epochs in the leader's log.
 

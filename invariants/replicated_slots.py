@@ -5,7 +5,7 @@ from __future__ import annotations
 import typing
 from typing import Any
 
-from ..models.language import Has, Map, Member, between_crashes, design_rule, vacuous_unless
+from ..models.language import Has, Map, Member, between_crashes, design_rule, explanation, vacuous_unless
 from .elections import Numbered
 
 
@@ -83,6 +83,7 @@ def _something_chosen(p: ChoosesBySlot) -> bool:
 
 
 @vacuous_unless(_something_chosen, required=True)
+@explanation("both {command} and {another} are chosen for slot {slot}")
 def slot_agreement(p: ChoosesBySlot) -> bool:
     """No two commands are chosen for a slot.
 
@@ -101,6 +102,7 @@ def _something_executed(p: ExecutesChosen) -> bool:
 
 
 @vacuous_unless(_something_executed, required=True)
+@explanation("a process executed {command} in slot {slot}, for which it is not chosen")
 def executed_is_chosen(p: ExecutesChosen) -> bool:
     """The i-th command that a process executes is the one chosen for slot i.
 
@@ -115,6 +117,7 @@ def _command_executed(p: Has[Executes]) -> bool:
 
 
 @vacuous_unless(_command_executed)
+@explanation("{process} executed {command} in slot {slot}, but has learned {process.decisions()[slot]} for that slot")
 def executed_in_slot_order(p: Has[Executes]) -> bool:
     """A process executes learned commands in slot order, without gaps.
 
@@ -138,6 +141,7 @@ def _two_executed(p: Has[Executes]) -> bool:
 
 
 @vacuous_unless(_two_executed)
+@explanation("{one} executed {mine} where {other} executed {theirs}")
 def executed_logs_agree(p: Has[Executes]) -> bool:
     """For any two processes, one sequence of executed commands is a prefix of the other.
 
@@ -154,6 +158,7 @@ def executed_logs_agree(p: Has[Executes]) -> bool:
 
 @between_crashes
 @vacuous_unless(_command_executed)
+@explanation("{new} had executed {old.applied()}, and now has executed {new.applied()}")
 def executed_append_only(before: Has[Executes], after: Has[Executes]) -> bool:
     """A process's sequence of executed commands only grows, except in a crash.
 
@@ -169,6 +174,7 @@ def _decision_learned(p: Has[Executes]) -> bool:
 
 @between_crashes
 @vacuous_unless(_decision_learned, required=True)
+@explanation("{new} changed the decision for slot {slot} from {command} to {new.decisions()[slot]}")
 def decided_slot_stable(before: Has[Executes], after: Has[Executes]) -> bool:
     """A process never changes or forgets a learned decision, except in a crash.
 
@@ -189,6 +195,7 @@ def _vote_exists(p: RemembersVotes) -> bool:
 
 @design_rule
 @vacuous_unless(_vote_exists)
+@explanation("slot {vote.slot} has votes for both {vote.command} and {another.command} in ballot {vote.ballot}")
 def one_command_per_slot_and_ballot(p: RemembersVotes) -> bool:
     """All votes for a slot in a ballot are for the same command.
 
@@ -208,6 +215,10 @@ def _some_later_vote(p: Recovers) -> bool:
 
 @design_rule
 @vacuous_unless(_some_later_vote)
+@explanation(
+    "{vote.command} has a vote for slot {vote.slot} in ballot {vote.ballot}, although {other} is or can be chosen "
+    "in ballot {ballot}"
+)
 def slot_votes_safe(p: Recovers) -> bool:
     """If a command has a vote, no other command is or can be chosen for its slot in a lower ballot.
 
@@ -228,6 +239,7 @@ def _some_last_vote(p: Has[VotesBySlot]) -> bool:
 
 @design_rule
 @vacuous_unless(_some_last_vote)
+@explanation("{process} voted in ballot {vote.ballot}, above its promised ballot {process.epoch()}")
 def slot_votes_keep_promises(p: Has[VotesBySlot]) -> bool:
     """No process has voted in a ballot higher than its promised ballot.
 
@@ -240,6 +252,7 @@ def slot_votes_keep_promises(p: Has[VotesBySlot]) -> bool:
 
 @design_rule
 @vacuous_unless(_some_last_vote)
+@explanation("{new} replaced its vote {vote} for slot {slot} with {new.votes[slot]}")
 def slot_votes_kept(before: Has[KeepsVotes], after: Has[KeepsVotes]) -> bool:
     """A process retains its latest vote for a slot, even across a crash, until it has executed that slot.
 
@@ -265,6 +278,7 @@ def _acknowledgement_in_flight(p: Acknowledges) -> bool:
 
 @design_rule
 @vacuous_unless(_acknowledgement_in_flight)
+@explanation("{voter} acknowledged a vote for slot {slot} in ballot {ballot} that it never stored")
 def acknowledged_votes_cast(p: Acknowledges) -> bool:
     """Every acknowledged vote was durably cast.
 

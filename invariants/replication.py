@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing
 from typing import Any
 
-from ..models.language import Has, Ref, design_rule, vacuous_unless
+from ..models.language import Has, Ref, design_rule, explanation, vacuous_unless
 from .elections import StandsForElection
 from .logs import Commits, Keeps, Leads
 
@@ -55,6 +55,10 @@ def _some_voter_has_entries(p: Has[Campaigns]) -> bool:
 
 @design_rule
 @vacuous_unless(_some_voter_has_entries)
+@explanation(
+    "{voter} voted for {candidate}, whose last entry has term and index {_last_entry(candidate)}, although its own "
+    "has {_last_entry(voter)}"
+)
 def election_restriction(before: Has[Campaigns], after: Has[Campaigns]) -> bool:
     """No process votes for a candidate whose log is less up to date than its own.
 
@@ -82,6 +86,9 @@ def _something_confirmed(p: Acknowledges) -> bool:
 
 @design_rule
 @vacuous_unless(_something_confirmed)
+@explanation(
+    "{follower} acknowledged index {index} to {leader} in term {epoch}, but its disk has {p.stored_by(follower)}"
+)
 def confirmed_is_held(p: Acknowledges) -> bool:
     """A follower durably stores the entries that it acknowledges.
 
@@ -102,6 +109,10 @@ def _leader_committed(p: Has[Counts]) -> bool:
 
 @design_rule
 @vacuous_unless(_leader_committed)
+@explanation(
+    "{new} committed index {new.commit}, from term {new.log[new.commit - 1].term}, while leading term "
+    "{new.epoch()}; that entry is held by {_holders(after, new, new.commit)}"
+)
 def committed_by_own_entry(before: Has[Counts], after: Has[Counts]) -> bool:
     """A leader commits only up to an entry of its own epoch that a quorum has replicated.
 

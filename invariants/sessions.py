@@ -5,7 +5,7 @@ from __future__ import annotations
 import typing
 from typing import Any
 
-from ..models.language import Has, Member, vacuous_unless
+from ..models.language import Has, Member, explanation, vacuous_unless
 
 
 class Executes(Member, typing.Protocol):
@@ -26,6 +26,7 @@ def _some_request_came_twice(p: Has[Executes]) -> bool:
 
 
 @vacuous_unless(_some_request_came_twice)
+@explanation("{process} executed a request twice: {process.executed}")
 def at_most_once(p: Has[Executes]) -> bool:
     """No request takes effect twice, however often it was sent.
 
@@ -44,6 +45,9 @@ def _two_have_executed(p: Has[Executes]) -> bool:
 
 
 @vacuous_unless(_two_have_executed)
+@explanation(
+    "after the same number of requests, {one} has executed {one.executed} and {other} has executed {other.executed}"
+)
 def effects_agree(p: Has[Executes]) -> bool:
     """State machines that received the same number of requests have executed the same ones.
 

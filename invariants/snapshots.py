@@ -5,7 +5,7 @@ from __future__ import annotations
 import typing
 from typing import Any
 
-from ..models.language import vacuous_unless
+from ..models.language import explanation, vacuous_unless
 from .logs import RemembersCommits
 
 
@@ -22,6 +22,7 @@ def _some_snapshot(p: TakesSnapshots) -> bool:
 
 
 @vacuous_unless(_some_snapshot)
+@explanation("a snapshot has {entry} at index {index}, where it was not committed")
 def snapshot_sound(p: TakesSnapshots) -> bool:
     """A snapshot covers exactly a prefix of the committed log.
 

@@ -18,6 +18,7 @@ from .language import (
     Symbol,
     action,
     every,
+    explanation,
     in_phase,
     invariant,
     lemma,
@@ -133,6 +134,7 @@ class TwoPhaseCommit(Protocol):
         self.local |= {rm: Local.ABORTED}
 
     @invariant
+    @explanation("one resource manager has committed and another has aborted: {self.local}")
     def consistent(self) -> bool:
         """No resource manager commits while another aborts (TCConsistent)."""
         outcomes = frozenset(self.local.values())
@@ -140,6 +142,7 @@ class TwoPhaseCommit(Protocol):
 
     @invariant
     @vacuous_unless(_some_manager_committed, required=True)
+    @explanation("{rm} has committed, but only {len(self.prepared)} of {self.managers} have prepared")
     def commits_are_unanimous(self) -> bool:
         """No resource manager commits before all have prepared."""
         return all(

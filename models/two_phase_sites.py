@@ -18,6 +18,7 @@ from .language import (
     action,
     cluster,
     durable,
+    explanation,
     failure,
     from_client,
     in_phase,
@@ -142,6 +143,7 @@ class TwoPhaseSites(Protocol):
 
     @invariant
     @vacuous_unless(_some_site_committed, required=True)
+    @explanation("one site has committed and another has aborted")
     def consistent(self) -> bool:
         """No site commits while another aborts."""
         outcomes = frozenset(site.local for site in self.sites)

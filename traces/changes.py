@@ -7,6 +7,7 @@ from typing import Any, NamedTuple
 
 from .errors import Json
 from .formatting import format_encoded
+from .values import EncodedDict, EncodedSet
 
 
 class FieldChange(NamedTuple):
@@ -16,6 +17,20 @@ class FieldChange(NamedTuple):
     path: str
     old: Json
     new: Json
+
+    def describe(self) -> str:
+        """Return `old -> new` or, for a set or dict, the members that it gains and loses."""
+        old, new = _format_members(self.old), _format_members(self.new)
+        if old is None or new is None:
+            return f"{format_encoded(self.old)} -> {format_encoded(self.new)}"
+        gained, lost = [each for each in new if each not in old], [each for each in old if each not in new]
+        return "; ".join(f"{verb} {', '.join(each)}" for verb, each in (("gains", gained), ("loses", lost)) if each)
+
+
+def _format_members(value: Json) -> list[str] | None:
+    if isinstance(value, EncodedDict):
+        return [format_encoded({key: item}) for key, item in value.items()]
+    return list(map(format_encoded, value)) if isinstance(value, EncodedSet) else None
 
 
 def diff_states(before: dict[str, Any] | None, after: dict[str, Any] | None) -> Iterator[FieldChange]:

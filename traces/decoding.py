@@ -32,7 +32,7 @@ def read(source: Source, system: System) -> Trace:
 
 
 def _restore_truth_values(trace: Trace) -> Trace:
-    """Recompute `Reason.value`, which files do not store. It stays unknown if the model now gives other reasons."""
+    """Recompute the values and sentences of reasons, which files do not store, unless the reasons have changed."""
     try:
         current = explained(trace).why
     except (ModelError, PropertyFailed):  # The model no longer has the property, or it now fails.
@@ -41,7 +41,8 @@ def _restore_truth_values(trace: Trace) -> Trace:
         current = (trace.why[0], *current[1:])
     if [(r.expression, r.bindings) for r in current] != [(r.expression, r.bindings) for r in trace.why]:
         return trace
-    return replace(trace, why=tuple(replace(old, value=new.value) for old, new in zip(trace.why, current, strict=True)))
+    pairs = zip(trace.why, current, strict=True)
+    return replace(trace, why=tuple(replace(old, value=new.value, sentence=new.sentence) for old, new in pairs))
 
 
 def _require_parameters(system: System, header: Header) -> None:

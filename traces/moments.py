@@ -34,7 +34,7 @@ class Reason:
     """A source expression that contributes to a violation.
 
     `bindings` holds the values of its variables and operands. `value` is its truth value, or None if that is unknown or
-    the reason is not a condition.
+    the reason is not a condition. `sentence` says the same in the protocol's terms, if there is an `@explanation`.
     """
 
     expression: str
@@ -42,6 +42,7 @@ class Reason:
     line: int
     bindings: tuple[tuple[str, str], ...] = ()
     value: bool | None = field(default=None, compare=False)
+    sentence: str = field(default="", compare=False)
 
     @property
     def summary(self) -> str:

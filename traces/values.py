@@ -33,6 +33,14 @@ from ..models.semantics.domains import (
 from .errors import Json, TraceError, as_array, as_object, join_pointer, make_mismatch_error
 
 
+class EncodedSet(list[Json]):
+    """The members of a set. It is a list in JSON, but a change to it can be shown as a difference."""
+
+
+class EncodedDict(dict[str, Json]):
+    """The entries of a dict, which unlike the fields of a record may come and go."""
+
+
 @singledispatch
 def encode(domain: Domain, value: Any) -> Json:
     """Encode a value as JSON."""
@@ -227,7 +235,7 @@ def _(domain: SequenceDomain, data: Json, at: str) -> Any:
 
 @encode.register
 def _(domain: SetDomain, value: Any) -> Json:
-    return [encode(domain.item, v) for v in sorted(value, key=domain.item.key)]
+    return EncodedSet(encode(domain.item, v) for v in sorted(value, key=domain.item.key))
 
 
 @decode.register
@@ -258,8 +266,8 @@ def _(domain: MapDomain, data: Json, at: str) -> Any:
 def _(domain: DictDomain, value: Any) -> Json:
     present = [(k, encode(domain.value, domain.unbox(value[k]))) for k in domain.keys if value[k] is not None]
     if isinstance(domain.index, _KEY_DOMAINS):
-        return {_encode_key(domain.index, k): item for k, item in present}
-    return [[encode(domain.index, k), item] for k, item in present]
+        return EncodedDict((_encode_key(domain.index, k), item) for k, item in present)
+    return EncodedSet([encode(domain.index, k), item] for k, item in present)
 
 
 @decode.register

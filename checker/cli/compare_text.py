@@ -143,7 +143,7 @@ def _effects(outcome: StepOutcome) -> Iterator[str]:
 
 def _changes(before: dict[str, Any], step: Mapping[str, Any]) -> Iterator[str]:
     for change in diff_states(before, step["state"]):
-        yield f"{_field_path(change, step)}  {format_encoded(change.old)} -> {format_encoded(change.new)}"
+        yield f"{_field_path(change, step)}  {change.describe()}"
 
 
 def _initial_fields(state: Mapping[str, Any]) -> Iterator[str]:

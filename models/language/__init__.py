@@ -29,6 +29,7 @@ from .decorators import (
 )
 from .domains import AtMost, Range
 from .errors import ModelError, Place
+from .explanations import explanation
 from .faults import Crash, LostDisk, Partition
 from .fields import durable, ghost, parameter, shared, volatile
 from .networks import Bag, Fifo, MessageSet, Network
@@ -86,6 +87,7 @@ __all__ = [
     "eventually",
     "eventually_always",
     "every",
+    "explanation",
     "failure",
     "fits",
     "follows_from",

@@ -22,6 +22,7 @@ from ..language import (
     default_proof,
     design_rule,
     every,
+    explanation,
     invariant,
     lemma,
     quorum,
@@ -165,6 +166,10 @@ class PaxosSets(Protocol):
     @design_rule
     @lemma
     @invariant
+    @explanation(
+        "{a} has promised ballot {self.max_bal[a]} and records a vote for {self.max_val[a]} in ballot "
+        "{self.max_vbal[a]}"
+    )
     def last_votes_are_votes(self) -> bool:
         """An acceptor's recorded last vote was actually cast, in a ballot no higher than its promise."""
         return all(
@@ -180,6 +185,10 @@ class PaxosSets(Protocol):
     @design_rule
     @lemma
     @invariant
+    @explanation(
+        "{m.acc} promised ballot {m.bal}, reporting a vote for {m.mval} in ballot {m.mbal}; its promise is now "
+        "{self.max_bal[m.acc]}"
+    )
     def promises_are_kept(self) -> bool:
         """A promise is never withdrawn, and any vote that it reports was cast in a lower ballot."""
         return all(
@@ -200,6 +209,7 @@ class PaxosSets(Protocol):
     @design_rule
     @lemma
     @invariant
+    @explanation("both {m.val} and {n.val} are proposed in ballot {m.bal}")
     def one_proposal_in_a_ballot(self) -> bool:
         """At most one value is proposed in each ballot."""
         return all(m.val == n.val for m in self.accepts for n in self.accepts if m.bal == n.bal)
@@ -207,6 +217,7 @@ class PaxosSets(Protocol):
     @design_rule
     @lemma
     @invariant
+    @explanation("{m.val} is proposed in ballot {m.bal}, although {v} is or can be chosen in ballot {b}")
     def proposals_are_safe(self) -> bool:
         """If a value is proposed, no other value is or can be chosen in a lower ballot."""
         return all(
@@ -228,6 +239,9 @@ class PaxosSets(Protocol):
     @design_rule
     @lemma
     @invariant
+    @explanation(
+        "{m.acc} voted for {m.val} in ballot {m.bal}, and records ballot {self.max_vbal[m.acc]} as its last vote"
+    )
     def votes_were_proposed(self) -> bool:
         """Every vote is for its ballot's proposal, and is no later than the acceptor's recorded last vote."""
         return all(Accept(m.bal, m.val) in self.accepts and m.bal <= self.max_vbal[m.acc] for m in self.votes)

@@ -18,6 +18,7 @@ from ..language import (
     action,
     cluster,
     design_rule,
+    explanation,
     operator_action,
     require,
     step_invariant,
@@ -107,6 +108,7 @@ class CheckQuorumRaft(Raft):
     @design_rule
     @step_invariant
     @vacuous_unless(_somebody_is_led)
+    @explanation("{new} voted for {new.voted_for} although it had an active leader")
     def no_vote_while_led(self, after: CheckQuorumRaft) -> bool:
         """A leader, or a server with an active leader, grants no new vote.
 

@@ -21,6 +21,7 @@ from ..language import (
     action,
     cluster,
     durable,
+    explanation,
     invariant,
     message,
     require,
@@ -141,6 +142,10 @@ class SnapshotRaft(MembershipRaft, RaftCompaction):
 
     @invariant
     @vacuous_unless(has_applied)
+    @explanation(
+        "{server} has applied {server.machine}, with last applied index {server.last_applied} and commit index "
+        "{server.commit} in the log {server.log}"
+    )
     def applied_once(self) -> bool:
         """Each state machine has applied the committed entries up to its last applied index, once and in order."""
         return all(

@@ -30,6 +30,7 @@ from ..language import (
     cluster,
     design_rule,
     durable,
+    explanation,
     from_client,
     in_phase,
     message,
@@ -224,6 +225,7 @@ class ABD(Register):
 
     @design_rule
     @step_invariant
+    @explanation("{server} went back from {server.version} to {after.servers[server.id].version}")
     def versions_grow(self, after: ABD) -> bool:
         """A server's version never decreases."""
         return not any(is_after(server.version, after.servers[server.id].version) for server in self.servers)

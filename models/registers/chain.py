@@ -29,6 +29,7 @@ from ..language import (
     cluster,
     design_rule,
     durable,
+    explanation,
     failure,
     fits,
     from_client,
@@ -379,6 +380,7 @@ class Chain(Register):
     @design_rule
     @invariant
     @vacuous_unless(_somebody_has_something)
+    @explanation("{later} has the history {later.history}, but {earlier}, which comes before it, has {earlier.history}")
     def update_propagation(self) -> bool:
         """A server's history is a prefix of the history of every server before it.
 
@@ -395,6 +397,9 @@ class Chain(Register):
     @design_rule
     @invariant
     @vacuous_unless(_somebody_waits)
+    @explanation(
+        "{earlier} has {earlier.history} and {later} has {later.history}, but {earlier} keeps {earlier.sent} to resend"
+    )
     def inprocess_requests(self) -> bool:
         """A server keeps in `sent` every update that it has and a later server lacks.
 
@@ -410,6 +415,7 @@ class Chain(Register):
 
     @invariant
     @vacuous_unless(_a_write_ended, required=True)
+    @explanation("the write of {write.value} has completed, but {server} does not have it")
     def replies_are_kept(self) -> bool:
         """Every completed write is stored on all live servers."""
         return all(

@@ -24,6 +24,7 @@ from ..language import (
     StepInvariants,
     design_rule,
     every,
+    explanation,
     ghost,
     history,
     invariant,
@@ -126,6 +127,7 @@ class CoarseState(Protocol):
     @design_rule
     @invariant
     @vacuous_unless(_something_committed)
+    @explanation("the transaction committed at index {c.index} is not on the disks of a quorum")
     def committed_is_durable(self) -> bool:
         """Every committed transaction is on the disks of a quorum."""
         return all(

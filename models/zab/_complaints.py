@@ -6,7 +6,7 @@ import typing
 from enum import Enum
 from typing import Any
 
-from ..language import design_rule, vacuous_unless
+from ..language import design_rule, explanation, vacuous_unless
 
 
 class Complaint(Enum):
@@ -33,6 +33,7 @@ def _something_broadcast(p: Complains) -> bool:
 
 @design_rule
 @vacuous_unless(_something_broadcast)
+@explanation("a follower received a proposal out of order")
 def proposals_in_order(p: Complains) -> bool:
     """Followers receive proposals in zxid order, without gaps."""
     return Complaint.PROPOSAL_OUT_OF_ORDER not in p.complaints()
@@ -40,6 +41,7 @@ def proposals_in_order(p: Complains) -> bool:
 
 @design_rule
 @vacuous_unless(_something_broadcast)
+@explanation("a leader received an acknowledgement out of order")
 def acks_in_order(p: Complains) -> bool:
     """A follower acknowledges the initial history first, then each transaction in order."""
     return Complaint.ACK_OUT_OF_ORDER not in p.complaints()
@@ -47,6 +49,7 @@ def acks_in_order(p: Complains) -> bool:
 
 @design_rule
 @vacuous_unless(_something_broadcast)
+@explanation("a follower received a commit that is not for its next transaction")
 def commits_in_order(p: Complains) -> bool:
     """Every commit that a follower receives is for the next undelivered transaction in its history."""
     return Complaint.COMMIT_OUT_OF_ORDER not in p.complaints()

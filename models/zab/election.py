@@ -33,6 +33,7 @@ from ..language import (
     design_rule,
     durable,
     every,
+    explanation,
     ghost,
     history,
     invariant,
@@ -286,6 +287,9 @@ class Election(Protocol):
 
     @invariant
     @vacuous_unless(_somebody_left)
+    @explanation(
+        "{server} settled on {server.vote}, although every quorum has a server with a more recent history or no vote"
+    )
     def elected_is_most_recent(self) -> bool:
         """An elected leader's epoch and zxid are at least as recent as those of a quorum."""
         return all(
@@ -303,6 +307,7 @@ class Election(Protocol):
     @design_rule
     @step_invariant
     @vacuous_unless(_somebody_adopted)
+    @explanation("within round {new.round}, {new} switched from {old.vote} to {new.vote}")
     def votes_improve(self, after: Election) -> bool:
         """Within a round, a server never switches its vote to a server with an older history."""
         return all(

@@ -23,6 +23,7 @@ from ..language import (
     action,
     design_rule,
     every,
+    explanation,
     invariant,
     record,
     require,
@@ -213,6 +214,7 @@ class ZabSync(ZabCoarse):
     @design_rule
     @invariant
     @vacuous_unless(_something_delivered)
+    @explanation("{i} has delivered {self.log[i][: self.commit[i]]}, but its disk has {self.disk[i]}")
     def memory_matches_disk(self) -> bool:
         """Every transaction that a server has delivered is on its disk."""
         return all(self.log[i][: self.commit[i]] == self.disk[i][: self.commit[i]] for i in self.domain(Peer))
@@ -220,6 +222,7 @@ class ZabSync(ZabCoarse):
     @design_rule
     @invariant
     @vacuous_unless(_somebody_synchronised)
+    @explanation("{j} has acknowledged NEWLEADER with the history {self.log[j]}, but its leader {i} has {self.log[i]}")
     def synchronised_with_leader(self) -> bool:
         """A follower that has acknowledged NEWLEADER has a prefix of its leader's history."""
         return all(
@@ -239,6 +242,7 @@ class ZabSync(ZabCoarse):
     @design_rule
     @invariant
     @vacuous_unless(_something_committed)
+    @explanation("the transaction committed at index {c.index} is not on the disks of a quorum")
     def committed_is_durable(self) -> bool:
         """Every committed transaction is on the disks of a quorum."""
         return all(

@@ -48,6 +48,7 @@ from ..language import (
     cluster,
     default_proof,
     design_rule,
+    explanation,
     ghost,
     history,
     invariant,
@@ -181,6 +182,7 @@ class Zab(Protocol):
     @design_rule
     @invariant
     @vacuous_unless(_something_committed)
+    @explanation("the transaction committed at index {committed.index} is not on the disks of a quorum")
     def committed_is_durable(self) -> bool:
         """Every committed transaction is on the disks of a quorum."""
         return all(2 * self.holders(committed) > len(self.servers) for committed in self.committed)

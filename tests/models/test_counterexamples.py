@@ -3,8 +3,11 @@
 import pytest
 
 from quorate.models.mutants import MUTANTS
+from quorate.models.semantics import System
+from quorate.traces import Moment, Trace
+from quorate.traces.violations import explained, find_property
 
-from .counterexamples import BUGS, read, replay
+from .counterexamples import BUGS, label_successors, read, replay
 
 STORED = read()
 HINT = "if the change is intended, run: python -m tests.models.counterexamples"
@@ -18,6 +21,19 @@ def test_every_bug_has_a_stored_counterexample():
 def test_only_the_last_step_violates_the_property(name):
     bug = BUGS[name]
     assert replay(bug.instance(), STORED[name], bug.breaks) == bug.length, HINT
+
+
+@pytest.mark.represented_by("raft-counts-old-entries")
+@pytest.mark.parametrize("name", {bug.breaks: name for name, bug in BUGS.items()}.values())
+def test_each_property_explains_its_violation(name):
+    system, moments = System(BUGS[name].instance()), []
+    for label in STORED[name]:
+        successors = label_successors(system, moments[-1].state if moments else None)
+        moments.append(next(Moment(step, (), state) for each, step, state in successors if each == label))
+    kind = "step invariant" if find_property(system, BUGS[name].breaks).on_step else "invariant"
+    sentences = [reason.sentence for reason in explained(Trace(system, tuple(moments), kind, BUGS[name].breaks)).why]
+    assert any(sentences)
+    assert not any("@explanation" in sentence for sentence in sentences)
 
 
 @pytest.mark.represented_by("raft-forgets-vote")

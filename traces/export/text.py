@@ -8,7 +8,7 @@ from typing import Any
 
 from ..changes import FieldChange, diff_states
 from ..data import TraceData
-from ..formatting import format_encoded, format_encoded_message, format_encoded_step, format_envelope
+from ..formatting import format_encoded_message, format_encoded_step, format_envelope
 from ..lasso import describe_loop
 from ..message_flow import track_messages
 from ..moments import Reason
@@ -25,6 +25,12 @@ def export_text(trace: TraceData) -> str:
 
     A counterexample to induction also shows its whole first state.
     """
+    reasons = format_violation_lines(trace, in_full=True)
+    return "\n".join([format_steps(trace), *reasons, *_format_legend(trace)]) + "\n"
+
+
+def format_steps(trace: TraceData) -> str:
+    """Render the numbered steps with their changes and messages."""
     lines = [*format_first_state(trace)]
     for step, notes in annotate_steps(trace):
         lines += [f"      {LOOP_STARTS}"] * (step["number"] - 1 == trace.loop)
@@ -32,7 +38,7 @@ def export_text(trace: TraceData) -> str:
             f"{step['number']:>4}  {format_headline(trace, step['number'])}",
             *(f"        {note}" for note in notes),
         ]
-    return "\n".join([*lines, *format_violation_lines(trace), *_format_legend(trace)]) + "\n"
+    return "\n".join(lines)
 
 
 def _format_legend(trace: TraceData) -> list[str]:
@@ -79,7 +85,7 @@ def _format_changes(before: dict[str, Any], step: dict[str, Any], lost: list[dic
     changes = list(diff_states(before["state"], step["state"]))
     width = max((len(_format_path(change, step)) for change in changes), default=0)
     for change in changes:
-        yield f"{_format_path(change, step):<{width}}  {format_encoded(change.old)} -> {format_encoded(change.new)}"
+        yield f"{_format_path(change, step):<{width}}  {change.describe()}"
     for each in lost:
         yield f"disconnects, and loses {format_envelope(each)}"
 
@@ -101,8 +107,8 @@ def _format_sends(step: dict[str, Any]) -> Iterator[str]:
     yield from (f"sends {message} to {', '.join(receivers)}" for message, receivers in sent.items())
 
 
-def format_violation_lines(trace: TraceData) -> Iterator[str]:
-    """Yield the violation and its reasons, or nothing for a run without a violation."""
+def format_violation_lines(trace: TraceData, *, in_full: bool = False) -> Iterator[str]:
+    """Yield the violation and its causes, or nothing for a run without a violation."""
     if trace.kind == "run":
         return
     after = f"after {trace.length} step" + "s" * (trace.length != 1)
@@ -114,12 +120,33 @@ def format_violation_lines(trace: TraceData) -> Iterator[str]:
         "error": f"model error in step {trace.length}",
         "step invariant": f"violated by step {trace.length}: {trace.violated}",
     }.get(trace.kind, f"violated {after}: {trace.violated}")
-    for reason in trace.why:
-        yield from format_reason_lines(reason)
+    for cause, *bindings in format_causes(trace, in_full=in_full):
+        yield f"  because {cause}"
+        yield from (f"    {binding}" for binding in bindings)
+
+
+def format_causes(trace: TraceData, *, in_full: bool = False) -> Iterator[list[str]]:
+    """Yield each cause of the violation, followed by its bindings.
+
+    The sentence of an `@explanation` stands for all the expressions. With `in_full`, they follow it.
+    """
+    explained = next((reason for reason in trace.why if reason.sentence), None)
+    if explained:
+        yield [explained.sentence + ("" if in_full else _format_location(explained))]
+    if in_full or not explained:
+        yield from map(_format_cause, trace.why)
+
+
+def _format_cause(reason: Reason) -> list[str]:
+    return [reason.summary + _format_location(reason), *(f"{name} = {value}" for name, value in reason.bindings)]
+
+
+def _format_location(reason: Reason) -> str:
+    return f"  ({reason.file}:{reason.line})" if reason.line else ""
 
 
 def format_reason_lines(reason: Reason) -> Iterator[str]:
     """Yield an expression with its truth value and location, followed by its bindings."""
-    yield f"  because {reason.summary}" + (f"  ({reason.file}:{reason.line})" if reason.line else "")
-    for name, value in reason.bindings:
-        yield f"    {name} = {value}"
+    cause, *bindings = _format_cause(reason)
+    yield f"  because {cause}"
+    yield from (f"    {binding}" for binding in bindings)

@@ -73,7 +73,8 @@ def _blame_all_operands(
     if all(len(r) == 1 for r in reasons) and not any(isinstance(n, ast.comprehension) for n in ast.walk(node)):
         inner = {name: value for r in reasons for name, value in r[0].bindings}
         own = make_reason(node, scope, truth)
-        return [replace(own, bindings=tuple({**inner, **dict(own.bindings)}.items()))]
+        sentence = own.sentence or next((r[0].sentence for r in reasons if r[0].sentence), "")
+        return [replace(own, bindings=tuple({**inner, **dict(own.bindings)}.items()), sentence=sentence)]
     return [reason for r in reasons for reason in r]
 
 
@@ -193,11 +194,8 @@ def _blame_return(statement: ast.stmt, value: ast.expr | None, scope: Evaluation
         raise Unexplained("the function returns something else now")
     if isinstance(value, ast.Constant):
         if not scope.tests:
-            return [
-                Reason(
-                    scope.source.segment(statement), *locate_node(scope, statement), _format_quantified(value, scope)
-                )
-            ]
+            text, bindings = scope.source.segment(statement), _format_quantified(value, scope)
+            return [Reason(text, *locate_node(scope, statement), bindings, sentence=scope.describe())]
         return blame(scope.tests[-1][0], scope, scope.tests[-1][1])
     return blame(value, scope, truth)
 
@@ -222,7 +220,7 @@ def make_reason(node: ast.expr, scope: EvaluationScope, truth: bool) -> Reason:
         text = scope.source.segment(part)
         if text not in values and not _is_redundant(part, scope):
             values[text] = show(scope.value(part))
-    return Reason(scope.source.segment(node), *locate_node(scope, node), tuple(values.items()), truth)
+    return Reason(scope.source.segment(node), *locate_node(scope, node), tuple(values.items()), truth, scope.describe())
 
 
 def _list_operands(node: ast.expr) -> Iterator[ast.expr]:

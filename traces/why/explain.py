@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import inspect
 from collections.abc import Callable
+from dataclasses import replace
 from types import FunctionType
 from typing import Any
 
@@ -36,6 +37,9 @@ def _explain_function(function: Callable[..., Any], arguments: list[Any]) -> tup
     plain = _unwrap(function)
     scope = make_function_scope(plain, dict(zip(inspect.signature(plain).parameters, arguments, strict=True)))
     reasons = blame_body(find_function_node(plain.__code__, scope.source), scope, False)
+    if scope.sentences and not any(reason.sentence for reason in reasons):
+        note = f"{reasons[0].summary} (the @explanation of {plain.__name__} cannot be evaluated there)"
+        reasons[0] = replace(reasons[0], sentence=note)
     return tuple({(reason, reason.value): reason for reason in reasons}.values())
 
 

@@ -6,13 +6,15 @@ import ast
 import inspect
 import linecache
 from collections.abc import Iterable, Iterator, Mapping
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from types import CodeType, FunctionType, GeneratorType
 from typing import Any
 
+from ...models.language.explanations import PLACEHOLDER, explanations_of
 from ...models.language.parsing import parse_python, synthetic_tree
-from ..show import format_source_path, order_values
+from ..show import format_source_path, order_values, printable, show
 
 Function = ast.FunctionDef | ast.Lambda
 
@@ -83,6 +85,7 @@ class EvaluationScope:
         filters: Conditions of the enclosing comprehensions.
         definitions: Expressions assigned to local names.
         tests: Branches taken so far.
+        sentences: The templates of the function's `@explanation`.
     """
 
     source: SourceText
@@ -91,6 +94,14 @@ class EvaluationScope:
     filters: tuple[ast.expr, ...] = ()
     definitions: dict[str, tuple[ast.expr, EvaluationScope]] = field(default_factory=dict)
     tests: tuple[tuple[ast.expr, bool], ...] = ()
+    sentences: tuple[str, ...] = ()
+
+    def describe(self) -> str:
+        """Fill in the first sentence that can be evaluated here. Return an empty string if there is none."""
+        for sentence in self.sentences:
+            with suppress(Exception):  # a sentence for another way to fail uses other variables
+                return printable(PLACEHOLDER.sub(lambda part: show(eval(part[1].strip(), self.names)), sentence))
+        return ""
 
     def value(self, node: ast.expr) -> Any:
         """Evaluate an expression."""
@@ -133,9 +144,8 @@ def _unpack(target: ast.expr, value: Any) -> dict[str, Any]:
 def make_function_scope(function: FunctionType, arguments: Mapping[str, Any]) -> EvaluationScope:
     """Create the scope of a function's body."""
     outer = inspect.getclosurevars(function).nonlocals
-    return EvaluationScope(
-        load_source_text(function.__code__), bind_super({**function.__globals__, **outer, **arguments})
-    )
+    names = bind_super({**function.__globals__, **outer, **arguments})
+    return EvaluationScope(load_source_text(function.__code__), names, sentences=explanations_of(function))
 
 
 def bind_super(names: dict[str, Any]) -> dict[str, Any]:
