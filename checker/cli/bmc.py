@@ -21,6 +21,7 @@ from .progress import ProgressMeter, ProgressStatistics, format_clock
 @click.option("--depth", type=click.IntRange(min=0), required=True, metavar="N", help="Maximum number of steps.")
 @options.solver
 @options.reporting
+@options.verbose
 @options.reports
 @options.strict
 def command(

@@ -60,6 +60,7 @@ from .quantities import as_seconds
     help="Plot states, frontier size and throughput by depth as SVG, updated every few seconds.",
 )
 @options.reporting
+@options.verbose
 @options.reports
 @options.strict
 @options.request

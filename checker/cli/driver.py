@@ -6,6 +6,7 @@ import os
 import typing
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace
+from functools import partial
 from pathlib import Path
 from typing import Generic, Literal, TypeVar
 
@@ -15,15 +16,16 @@ from ...models.language import Protocol
 from ...traces import Trace
 from ..core import Limits, ModelFailed, Result, StopReason
 from ..loading.model import ModelSpec
-from ..reporting import text, trace_files
+from ..reporting import brief, text, trace_files
 from ..reporting.console import print_stderr, print_stdout
 from ..reporting.output import require_folder, require_writable, write
 from ..reporting.result_json import as_json
 from ..reporting.trace_files import traces
 from ..reporting.verdicts import status
+from ..reporting.wrapping import fit_terminal
 from .failures import ExitStatus, classify_failure
 from .progress import ProgressMeter, Style, show_progress
-from .reporting import ReportTarget, reject_annotations_in_json, report_error, report_result
+from .reporting import ReportTarget, reject_annotations_in_json, report_error, report_result, reproduction_command
 from .watchdog import enforce_limits
 
 M = TypeVar("M")
@@ -52,6 +54,7 @@ class OutputOptions:
     progress: Style
     allow_inconclusive: bool
     strict: bool = False
+    verbose: bool = False
     keep: Path | None = None
     reports: tuple[ReportTarget, ...] = ()
 
@@ -82,6 +85,8 @@ class ResultRenderer(Generic[R]):
     """Write the requested reports and return whether all were written."""
     has_begun: Callable[[R], bool] = field(kw_only=True)
     """Return whether the run checked anything before it was stopped."""
+    brief: Callable[[R], str] | None = field(default=None, kw_only=True)
+    """The text without `--verbose`, if it is shorter than `report`."""
 
 
 def run(
@@ -141,8 +146,12 @@ def _run_engine(
 
 def _emit(result: R, report: OutputOptions, renderer: ResultRenderer[R]) -> None:
     # Print first, so that a failed write does not lose the result of a long run.
-    render = renderer.summary if report.quiet else renderer.report
-    print_stdout(render(result) if report.is_text else renderer.as_json(result))
+    if not report.is_text:
+        print_stdout(renderer.as_json(result))
+    elif report.quiet:
+        print_stdout(renderer.summary(result))
+    else:
+        print_stdout(fit_terminal((renderer.report if report.verbose else renderer.brief or renderer.report)(result)))
     if report.is_text and report.quiet:
         for warning in renderer.warnings(result):
             print_stderr(f"warning: {warning}")
@@ -150,7 +159,7 @@ def _emit(result: R, report: OutputOptions, renderer: ResultRenderer[R]) -> None
         write(report.output, f"{_format(result, report.style, renderer)}\n")
     for line in trace_files.save_counterexamples(renderer.traces(result), report.trace, report.keep):
         if report.is_text and not report.quiet:
-            print_stdout(f"\n{line}")
+            print_stdout(fit_terminal(f"\n{line}"))
 
 
 def _format(result: R, style: str, renderer: ResultRenderer[R]) -> str:
@@ -208,4 +217,5 @@ CHECK_RENDERER = ResultRenderer(
     _unfinished,
     report_result,
     has_begun=_has_begun,
+    brief=partial(brief.report, command=reproduction_command),
 )

@@ -12,6 +12,7 @@ from ...models.language.parameters import Derived
 from ..loading import bundled
 from ..loading.parameters import defaults, format_parameter_value, parameter_to_json
 from ..reporting.console import print_stdout
+from ..reporting.wrapping import fit_terminal
 from . import options
 from .command import Subcommand
 
@@ -19,17 +20,23 @@ from .command import Subcommand
 @click.command("list", cls=Subcommand)
 @click.argument("part", default="")
 @click.option("--mutants", is_flag=True, help="List the known bugs instead: mutants of the models.")
+@click.option("-v", "--verbose", is_flag=True, help="With --mutants, also describe each bug and give its parameters.")
 @options.text_or_json
-def command(part: str, mutants: bool, style: str) -> None:
+def command(part: str, mutants: bool, verbose: bool, style: str) -> None:
     """List the bundled models and their default parameters.
 
     With PART, list only the models whose name contains it.
     """
     everything = bundled.mutants() if mutants else bundled.everything()
     models = [model for model in everything if bundled.canonical(part) in bundled.canonical(model.name)]
-    print_stdout(
-        json.dumps([_data(model) for model in models], indent=2) if style == "json" else "\n".join(map(_text, models))
-    )
+    if style == "json":
+        print_stdout(json.dumps([_data(model) for model in models], indent=2))
+    else:
+        print_stdout(fit_terminal("\n".join(map(_line if mutants and not verbose else _text, models))))
+
+
+def _line(mutant: bundled.BundledModel) -> str:
+    return f"{click.style(mutant.name, bold=True)}  {mutant.breaks.split()[0]}"
 
 
 def _parameters(model: bundled.BundledModel) -> Mapping[str, object]:

@@ -257,4 +257,8 @@ reports = click.option(
     help="Also write a report: html, junit, sarif, gitlab, markdown, jsonl, or github (no FILE); may be repeated.",
 )
 
+verbose = click.option(
+    "-v", "--verbose", is_flag=True, help="Also print every property, the search's statistics and the action counts."
+)
+
 strict = click.option("--strict", is_flag=True, help="Exit with 2 instead of 0 if there is a warning.")

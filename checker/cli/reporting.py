@@ -24,7 +24,7 @@ _MAX_SUMMARY_BYTES = 2**20
 
 _PRESENTATION_OPTIONS = frozenset(
     (
-        *("style", "output", "trace", "reports", "curves", "quiet", "progress"),
+        *("style", "output", "trace", "reports", "curves", "quiet", "verbose", "progress"),
         *("allow_inconclusive", "strict", "color", "traceback"),
     )
 )
@@ -77,7 +77,7 @@ def report_result(result: Result, reports: Sequence[ReportTarget]) -> bool:
     from ..reporting.formats import ReportCase
 
     return write_reports(
-        [ReportCase(result.model, _reproduction_command(result), result, result.elapsed_seconds)] if reports else [],
+        [ReportCase(result.model, reproduction_command(result), result, result.elapsed_seconds)] if reports else [],
         reports,
     )
 
@@ -91,7 +91,7 @@ def report_error(model: str, failure: BaseException, reports: Sequence[ReportTar
         write_reports([ReportCase(model, current_command_line(_PRESENTATION_OPTIONS), failure, seconds)], reports)
 
 
-def _reproduction_command(result: Result) -> str:
+def reproduction_command(result: Result) -> str:
     """Return the reproduction command, with automatic bounds replaced by those of the violation."""
     found = result.violation and result.violation.found
     if not (found and result.coverage and click.get_current_context().info_name == "check"):

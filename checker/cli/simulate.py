@@ -47,6 +47,7 @@ from .simulate_output import save_tour
 @options.limits
 @options.engine
 @options.reporting
+@options.verbose
 @options.reports
 @options.strict
 @options.request

@@ -1,4 +1,4 @@
-"""Render the result of a check as text: the verdict, any counterexamples, then coverage and statistics."""
+"""The full text of a check: the verdict, any counterexamples, then coverage and statistics."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import inspect
 import re
 import shlex
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import replace
 
 import click
@@ -34,7 +34,7 @@ def report(result: Result) -> str:
     statistics = _summary_table(result), bounds, shards.format_shards(result.usage.shards), _actions(result)
     counterexamples = (_format_with_command(result, violation) for violation in result.violations)
     blocks = [_format_verdicts(result), *counterexamples, *statistics]
-    blocks += [str(result.diagnosis or ""), _warnings(result)]
+    blocks += [str(result.diagnosis or ""), format_warnings(result)]
     return "\n\n".join(block for block in blocks if block)
 
 
@@ -46,7 +46,7 @@ def _format_with_command(result: Result, violation: Violation) -> str:
 def _format_verdicts(result: Result) -> str:
     """Return the verdict, followed by the violated properties or, if there are none, by all properties."""
     parameters = format_bounds(result.parameters)
-    model = click.style(_model_label(result), bold=True)
+    model = click.style(model_label(result), bold=True)
     first = f"{headline_label(result, VERDICT_WIDTH)}  {model}  {parameters}".rstrip()
     if result.violations:
         lines = [line for violation in result.violations for line in _violation_lines(violation, result)]
@@ -56,17 +56,21 @@ def _format_verdicts(result: Result) -> str:
             for name, verdict in result.properties.items()
         ]
     waived = (f"  {'waived':{VERDICT_WIDTH}}  {name}  (design rule)" for name in result.waived)
-    return "\n".join([first, *lines, *waived, *_guarantee_lines(result.guarantees)])
+    guarantees = describe_guarantees(result.guarantees)
+    return "\n".join([first, *lines, *waived, *[f"  {'guarantees':{VERDICT_WIDTH}}  {guarantees}"] * bool(guarantees)])
 
 
-def _guarantee_lines(guarantees: Result | None) -> Iterator[str]:
-    if guarantees is not None and not guarantees.violations:
-        scope = f"they hold at {format_bounds(guarantees.parameters)}" if guarantees else guarantees.reason
-        yield f"  {'guarantees':{VERDICT_WIDTH}}  no safety violation in {guarantees.elapsed_seconds:.0f} s; {scope}"
+def describe_guarantees(guarantees: Result | None) -> str:
+    """Describe a search for a broken guarantee that found none. Return an empty string for any other."""
+    if guarantees is None or guarantees.violations:
+        return ""
+    scope = f"they hold at {format_bounds(guarantees.parameters)}" if guarantees else guarantees.reason
+    return f"no safety violation in {guarantees.elapsed_seconds:.0f} s; {scope}"
 
 
 def _violation_lines(violation: Violation, result: Result) -> Iterator[str]:
-    yield f"  {verdict_label(Verdict.VIOLATED, VERDICT_WIDTH)}  {violation.name}{_length(violation, result.beginning)}"
+    length = format_length(violation, result.beginning)
+    yield f"  {verdict_label(Verdict.VIOLATED, VERDICT_WIDTH)}  {violation.name}{length}"
     if violation.found and (meaning := property_summaries(violation.found.system).get(violation.name)):
         yield f"  {'expected':{VERDICT_WIDTH}}  {meaning}"
     if violation.name in result.design_rules:
@@ -99,7 +103,7 @@ def _other_properties(result: Result) -> Iterator[tuple[str, str]]:
 def summary(result: Result) -> str:
     """Return the verdict on one line."""
     bounds = f" ({format_bounds(result.parameters)})" if result.parameters else ""
-    return f"{headline_label(result)}  {_model_label(result)}: {result.reason}{bounds}"
+    return f"{headline_label(result)}  {model_label(result)}: {result.reason}{bounds}"
 
 
 def format_bounds(parameters: Mapping[str, object]) -> str:
@@ -107,12 +111,13 @@ def format_bounds(parameters: Mapping[str, object]) -> str:
     return " ".join(f"{name}={format_parameter_value(value)}" for name, value in parameters.items())
 
 
-def _model_label(result: Result) -> str:
+def model_label(result: Result) -> str:
     """Return the model name with the options that restricted the search."""
     return " ".join([result.model, shlex.join(coverage_text.restricting_options(result))]).rstrip()
 
 
-def _length(violation: Violation, start: StartState | None) -> str:
+def format_length(violation: Violation, start: StartState | None) -> str:
+    """Return a suffix such as `  after 10 steps`, or an empty string without a trace."""
     if violation.found is None:
         return ""
     if violation.found.loop is not None:
@@ -201,8 +206,7 @@ def _temporal_rows(result: Result) -> Iterator[tuple[str, str]]:
 def _automatic_bounds_rows(result: Result, coverage: Coverage) -> Iterator[tuple[str, str]]:
     """Yield the bounds that a violation requires or the coverage of random walks, and the follow-up command."""
     if result.violations:
-        raised = {name: value for name, value in result.parameters.items() if value not in (coverage.given[name], ANY)}
-        yield "requires", format_bounds(raised) or "only the initial bounds"
+        yield "requires", format_raised(result, coverage) or "only the initial bounds"
         yield "rerun", coverage_text.command(result)
     elif coverage.complete:
         yield "bounds", "complete: raising them would add no states"
@@ -218,6 +222,12 @@ def _automatic_bounds_rows(result: Result, coverage: Coverage) -> Iterator[tuple
         yield "continue", coverage_text.command(result)
     if coverage.fixed and not result.violations:
         yield "fixed", f"{', '.join(coverage.fixed)} (not raised, because that would change the protocol)"
+
+
+def format_raised(result: Result, coverage: Coverage) -> str:
+    """Return the bounds of a violation that differ from the initial ones."""
+    parameters = result.parameters.items()
+    return format_bounds({name: value for name, value in parameters if value not in (coverage.given[name], ANY)})
 
 
 def _engine(result: Result) -> str:
@@ -262,19 +272,16 @@ def _actions(result: Result) -> str:
     return "\n".join(["actions", *map(str.__add__, lines, marks)]) if lines else ""
 
 
-def _warnings(result: Result) -> str:
+def format_warnings(result: Result) -> str:
+    """Return a line for each warning."""
     return "\n".join(f"{click.style('warning', fg='yellow')}: {text}" for text in result.warnings)
 
 
-def format_counterexample(violation: Violation) -> str:
+def format_counterexample(violation: Violation, render: Callable[[Trace], str] = EXPORTERS["text"]) -> str:
     """Format a counterexample, or explain why it is unavailable."""
     of_property = violation.kind in ("invariant", "step invariant", "stuck", "temporal")
     title = "counterexample" + (f" to {violation.name}" if of_property else "")
-    return (
-        format_titled_trace(title, violation.found)
-        if violation.found
-        else f"{click.style(title, bold=True)}\n\n{_NO_TRACE}"
-    )
+    return f"{click.style(title, bold=True)}\n\n{render(violation.found).rstrip() if violation.found else _NO_TRACE}"
 
 
 _NO_TRACE = """\

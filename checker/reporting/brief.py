@@ -1,0 +1,119 @@
+"""The default text of a check: any counterexample or what was covered, then the verdict. `text` has the full report."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Iterator
+from dataclasses import replace
+
+import click
+
+from ...traces import needs
+from ...traces.export.text import format_causes, format_steps
+from ..core import ANY, Coverage, Parameters, Result, Verdict, Violation
+from ..core.recovery import RecoveryResult
+from . import coverage_text, shards, text
+from .text import format_bounds, pluralise
+from .verdicts import headline_label
+
+Rows = Iterator[tuple[str, str]]
+_LABEL_WIDTH = len("exhaustive")
+
+
+def report(result: Result, command: Callable[[Result], str]) -> str:
+    """Return the short report. `command` gives the command line that repeats a violated result."""
+    warnings = text.format_warnings(result)
+    if result.violations:
+        blocks = [block for each in result.violations for block in _violation_blocks(result, each, command)]
+        return "\n\n".join(filter(None, [warnings, *blocks]))
+    rows = [*_coverage_rows(result), (headline_label(result), _conclusion(result))]
+    return "\n\n".join(filter(None, [str(result.diagnosis or ""), warnings, _format_rows(rows)]))
+
+
+def _format_rows(rows: list[tuple[str, str]]) -> str:
+    widths = [len(click.unstyle(label)) for label, _ in rows]
+    width = max(_LABEL_WIDTH, *widths)
+    return "\n".join(f"{label}{'':{width - own}}  {row}" for (label, row), own in zip(rows, widths, strict=True))
+
+
+def _violation_blocks(result: Result, violation: Violation, command: Callable[[Result], str]) -> Iterator[str]:
+    yield text.format_counterexample(violation, format_steps)
+    repeat = coverage_text.command(replace(result, follow_up=violation.follow_up)) if violation.follow_up else ""
+    yield _format_rows([*_violation_rows(result, violation), ("rerun", repeat or command(result))])
+
+
+def _violation_rows(result: Result, violation: Violation) -> Rows:
+    trace = violation.found
+    name = violation.name + " is unreachable: stuck" * (violation.kind == "stuck")
+    yield headline_label(result), f"{name} {text.format_length(violation, result.beginning).strip()}".rstrip()
+    if trace and (meaning := text.property_summaries(trace.system).get(violation.name)):
+        yield "expected", meaning
+    for cause, *bindings in format_causes(trace) if trace else ():
+        yield "because", cause
+        yield from (("", f"  {binding}") for binding in bindings)
+    if violation.name in result.design_rules:
+        yield "rule", f"a safe design may differ here; if yours does, add --waive {violation.name}"
+    if guarantees := text.describe_guarantees(result.guarantees):
+        yield "guarantees", guarantees
+    bounds = trace.system.protocol.parameters if trace and violation.follow_up else result.parameters
+    yield "model", f"{text.model_label(result)}  {format_bounds(bounds)}".rstrip()
+    if trace and (result.coverage or result.any_messages) and (needed := needs(trace)):
+        yield "needs", needed
+    if result.coverage and (raised := text.format_raised(result, result.coverage)):
+        yield "requires", raised
+
+
+def _coverage_rows(result: Result) -> Rows:
+    yield _search_row(result)
+    if result.beginning:
+        yield "from", f"{result.beginning}; only states reachable from there are checked"
+    if result.bounded:
+        yield "messages", f"bounded: {result.bounded}"
+    if restrictions := (*result.assumptions, *result.constraints):
+        yield "assumes", f"{', '.join(restrictions)}: other executions are not checked"
+    if result.waived:
+        yield "waived", ", ".join(result.waived)
+    yield from (("recovery", _describe_recovery(each, result.parameters)) for each in result.recovery)
+    if result.verdict is Verdict.HOLDS and result.unchecked_goals:
+        yield "recovery", f"not checked; add --recovery to check {', '.join(result.unchecked_goals)}"
+    if result.temporal:
+        yield "temporal", f"{', '.join(result.temporal.properties)}: {result.temporal}"
+    if result.coverage:
+        yield from _larger_bounds_rows(result, result.coverage)
+    yield from ((label, row) for label, row in shards.rows(result) if label != "disk")
+
+
+def _search_row(result: Result) -> tuple[str, str]:
+    label = "exhaustive" if result.exhaustive else "partial"
+    bounds = format_bounds({name: value for name, value in result.parameters.items() if value is not ANY})
+    scope = ", ".join(filter(None, [bounds, "any number of messages" * result.any_messages]))
+    if result.engine == "symbolic":
+        searched = f"every run of at most {pluralise(result.depth - 1, 'step')}" if result.depth else "no runs"
+    else:
+        searched = pluralise(result.distinct_states, "state")
+    return label, f"{scope}: {searched}" if scope else searched
+
+
+def _describe_recovery(recovery: RecoveryResult, safety: Parameters) -> str:
+    """Describe a recovery check, naming only the bounds that differ from those of the safety check."""
+    other = {name: value for name, value in recovery.parameters.items() if value != safety.get(name)}
+    return str(replace(recovery, parameters=other))
+
+
+def _larger_bounds_rows(result: Result, coverage: Coverage) -> Rows:
+    if coverage.complete:
+        yield "bounds", "complete: raising them would add no states"
+    elif coverage.walked:
+        yield "simulated", f"{pluralise(coverage.walked, 'step')} at larger bounds (not exhaustive)"
+    if result.verdict is not Verdict.HOLDS and not result.exhaustive:
+        yield "continue", coverage_text.command(result)
+
+
+def _conclusion(result: Result) -> str:
+    model = click.style(text.model_label(result), bold=True)
+    if result.verdict is not Verdict.HOLDS:
+        return f"{model}: {result.reason}"
+    counts = Counter(result.properties.values())
+    held = "1 property" if counts[Verdict.HOLDS] == 1 else f"{counts[Verdict.HOLDS]} properties"
+    undecided = f" ({counts[Verdict.INCONCLUSIVE]} more inconclusive)" if counts[Verdict.INCONCLUSIVE] else ""
+    return f"{model}: {held if counts else result.reason}{undecided} in {result.elapsed_seconds:.1f} s"

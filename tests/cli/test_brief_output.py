@@ -1,0 +1,67 @@
+"""The default text is short, ends with what the user needs, and fits the terminal."""
+
+import shlex
+
+import click
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from quorate.checker.reporting.wrapping import wrap
+
+FAST = ("--engine", "reference")
+
+
+def labels(text):
+    return [line.split()[0] for line in text.splitlines() if line[:1].strip()]
+
+
+def test_a_pass_ends_with_its_verdict_after_the_warnings(quorate):
+    assert labels(quorate("check", "counter.py", "--exactly", *FAST).stdout) == ["warning:", "exhaustive", "HOLDS"]
+
+
+def test_an_unfinished_search_is_not_called_exhaustive(quorate):
+    result = quorate("check", "counter.py", "--exactly", "--max-states", 2, *FAST)
+    assert labels(result.stdout)[-2:] == ["partial", "INCONCLUSIVE"]
+
+
+def test_a_violation_ends_with_a_command_that_repeats_it(quorate):
+    _, steps, facts, _ = quorate("check", "counter.py", "-p", "limit=6", *FAST).stdout.split("\n\n")
+    assert steps.count("go_up()") == 6
+    assert labels(facts) == ["VIOLATED", "expected", "because", "model", "rerun"]
+    assert quorate(*shlex.split(facts.splitlines()[-1])[2:]).exit_code == 1
+
+
+def test_verbose_lists_every_property_and_action(quorate):
+    brief, full = (quorate("check", "counter.py", "--exactly", *FAST, *flag).stdout for flag in ((), ("-v",)))
+    assert [(name in brief, name in full) for name in ("not_seven", "go_home")] == [(False, True)] * 2
+
+
+@pytest.mark.parametrize("flag", [(), ("-v",)])
+def test_no_line_exceeds_the_terminal(quorate, monkeypatch, flag):
+    monkeypatch.setenv("COLUMNS", "40")
+    lines = quorate("check", "votes.py", *FAST, "--exactly", *flag).stdout.splitlines()
+    assert 30 < max(map(len, lines)) <= 40
+
+
+def test_mutants_are_listed_one_to_a_line(quorate):
+    assert all(line.startswith("mutant:") for line in quorate("list", "--mutants").stdout.splitlines())
+
+
+def test_help_has_whole_sentences(quorate):
+    assert "..." not in quorate("--help").stdout.partition("Commands:")[2]
+
+
+def test_a_wrapped_command_can_be_pasted():
+    command = shlex.join(["quorate", "check", "my models/raft.py", "--never", "a > 1 and b < 2", "-p", "terms=3"])
+    lines = wrap(f"rerun     {command}", 40).splitlines()
+    assert max(map(len, lines)) <= 40
+    assert shlex.split("\n".join(lines).replace("\\\n", ""))[1:] == shlex.split(command)
+
+
+@given(st.lists(st.tuples(st.text("ab ", max_size=90), st.booleans()), max_size=6))
+def test_wrapping_loses_nothing_and_ignores_colours(parts):
+    text = "".join(click.style(part, fg="red") if is_red else part for part, is_red in parts)
+    lines = click.unstyle(wrap(text, 40)).split("\n")
+    assert max(map(len, lines)) <= 40
+    assert "".join("".join(lines).split()) == "".join(click.unstyle(text).split())
