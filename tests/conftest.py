@@ -64,5 +64,6 @@ def pytest_collection_finish():
     # Tests rewrite modules and load them again. With the same second and size, stale bytecode would pass as current.
     sys.dont_write_bytecode = True
     os.environ["PYTHONDONTWRITEBYTECODE"] = "1"
+    os.environ.pop("COLUMNS", None)  # reports would be wrapped to it
     # Spare later collections, and forked workers, from visiting everything that was imported.
     gc.freeze()

@@ -192,7 +192,11 @@ def test_commands_are_documented() -> None:
 
 
 def test_check_options_are_documented() -> None:
-    documented = {text.split()[0] for option, _ in rows("Options of check") for text in quoted(option)} - {"-p", "-q"}
+    documented = {text.split()[0] for option, _ in rows("Options of check") for text in quoted(option)} - {
+        "-p",
+        "-q",
+        "-v",
+    }
     actual = {option.opts[-1] for option in subcommand("check").params if option.opts[0].startswith("-")}
     assert documented == actual
 
@@ -248,7 +252,7 @@ SHARED_OPTIONS = {
     "--progress",
     "--allow-inconclusive",
 }
-SHARED_OPTIONS |= {"--with", "--keep", "--strict", "--color", "--traceback", "--report"}
+SHARED_OPTIONS |= {"--with", "--keep", "--strict", "--color", "--traceback", "--report", "--verbose"}
 
 
 @pytest.mark.parametrize(("heading", "name"), [("Options of prove", "prove"), ("Bounded model checking", "bmc")])

@@ -14,6 +14,7 @@ from ..reporting.cases import format_case_table, format_counterexamples
 from ..reporting.console import print_stderr, print_stdout
 from ..reporting.formats import CaseOutcome, ReportCase
 from ..reporting.trace_files import save_counterexamples
+from ..reporting.wrapping import fit_terminal
 from ..workflows.ci.changes import changed_since
 from ..workflows.ci.configuration import Configuration, load_configuration
 from ..workflows.ci.entry import ConfiguredCheck
@@ -62,10 +63,10 @@ def command(only_kept: bool, keep_going: bool, revision: str | None, reports: Se
         order = [entry.name for entry in configuration.entries]
         cases.sort(key=lambda case: order.index(case.name) if case.name in order else -1)
         _print_details(cases, entries)
-        print_stdout(format_case_table(cases, _skipped_checks(configuration, entries, cases, revision)))
+        print_stdout(fit_terminal(format_case_table(cases, _skipped_checks(configuration, entries, cases, revision))))
         reports_written = write_reports(cases, reports)
     if not entries:
-        print_stdout(f"nothing to check: no relevant changes since {revision}")
+        print_stdout(fit_terminal(f"nothing to check: no relevant changes since {revision}"))
     raise click.exceptions.Exit(_status(cases) or (ExitStatus.HOLDS if reports_written else ExitStatus.ERROR))
 
 
@@ -98,7 +99,7 @@ def _print_details(cases: Sequence[ReportCase], entries: Sequence[ConfiguredChec
     for case in cases:
         _print_diagnostics(case)
         for steps in format_counterexamples(case):
-            print_stdout(f"{steps}\n")
+            print_stdout(fit_terminal(f"{steps}\n"))
         if case.new_traces and case.outcome is not CaseOutcome.PASSED:
             _save_traces(case, folders[case.name])
 
@@ -107,9 +108,9 @@ def _print_diagnostics(case: ReportCase) -> None:
     if isinstance(case.found, ModelError):
         report_failure(case.found, show_traceback=False)
     for warning in case.warnings:
-        print_stderr(f"warning: {case.name}: {relativise_paths(warning)}")
+        print_stderr(fit_terminal(f"warning: {case.name}: {relativise_paths(warning)}", stderr=True))
     if isinstance(case.found, Result) and case.found.diagnosis:
-        print_stdout(f"{case.name}: {case.found.diagnosis}\n")
+        print_stdout(fit_terminal(f"{case.name}: {case.found.diagnosis}\n"))
 
 
 def _status(cases: Sequence[ReportCase]) -> ExitStatus:
@@ -121,6 +122,6 @@ def _save_traces(case: ReportCase, folder: Path) -> None:
     """Save counterexamples for the next run to replay. A write failure is reported but is not fatal."""
     try:
         for line in save_counterexamples(case.new_traces, None, folder):
-            print_stdout(f"{line}\n")
+            print_stdout(fit_terminal(f"{line}\n"))
     except ModelError as error:
-        print_stderr(f"could not save the counterexample: {error}")
+        print_stderr(fit_terminal(f"could not save the counterexample: {error}", stderr=True))

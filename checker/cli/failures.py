@@ -10,6 +10,7 @@ from ..core import LimitExceeded, ModelFailed, SelfCheckFailed
 from ..frontend import ModelErrors
 from ..loading.model_errors import as_model_error, relativize_error
 from ..reporting.console import print_stderr
+from ..reporting.wrapping import fit_terminal
 from ..runtime.exit_status import ExitStatus
 from ..runtime.supervisor import WorkerLost
 
@@ -19,7 +20,7 @@ def report_failure(failure: BaseException, show_traceback: bool) -> ExitStatus:
     if show_traceback:
         print_stderr("".join(traceback.format_exception(failure)))
     error = classify_failure(failure)
-    print_stderr(_message(error))
+    print_stderr(fit_terminal(_message(error), stderr=True))
     return _status(error)
 
 

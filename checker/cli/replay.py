@@ -15,6 +15,7 @@ from ...models.language import ModelError
 from ...traces import Replay, Replayed
 from ..loading.model_errors import relativize_error
 from ..reporting.console import print_stderr, print_stdout
+from ..reporting.wrapping import fit_terminal
 from ..runtime.exit_status import ExitStatus
 from ..workflows.saved_traces import ModelResolver, TracePath, UnrelatedTrace, find_trace_files, read_saved_trace
 from . import options
@@ -58,9 +59,9 @@ def command(
     """
     models = ModelResolver(model, candidates, parameters)
     results = [_replay_file(file, models) for file in find_trace_files(traces)]
-    print_stdout(_as_json(results) if style == "json" else _as_text(results))
+    print_stdout(_as_json(results) if style == "json" else fit_terminal(_as_text(results)))
     for message in dict.fromkeys(_error_messages(results)):
-        print_stderr(message)
+        print_stderr(fit_terminal(message, stderr=True))
     raise click.exceptions.Exit(_status(results))
 
 

@@ -16,6 +16,7 @@ from ..reporting import trace_files
 from ..reporting.console import print_stdout
 from ..reporting.output import require_writable
 from ..reporting.text import format_counterexample, pluralise
+from ..reporting.wrapping import fit_terminal
 from ..runtime.exit_status import ExitStatus
 from ..workflows.saved_traces import ModelResolver, read_saved_trace
 from . import options
@@ -73,11 +74,11 @@ def command(
     limits = command_limits(None, None, time_limit, None)
     with enforce_limits(limits):
         result = _shrink_file(trace, ModelResolver(model, candidates, parameters), limits, threads, not no_cache)
-    print_stdout(_as_json(result) if style == "json" else _as_text(result))
+    print_stdout(_as_json(result) if style == "json" else fit_terminal(_as_text(result)))
     found = [(s.name, s.trace) for s in (result.shrunk,) if s]
     for line in trace_files.save_counterexamples(found, output) if output else ():
         if style == "text":
-            print_stdout(f"\n{line}")
+            print_stdout(fit_terminal(f"\n{line}"))
     if result.replayed.outcome is Replay.STALE:
         raise click.exceptions.Exit(ExitStatus.ERROR)
     raise click.exceptions.Exit(ExitStatus.VIOLATED if found else ExitStatus.HOLDS)

@@ -17,6 +17,7 @@ from ..pipeline.plan import choose_bounds, hard_limits
 from ..pipeline.request import BoundsMode, CheckRequest
 from ..reporting.console import print_stderr, print_stdout
 from ..reporting.output import require_folder
+from ..reporting.wrapping import fit_terminal
 from ..strategies.test_generation import Tour, tour
 from . import options
 from .command import Subcommand
@@ -84,7 +85,7 @@ def command(spec: ModelSpec, request: CheckRequest, count: int, steps: int, trac
         if traces and tours:
             written = save_tour(tours[0], str(spec), traces)
             if not output.quiet:
-                (print_stdout if output.is_text else print_stderr)(f"\n{written}")
+                (print_stdout if output.is_text else print_stderr)(fit_terminal(f"\n{written}"))
         return report_result(result, reports)
 
     run_and_report(spec, walk, output, replace(CHECK_RENDERER, deliver=deliver), limits)

@@ -16,6 +16,7 @@ from ..reporting.console import print_stderr, print_stdout
 from ..reporting.output import write_into
 from ..reporting.text import pluralise
 from ..reporting.trace_files import save_as
+from ..reporting.wrapping import fit_terminal
 from ..runtime.exit_status import ExitStatus
 from ..workflows.saved_traces import ModelResolver, TracePath, UnrelatedTrace, find_trace_files, read_saved_trace
 from . import options
@@ -54,9 +55,9 @@ def _update(file: TracePath, models: ModelResolver) -> ExitStatus | None:
     except UnrelatedTrace as other:
         status, message = None, f"skipped: {other}"
     except ModelError as error:
-        print_stderr(str(relativize_error(error)))
+        print_stderr(fit_terminal(str(relativize_error(error)), stderr=True))
         status, message = ExitStatus.ERROR, f"unchanged: {error.what}"
-    print_stdout(f"{file.path}: {message}")
+    print_stdout(fit_terminal(f"{file.path}: {message}"))
     return status
 
 

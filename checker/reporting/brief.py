@@ -10,7 +10,7 @@ import click
 
 from ...traces import needs
 from ...traces.export.text import format_causes, format_steps
-from ..core import ANY, Coverage, Parameters, Result, Verdict, Violation
+from ..core import ANY, Coverage, Parameters, Result, StopReason, Verdict, Violation
 from ..core.recovery import RecoveryResult
 from . import coverage_text, shards, text
 from .text import format_bounds, pluralise
@@ -64,7 +64,8 @@ def _violation_rows(result: Result, violation: Violation) -> Rows:
 
 
 def _coverage_rows(result: Result) -> Rows:
-    yield _search_row(result)
+    is_simulation = result.stop_reason is StopReason.WALKS and not result.exhaustive
+    yield ("simulated", _describe_simulation(result)) if is_simulation else _search_row(result)
     if result.beginning:
         yield "from", f"{result.beginning}; only states reachable from there are checked"
     if result.bounded:
@@ -78,7 +79,8 @@ def _coverage_rows(result: Result) -> Rows:
         yield "recovery", f"not checked; add --recovery to check {', '.join(result.unchecked_goals)}"
     if result.temporal:
         yield "temporal", f"{', '.join(result.temporal.properties)}: {result.temporal}"
-    if result.coverage:
+        yield "fairness", "; ".join(result.temporal.fairness) or "none"
+    if result.coverage and not is_simulation:
         yield from _larger_bounds_rows(result, result.coverage)
     yield from ((label, row) for label, row in shards.rows(result) if label != "disk")
 
@@ -91,13 +93,25 @@ def _search_row(result: Result) -> tuple[str, str]:
         searched = f"every run of at most {pluralise(result.depth - 1, 'step')}" if result.depth else "no runs"
     else:
         searched = pluralise(result.distinct_states, "state")
+    others = result.coverage.also_explored if result.coverage and result.exhaustive else ()
+    searched += "".join(f"; also {format_bounds(each.changed)}" for each in others)
     return label, f"{scope}: {searched}" if scope else searched
+
+
+def _describe_simulation(result: Result) -> str:
+    widest = result.coverage.widest if result.coverage else result.parameters
+    steps = pluralise(result.generated_states, "step")
+    return f"{steps}, {'at' if widest == result.parameters else 'up to'} {format_bounds(widest)}" if widest else steps
 
 
 def _describe_recovery(recovery: RecoveryResult, safety: Parameters) -> str:
     """Describe a recovery check, naming only the bounds that differ from those of the safety check."""
     other = {name: value for name, value in recovery.parameters.items() if value != safety.get(name)}
-    return str(replace(recovery, parameters=other))
+    scope = f"{recovery.goal}, with {format_bounds(other)}" if other else recovery.goal
+    parts = [f"{'all' if recovery.exhaustive else 'only the first'} {pluralise(recovery.states, 'state')}"]
+    parts += [f"{recovery.sampled:,} more sampled"] * bool(recovery.sampled)
+    parts += [f"{recovery.undecided:,} undecided"] * bool(recovery.undecided)
+    return f"{scope}: {', '.join(parts)}"
 
 
 def _larger_bounds_rows(result: Result, coverage: Coverage) -> Rows:
@@ -105,7 +119,9 @@ def _larger_bounds_rows(result: Result, coverage: Coverage) -> Rows:
         yield "bounds", "complete: raising them would add no states"
     elif coverage.walked:
         yield "simulated", f"{pluralise(coverage.walked, 'step')} at larger bounds (not exhaustive)"
-    if result.verdict is not Verdict.HOLDS and not result.exhaustive:
+    if unraised := dict.fromkeys([*coverage.fixed, *coverage.unraised]):
+        yield "not raised", ", ".join(unraised)
+    if result.verdict is not Verdict.HOLDS and not coverage.is_final:
         yield "continue", coverage_text.command(result)
 
 

@@ -2,30 +2,52 @@
 
 from __future__ import annotations
 
+import os
 import re
-import shutil
 import sys
 from collections.abc import Iterator
+from typing import TextIO
 
 import click
 
 _MIN_WIDTH = 40
 _FIRST_COLUMN = re.compile(r" *(\S+( \S+)? {2,})?")
-_COMMAND = re.compile(r"(?:(?<=  )|(?<=: ))quorate [a-z]+ ")
+_COMMAND = re.compile(r"(?:(?<=  )|(?<=: ))quorate (?:check|simulate|bmc|prove|replay|shrink|export|compare|follow) ")
 _SHELL_WORD = re.compile(r"""( *)((?:'[^']*'|"[^"]*"|\S)+)""")
 _WORD = re.compile(r"( *)(\S+)")
+_EXCERPT = re.compile(r"^( *\d+ \| )(.*)\n( +\| )( *\^+)$", re.MULTILINE)
 _CHARACTER = re.compile(r"(?:\x1b\[[0-9;]*m)*.(?:\x1b\[0m)?")
 
 
-def fit_terminal(text: str) -> str:
+def fit_terminal(text: str, *, stderr: bool = False) -> str:
     """Wrap text to the width of the terminal, or to `COLUMNS`. Text for a pipe or file is otherwise unchanged."""
-    width = shutil.get_terminal_size((0, 0)).columns if sys.stdout else 0
+    width = _terminal_width(sys.stderr if stderr else sys.stdout)
     return wrap(text, max(width, _MIN_WIDTH)) if width else text
+
+
+def _terminal_width(stream: TextIO | None) -> int:
+    if (columns := os.environ.get("COLUMNS", "")).isdecimal():
+        return int(columns)
+    try:
+        return os.get_terminal_size(stream.fileno()).columns if stream else 0
+    except (OSError, ValueError):  # not a terminal, or closed
+        return 0
 
 
 def wrap(text: str, width: int) -> str:
     """Wrap each line under its second column. Only a single word of a command can exceed `width`."""
-    return "\n".join(part for line in text.split("\n") for part in _wrap_line(line, width))
+    lines = _EXCERPT.sub(lambda excerpt: _clip_excerpt(excerpt, width), text).split("\n")
+    return "\n".join(part for line in lines for part in _wrap_line(line, width))
+
+
+def _clip_excerpt(excerpt: re.Match[str], width: int) -> str:
+    """Cut a source line and its carets to the marked part, since wrapping would separate them."""
+    number, source, margin, carets = excerpt.groups()
+    room = width - len(number)
+    start = max(0, min(carets.index("^") - room // 4, len(source) - room))
+    shown = "..." + source[start + 3 :] if start else source
+    shown = shown[: room - 3] + "..." if len(shown) > room else shown
+    return f"{number}{shown}\n{margin}{carets[start : start + room]}"
 
 
 def _wrap_line(line: str, width: int) -> Iterator[str]:

@@ -44,6 +44,30 @@ def test_no_line_exceeds_the_terminal(quorate, monkeypatch, flag):
     assert 30 < max(map(len, lines)) <= 40
 
 
+def test_a_simulation_is_not_called_a_search(quorate):
+    result = quorate("simulate", "counter.py", "--walks", 4, "--steps", 3, *FAST)
+    assert labels(result.stdout) == ["simulated", "INCONCLUSIVE"]
+
+
+@pytest.mark.parametrize(
+    "command", [("replay", "it.json", "--model", "counter.py"), ("shrink", "it.json"), ("ci",), ("check", "nowhere.py")]
+)
+def test_other_commands_and_errors_fit_the_terminal(quorate, folder, monkeypatch, command):
+    quorate("check", "counter.py", "-p", "limit=6", "--trace", "it.json", *FAST)
+    (folder / "quorate.toml").write_text('[[check]]\nname = "it"\nmodel = "counter.py"\nparameters = { limit = 6 }\n')
+    assert max(map(len, quorate(*command).output.splitlines())) > 40
+    monkeypatch.setenv("COLUMNS", "40")
+    assert max(map(len, quorate(*command).output.splitlines())) <= 40
+
+
+@pytest.mark.parametrize("column", [0, 20, 60, 95])
+def test_carets_stay_under_a_long_source_line(column):
+    source = "x" * column + "here" + "x" * (95 - column)
+    shown, carets = wrap(f"   12 | {source}\n      | {' ' * column}^^^^", 40).splitlines()
+    assert len(shown) <= 40
+    assert (shown.index("here"), carets.count("^")) == (carets.index("^"), 4)
+
+
 def test_mutants_are_listed_one_to_a_line(quorate):
     assert all(line.startswith("mutant:") for line in quorate("list", "--mutants").stdout.splitlines())
 

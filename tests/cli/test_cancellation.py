@@ -39,7 +39,7 @@ def aborted_reconstruction(request: pytest.FixtureRequest, monkeypatch: pytest.M
 
 def test_violation_counts_even_without_a_trace(quorate: Quorate, aborted_reconstruction: str) -> None:
     result = quorate(
-        "check", "counter.py", "-p", "limit=6", "--allow-inconclusive", "--trace", "it.json", "--progress", "off"
+        "check", "counter.py", "-p", "limit=6", "--allow-inconclusive", "--trace", "it.json", "--progress", "off", "-v"
     )
     assert (result.exit_code, result.stderr) == (1, "")
     assert result.stdout.startswith("VIOLATED      counter.py  limit=6\n  VIOLATED      small\n")

@@ -111,13 +111,13 @@ def test_help_lists_every_option_once_in_small_sections(quorate, command):
 
 
 def test_passing_report(quorate, snapshot):
-    result = quorate("check", "counter.py", "--exactly", "--progress", "off")
+    result = quorate("check", "counter.py", "--exactly", "--progress", "off", "-v")
     assert (result.exit_code, result.stderr) == (0, "")
     assert mask_usage(result.stdout) == snapshot
 
 
 def test_violation_leads_with_the_property_its_meaning_and_the_trace(quorate, snapshot):
-    result = quorate("check", "counter.py", "-p", "limit=6", "--progress", "off")
+    result = quorate("check", "counter.py", "-p", "limit=6", "--progress", "off", "-v")
     assert (result.exit_code, result.stderr) == (1, "")
     assert mask_usage(result.stdout) == snapshot
     assert mentions(result.stdout, "VIOLATED", "small", "The count stays below six.", "go_up()", "\nstates ")
@@ -136,7 +136,7 @@ def test_quiet_is_one_line(quorate: Quorate) -> None:
 
 @pytest.mark.exhaustive
 def test_violation_on_an_unbounded_network_reports_the_messages_needed(quorate: Quorate) -> None:
-    result = quorate("check", "votes.py", "-p", "terms=1", "--trace", "it.json")
+    result = quorate("check", "votes.py", "-p", "terms=1", "--trace", "it.json", "-v")
     assert result.exit_code == 1
     assert re.search(r"(?m)^states +[\d,]+ distinct \(ignoring messages\), ", result.stdout)
     assert "\nneeds     1 message " in result.stdout
@@ -144,7 +144,7 @@ def test_violation_on_an_unbounded_network_reports_the_messages_needed(quorate: 
 
 
 def test_symmetry_is_named(quorate: Quorate) -> None:
-    result = quorate("check", "two-phase-commit", "--exactly", "--symmetry")
+    result = quorate("check", "two-phase-commit", "--exactly", "--symmetry", "-v")
     assert result.exit_code == 0
     assert "symmetry  Manager\n" in result.stdout
 
@@ -236,7 +236,7 @@ def test_a_model_without_properties_is_refused(quorate: Quorate, folder: Path) -
 
 
 def test_allow_inconclusive_does_not_excuse_a_vacuous_check(quorate: Quorate) -> None:
-    result = quorate("check", "counter.py", "-p", "limit=0", "--allow-inconclusive", "--progress", "off")
+    result = quorate("check", "counter.py", "-p", "limit=0", "--allow-inconclusive", "--progress", "off", "-v")
     assert (result.exit_code, result.stderr) == (3, "")
     assert re.search(r"(?m)^covered .*limit=0.*-p limit=1$", result.stdout)
 
@@ -295,7 +295,7 @@ def test_walks_too_long_for_memory_are_inconclusive(quorate: Quorate) -> None:
 
 def test_an_inconclusive_run_can_be_allowed(quorate: Quorate) -> None:
     result = quorate(
-        "check", "counter.py", "--exactly", "--max-states", "3", "--allow-inconclusive", "--progress", "off"
+        "check", "counter.py", "--exactly", "--max-states", "3", "--allow-inconclusive", "--progress", "off", "-v"
     )
     assert (result.exit_code, "--allow-inconclusive" in result.stderr) == (0, True)
     assert result.stdout.startswith("INCONCLUSIVE")
@@ -368,7 +368,7 @@ def test_warning_location_is_relative(quorate: Quorate, folder: Path) -> None:
 @pytest.mark.usefixtures("until_decided")
 def test_report_names_disabled_steps(quorate: Quorate) -> None:
     options = ["--without", "small_to_big", "--without", "big_to_small"]
-    result = quorate("check", "die-hard", *options)
+    result = quorate("check", "die-hard", "-v", *options)
     assert result.exit_code == 0
     lines = result.stdout.splitlines()
     assert lines[0].split() == ["HOLDS", "die-hard", *options]
@@ -382,7 +382,7 @@ def test_report_names_disabled_steps(quorate: Quorate) -> None:
 @pytest.mark.exhaustive
 @pytest.mark.usefixtures("until_decided")
 def test_violation_beyond_the_default_bounds_reports_the_required_bounds(quorate: Quorate) -> None:
-    result = quorate("check", "counter.py", "--without", "panic", "--property", "small")
+    result = quorate("check", "counter.py", "--without", "panic", "--property", "small", "-v")
     lines = result.stdout.splitlines()
     assert result.exit_code == 1
     assert "  VIOLATED      small  after 6 steps" in lines

@@ -83,7 +83,7 @@ def test_candidate_change_is_checked_from_its_file(quorate: Quorate, folder: Pat
     )
     result = quorate("check", "candidate.py", "-p", "limit=6")
     assert result.exit_code == 1
-    assert "small  after 1 step\n" in result.stdout
+    assert "small after 1 step\n" in result.stdout
 
 
 def test_prints_during_import_go_to_stderr(quorate: Quorate, folder: Path) -> None:

@@ -14,7 +14,7 @@ from .conftest import Quorate, mentions
 def test_the_result_goes_to_the_file_and_the_text_to_the_terminal(quorate: Quorate, folder: Path) -> None:
     result = quorate("check", "counter.py", "--exactly", "--format", "json", "--output", "result.json")
     assert json.loads((folder / "result.json").read_text())["verdict"] == "holds"
-    assert result.stdout.startswith("HOLDS  ")
+    assert result.stdout.splitlines()[-1].startswith("HOLDS  ")
 
 
 def test_no_colours_in_a_file(quorate: Quorate, folder: Path) -> None:
@@ -67,7 +67,7 @@ def test_failed_write_keeps_the_old_content(quorate: Quorate, folder: Path, monk
     monkeypatch.setattr(os, "fsync", full)
     result = quorate("check", "counter.py", "--exactly", "--output", "out")
     assert (result.exit_code, (folder / "out").read_text()) == (2, "old")
-    assert result.stdout.startswith("HOLDS")  # the result of a long run is not lost
+    assert result.stdout.splitlines()[-1].startswith("HOLDS")  # the result of a long run is not lost
     assert result.stderr.endswith("because no space left on device\n")
     assert sorted(folder.iterdir()) == before
 

@@ -23,7 +23,7 @@ def test_one_run_writes_several_reports(quorate: Quorate, folder: Path, summary:
     wanted = [word for name in REPORTS for word in ("--report", f"{name}=out.{name}")]
     result = quorate("check", "counter.py", "-p", "limit=9", *wanted)
     assert result.exit_code == 1
-    assert result.stdout.startswith("VIOLATED")
+    assert "\nVIOLATED  " in result.stdout
     assert {path.name for path in folder.glob("out.*")} == {f"out.{name}" for name in REPORTS}
     [issue] = json.loads((folder / "out.gitlab").read_text())
     assert issue["location"] == {"path": "counter.py", "lines": {"begin": 17}}  # go_up, which made the last step
@@ -105,7 +105,7 @@ def test_failed_report_keeps_the_result_and_other_reports(
     summary.write_text("x" * 2**20)
     result = quorate("check", "counter.py", "-p", f"limit={limit}", "--report", "github", "--report", "junit=out")
     assert result.exit_code == status
-    assert result.stdout.startswith("HOLDS" if limit == 3 else "VIOLATED")
+    assert ("\nHOLDS  " if limit == 3 else "\nVIOLATED  ") in result.stdout
     assert mentions(result.stderr, "error[unwritable]", "1,048,576")
     assert summary.stat().st_size == 2**20
     assert (folder / "out").exists()

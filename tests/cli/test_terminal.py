@@ -55,7 +55,7 @@ def test_python_without_assertions_is_rejected() -> None:
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("how", [signal.SIGINT, signal.SIGTERM])
 def test_interrupt_prints_a_partial_result(spawn: Spawn, how: signal.Signals) -> None:
-    process = spawn("check", "endless.py")
+    process = spawn("check", "endless.py", "-v")
     assert wait_for("stderr", process).startswith("endless.py  ")
     process.send_signal(how)
     out, err = process.communicate()
@@ -69,7 +69,7 @@ def test_interrupt_prints_a_partial_result(spawn: Spawn, how: signal.Signals) ->
 @pytest.mark.parametrize(
     ("command", "how", "expected"),
     [
-        (("bmc", "--depth", "1"), signal.SIGTERM, "INCONCLUSIVE"),
+        (("bmc", "--depth", "1", "-v"), signal.SIGTERM, "INCONCLUSIVE"),
         (("prove", "--invariant", "two_share", "--jobs", "2"), signal.SIGINT, "UNKNOWN"),
     ],
 )
@@ -202,7 +202,7 @@ def test_plain_lines_in_a_pipe(spawn: Spawn) -> None:
         name, states, rate, depth, frontier, clock = line.split("  ")
         assert (name, states.split()[1], rate[-2:]) == ("endless.py", "states", "/s")
         assert (depth.split()[0], frontier.split()[0], clock[:3]) == ("depth", "frontier", "00:")
-    assert out.startswith("INCONCLUSIVE")
+    assert out.splitlines()[-1].startswith("INCONCLUSIVE")
 
 
 @pytest.mark.exhaustive

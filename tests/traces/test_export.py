@@ -78,7 +78,7 @@ def test_text_shows_only_what_changed(violation: Trace) -> None:
         "        voted_for  None -> servers[0]",
         "        log        [] -> [{term: 1, value: Value[0]}]",
         "        role       FOLLOWER -> CANDIDATE",
-        "        votes      [] -> [servers[0]]",
+        "        votes      gains servers[0]",
         "        sends Ask(term=1) to servers[1], servers[2]",
     ]
     assert "   3  servers[1] receives Ask(term=1) from servers[0]" in lines
