@@ -1,5 +1,6 @@
 """The default text is short, ends with what the user needs, and fits the terminal."""
 
+import re
 import shlex
 
 import click
@@ -57,7 +58,8 @@ def test_other_commands_and_errors_fit_the_terminal(quorate, folder, monkeypatch
     (folder / "quorate.toml").write_text('[[check]]\nname = "it"\nmodel = "counter.py"\nparameters = { limit = 6 }\n')
     assert max(map(len, quorate(*command).output.splitlines())) > 40
     monkeypatch.setenv("COLUMNS", "40")
-    assert max(map(len, quorate(*command).output.splitlines())) <= 40
+    overlong = [line for line in quorate(*command).output.splitlines() if len(line) > 40]
+    assert all(re.fullmatch(r" +\S+\.json( \\)?", line) for line in overlong)  # a command's words are never split
 
 
 @pytest.mark.parametrize("column", [0, 20, 60, 95])

@@ -81,14 +81,15 @@ def test_interrupt_during_replay_keeps_the_violation(
     assert mentions(result.stdout, "VIOLATED", "small", "reconstructed")
 
 
-@pytest.mark.parametrize("options", [(), ("-q",)])
+@pytest.mark.parametrize("options", [(), ("-v",), ("-q",)])
 def test_interrupted_pass_is_not_headed_holds(
     quorate: Quorate, monkeypatch: pytest.MonkeyPatch, options: tuple[str, ...]
 ) -> None:
     run_check = check.run_check
     monkeypatch.setattr(check, "run_check", lambda *given: replace(run_check(*given), interrupted=True))
     result = quorate("check", "counter.py", "--engine", "reference", *options)
-    assert (result.exit_code, result.stdout.split()[0]) == (130, "INTERRUPTED")
+    verdict = result.stdout.splitlines()[0 if options else -1]
+    assert (result.exit_code, verdict.split()[0]) == (130, "INTERRUPTED")
 
 
 @pytest.fixture
