@@ -90,8 +90,15 @@ def _has_messages(case):
     return "network" in vars(case.plain.Model)
 
 
-def _has_invariants(case):
-    return bool(case.plain.Model.invariants or marked(case.plain.Model, "invariant", "step_invariant"))
+def _stays_small(case):
+    """Return whether a mode that raises bounds ends soon: its search finds a bug, or the states grow slowly."""
+    truth = case.truth(case.raised({}, case.numbers, 1))
+    return truth.exhaustive or bool(truth.findings)
+
+
+def _is_provable(case):
+    model = case.plain.Model
+    return bool(model.invariants or marked(model, "invariant", "step_invariant")) and _stays_small(case)
 
 
 def _has_groups(case):
@@ -103,9 +110,9 @@ MODES = {
     "symmetry": (symmetry, _has_groups),
     "unbounded": (unbounded, _has_messages),
     "recovery": (recovery, lambda case: bool(case.goals)),
-    "automatic": (automatic, _always),
-    "prove": (proof, _has_invariants),
-    "prove-any": (partial(proof, any_size=True), lambda case: _has_groups(case) and _has_invariants(case)),
+    "automatic": (automatic, _stays_small),
+    "prove": (proof, _is_provable),
+    "prove-any": (partial(proof, any_size=True), lambda case: _has_groups(case) and _is_provable(case)),
     "native": (partial(exactly, engine="native"), _always),
     "native-symmetry": (partial(symmetry, engine="native"), _has_groups),
     "native-unbounded": (partial(unbounded, engine="native"), _has_messages),

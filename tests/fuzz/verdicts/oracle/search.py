@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from .language import marks
 from .system import ERROR, PRUNED, State, attempt, marked
 
-MAX_STATES = 600
+MAX_STATES, MAX_STEPS = 600, 10_000
 
 
 @dataclass
@@ -22,13 +22,13 @@ class Truth:
 
 
 def search(system):
-    """Visit up to `MAX_STATES` states, and continue after every violation."""
+    """Visit up to `MAX_STATES` states and `MAX_STEPS` steps, and continue after every violation."""
     model, truth = system.model, Truth()
     invariants = [*model.invariants, *marked(model, "invariant")]
     step_invariants = [*model.step_invariants, *marked(model, "step_invariant")]
     witnesses = {f.__name__: marks(f)["witness"] for f in (*invariants, *step_invariants) if "witness" in marks(f)}
     truth.vacuous = {name: witness["required"] for name, witness in witnesses.items()}
-    views = {}
+    views, steps = {}, 0
 
     def holds(function, *states):
         answer = attempt(function, *(views[state] for state in states))
@@ -47,9 +47,10 @@ def search(system):
     if all(each(system.view(system.initial)) for each in marked(model, "assume")):
         visit(system.initial)
     for state in truth.states:  # grows while it is read
-        if len(views) > MAX_STATES:
+        if len(views) > MAX_STATES or steps > MAX_STEPS:
             return truth
         for step in system.steps(state):
+            steps += 1
             if not isinstance(step.result, State):
                 truth.findings |= {step.result} - {PRUNED}
                 continue

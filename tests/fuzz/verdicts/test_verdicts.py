@@ -1,0 +1,183 @@
+"""A short, seeded run of the verdict fuzzer, and tests that it notices each kind of wrong verdict."""
+
+from collections import Counter
+from dataclasses import replace
+from textwrap import dedent
+from types import SimpleNamespace
+
+import pytest
+
+from quorate.checker import check
+from quorate.checker.core import Coverage, Verdict
+from quorate.checker.core.proof import Answer, Obligation, ObligationResult, Proof
+from quorate.checker.core.recovery import RecoveryResult
+from quorate.models.semantics import System
+
+from . import campaign, modes
+from .case import Case
+from .comparison import DECIDED, choose_modes, compare
+from .models.generator import generate
+from .variants import VARIANTS
+
+COUNTER = dedent("""\
+    from __future__ import annotations
+    from typing import Annotated
+    from quorate.models.language import *
+
+    class Model(Protocol):
+        top: int = 1
+        level: Annotated[int, Range(0, "top")] = shared(0)
+        spare: bool = shared(False)
+
+        @action
+        def advance(self) -> None:
+            self.level += 1
+
+        @action
+        def idle(self) -> None:
+            self.spare = False
+
+        @invariant
+        def low(self) -> bool:
+            return self.level < 2
+    """)
+"""A model that holds at its declared bound, and not above it."""
+
+CORRECT = COUNTER.replace("self.level < 2", "self.level >= 0")
+
+
+def with_goal(condition):
+    return f"{CORRECT}    @recovery_goal()\n    def goal(self) -> bool:\n        return {condition}\n"
+
+
+def kinds(source, mode, folder):
+    return [failure.what for failure in compare(source, 0, [mode], folder).failures]
+
+
+def run_seeds(seeds, choose, folder):
+    """Return the number of runs by mode and outcome, after asserting that none fails."""
+    counts = Counter()
+    for seed in seeds:
+        comparison = compare(generate(seed), seed, choose(seed), folder)
+        for failure in comparison.failures:
+            pytest.fail(f"seed {seed}, {failure.kind}\n{failure.details}\n{failure.source}")
+        counts += comparison.counts
+    return counts
+
+
+def assert_mostly_decided(counts, mode, share):
+    # A rejected or inconclusive run cannot be wrong, so the test means something only if most are neither.
+    runs = sum(count for name, count in counts.items() if name.startswith(f"{mode}: "))
+    assert sum(counts[f"{mode}: {outcome}"] for outcome in DECIDED) >= max(1, share * runs), counts
+
+
+@pytest.mark.parametrize("mode", ["exactly", "unbounded", "recovery"])
+def test_fixed_bounds_match_the_oracle_on_a_few_models(mode, tmp_path):
+    seeds = {"exactly": range(28, 32), "unbounded": range(27, 30), "recovery": range(33, 37)}[mode]
+    assert_mostly_decided(run_seeds(seeds, lambda _: [mode], tmp_path), mode, 0.5)
+
+
+@pytest.mark.exhaustive
+def test_every_mode_matches_the_oracle(tmp_path):
+    models = 12
+    counts = run_seeds(range(24, 24 + models), choose_modes, tmp_path)
+    for mode in ("exactly", "symmetry", "unbounded", "automatic", "recovery", "native"):
+        assert_mostly_decided(counts, mode, 0.6)
+    assert counts["prove: proved"] + counts["prove: violated"] >= models / 3, counts
+    assert counts["models with a bug only above the declared bounds"] >= models / 5, counts
+    assert all(counts[f"{variant}: same verdict"] >= models / 2 for variant in VARIANTS), counts
+
+
+def test_oracle_counts_states_and_finds_the_bug_above_the_bound(tmp_path):
+    case = Case(COUNTER, tmp_path)
+    assert case.instances == [{"top": 1}, {"top": 2}]
+    assert [(len(case.truth(b).states), case.truth(b).findings) for b in case.instances] == [(2, set()), (3, {"low"})]
+
+
+@pytest.fixture
+def tamper(monkeypatch):
+    """Return a function that overwrites fields of every result of `check`."""
+    return lambda **fields: monkeypatch.setattr(modes, "check", lambda *a, **k: replace(check(*a, **k), **fields))
+
+
+@pytest.mark.parametrize(("mode", "kind"), [("exactly", "wrong pass"), ("automatic", "untrue complete")])
+def test_lost_step_is_noticed(mode, kind, monkeypatch, tmp_path):
+    run = System.run_protocol_step
+    monkeypatch.setattr(System, "run_protocol_step", lambda s, old, step: None if old.shared[0] else run(s, old, step))
+    assert kinds(COUNTER, mode, tmp_path) == [f"{kind}, misses a violation"]
+
+
+def test_wrong_count_is_noticed(tamper, tmp_path):
+    tamper(distinct_states=3)
+    assert kinds(CORRECT, "exactly", tmp_path) == ["wrong number of states"]
+
+
+def test_false_alarm_is_noticed(tamper, tmp_path):
+    tamper(verdict=Verdict.VIOLATED, violations=(SimpleNamespace(name="low", kind="invariant", found=None),))
+    assert kinds(CORRECT, "exactly", tmp_path) == ["false alarm"]
+
+
+def test_vacuous_pass_is_noticed(tamper, tmp_path):
+    tamper(verdict=Verdict.HOLDS)
+    witness = "def reached(self) -> bool:\n        return self.spare\n    @invariant\n    "
+    source = CORRECT.replace("@invariant\n    ", f"{witness}@vacuous_unless(reached, required=True)\n    ")
+    assert kinds(source, "exactly", tmp_path) == ["wrong pass, vacuous"]
+
+
+@pytest.mark.parametrize(
+    ("source", "kind"), [(COUNTER, "misses a violation"), (CORRECT, "misses states")], ids=["bug", "correct"]
+)
+def test_untrue_complete_is_noticed(source, kind, monkeypatch, tmp_path):
+    coverage = Coverage({"top": 1}, {"top": 1}, (), 0, {"top": 1}, {}, (), ())
+    monkeypatch.setattr(modes, "check_for", lambda model, *_, **__: replace(check(model), coverage=coverage))
+    assert kinds(source, "automatic", tmp_path) == [f"untrue complete, {kind}"]
+
+
+@pytest.mark.parametrize(("unbounded", "expected"), [((), []), (("top",), ["false proof, misses a violation"])])
+def test_proof_is_held_to_the_bounds_that_it_lifts(unbounded, expected, monkeypatch, tmp_path):
+    proved = ObligationResult(Obligation("initiation", "low"), Answer.PROVED, 0.0)
+    proof = Proof("Model", {"top": 1}, ("low",), (), (proved,), 0.0, unbounded)
+    monkeypatch.setattr(modes, "prove", lambda *_, **__: proof)
+    assert kinds(COUNTER, "prove", tmp_path) == expected
+
+
+@pytest.mark.parametrize(
+    ("goal", "verdict", "certain", "kind"),
+    [
+        ("self.level == 0", Verdict.HOLDS, None, "wrong pass, misses a stuck state"),
+        ("self.level > 2", Verdict.VIOLATED, True, "untrue certain"),
+        ("self.level > 2", Verdict.VIOLATED, False, "false alarm, stuck"),
+    ],
+)
+def test_wrong_recovery_verdict_is_noticed(goal, verdict, certain, kind, tamper, tmp_path):
+    assert not kinds(with_goal(goal), "recovery", tmp_path)
+    tamper(properties={"goal": verdict}, recovery=(RecoveryResult("goal", {"top": 1}, certain=certain),))
+    assert kinds(with_goal(goal), "recovery", tmp_path) == [kind]
+
+
+def test_verdict_that_depends_on_a_name_is_noticed(monkeypatch, tmp_path):
+    def depends_on_name(case, _):
+        return "holds" if hasattr(case.model, "low") else "inconclusive"
+
+    for name, (_, applies) in modes.MODES.items():
+        monkeypatch.setitem(modes.MODES, name, (depends_on_name, applies))
+    (kind,) = kinds(CORRECT, "renamed", tmp_path)
+    assert kind.endswith("changes its verdict")
+
+
+def test_campaign_reduces_saves_and_repeats_a_crash(monkeypatch, tmp_path):
+    def crash(model, **options):
+        result = check(model, **options)
+        assert not result.violations
+        return result
+
+    path, found = tmp_path / "counter.py", tmp_path / "found"
+    path.write_text(COUNTER)
+    with monkeypatch.context() as patch:
+        patch.setattr(modes, "check", crash)
+        assert campaign.main([str(path), "--mode", "exactly", "--output", str(found)]) == 1
+        (saved,) = found.glob("exactly-AssertionError-*/counter.py")
+        assert "advance" in saved.read_text()
+        assert "spare" not in saved.read_text().partition("\n# ")[0]
+        assert campaign.main([str(saved), "--reduce", "0", "--output", str(found)]) == 1
+    assert campaign.main([str(saved), "--output", str(found)]) == 0
