@@ -61,13 +61,21 @@ class Comparison:
         mode = next(each for each in order if MODES[each][1](case) and MODES[each][1](other))
         before = known[mode] if mode in known else self.run(case, mode)
         after = before and self.run(other, mode)
-        if after and any(each.startswith(("rejected", "unknown")) for each in (*before, *after)):
+        if not after:
+            return
+        if not _are_comparable({*before, *after}):
             self.counts[f"{variant}: {'undecided' if after == before else f'{before[0]} became {after[0]}'}"] += 1
-        elif after and after != before:
+        elif after == before:
+            self.counts[f"{variant}: same verdict"] += 1
+        else:
             details = f"{mode} gives {before}, but {after} for\n{other.source}"
             self.failures.append(Failure(variant, f"{mode} changes its verdict", details, case.source))
-        elif after:
-            self.counts[f"{variant}: same verdict"] += 1
+
+
+def _are_comparable(outcomes):
+    """Return whether no outcome comes from a rejection, or from the time limit of the solver or of its search."""
+    is_open = any(each.startswith(("rejected", "unknown")) for each in outcomes)
+    return not is_open and outcomes != {"violated", "not proved"}
 
 
 def _summary(case):

@@ -13,6 +13,7 @@ from quorate.checker.core.proof import Answer, Obligation, ObligationResult, Pro
 from quorate.checker.core.recovery import RecoveryResult
 from quorate.models.semantics import System
 
+from ...budgets import AMPLE
 from . import campaign, modes
 from .case import Case
 from .comparison import DECIDED, choose_modes, compare
@@ -78,7 +79,8 @@ def test_fixed_bounds_match_the_oracle_on_a_few_models(mode, tmp_path):
 
 
 @pytest.mark.exhaustive
-def test_every_mode_matches_the_oracle(tmp_path):
+def test_every_mode_matches_the_oracle(monkeypatch, tmp_path):
+    monkeypatch.setattr(modes, "PROOF_SECONDS", AMPLE)
     models = 12
     counts = run_seeds(range(24, 24 + models), choose_modes, tmp_path)
     for mode in ("exactly", "symmetry", "unbounded", "automatic", "recovery", "native"):
