@@ -21,6 +21,7 @@ from itertools import combinations, pairwise, permutations
 from operator import attrgetter, itemgetter
 from typing import ClassVar, NewType
 """
+SLOW = ("counter-of-items", "counter-over-a-dict", "combinations-of-a-dict", "combinations-with-zip")
 
 
 def source_of(case):
@@ -28,7 +29,9 @@ def source_of(case):
 
 
 @pytest.mark.represented_by("truth-of-optional-int", "raise-ends-a-branch")
-@pytest.mark.parametrize("name", [name for name, case in CASES.items() if "#!" not in case])
+@pytest.mark.parametrize(
+    "name", [pytest.param(n, marks=[pytest.mark.long] * (n in SLOW)) for n, case in CASES.items() if "#!" not in case]
+)
 def test_engines_match_cpython(name, tmp_path):
     source = source_of(CASES[name])
     compile_model(load(tmp_path, source).Model)
