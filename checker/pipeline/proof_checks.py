@@ -49,7 +49,8 @@ def check_above_bounds(
     sizes = {*proof.any, *prover.context().sizes}
     found, surveys, covered = search.above((*proof.unbounded, *proof.any), sizes, budget, given[1].exhaustive)
     if found:
-        return _refuted(proof, found)
+        # An invariant that is only searched has not been tried at the given parameters yet.
+        return _refuted(proof, (search.goal.added and search.quick) or found)
     optional = _affordable(proof, given[0])
     reached = _reached(surveys or [given], type(prover.protocol), optional)
     try:

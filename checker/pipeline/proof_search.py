@@ -95,13 +95,13 @@ class ViolationSearch:
     def thorough(self) -> Evidence:
         """The result of both stages."""
         found, is_small = self._surveys
-        if found:
-            return found
-        if is_small:
+        if not found:
             groups = (ParameterRole.CLUSTER, ParameterRole.SYMBOLS)
             sizes = [name for name in self.free if self._bounds.roles.get(name) in groups]
-            found = self.above(tuple(self.free), sizes, SEARCH_TRANSITIONS, is_small=True).found
-            return found if isinstance(found, Violation) else None  # see `_surveys` on overflows
+            found = self.above(tuple(self.free), sizes, SEARCH_TRANSITIONS, is_small).found
+            found = None if _is_overflow(found) else found
+        if found or is_small:
+            return found
         try:
             result = self._explore_automatically() if self._bounds.order else self._explore_once()
         except ModelFailed as failed:
@@ -193,8 +193,7 @@ class ViolationSearch:
             previous, is_exhaustive = parameters, False
             with suppress(ModelError):  # as in `thorough`
                 found, is_exhaustive = self._survey(self._query.problem_at(parameters))
-                # As in a check, an overflow of a literal range at raised bounds is no evidence against the protocol.
-                if found and not (by and isinstance(found, ModelFailed) and found.code == "outside-domain"):
+                if found and not (by and _is_overflow(found)):
                     return self._at_lower_bounds(found, parameters), True
                 is_exhaustive |= found is not None
             if not is_exhaustive:
@@ -253,6 +252,11 @@ class ViolationSearch:
         except NotSymmetric:
             found = run(symmetry=False)
         return None if found is None else shrink_result(found, self._bounds.given, options)
+
+
+def _is_overflow(found: Evidence) -> bool:
+    """Return whether a literal range overflows. At raised bounds that is no evidence against a protocol."""
+    return isinstance(found, ModelFailed) and found.code == "outside-domain"
 
 
 def _raises(names: tuple[str, ...], is_tight: bool) -> Iterator[tuple[tuple[str, ...], int, int]]:
