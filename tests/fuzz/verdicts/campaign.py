@@ -8,13 +8,13 @@ import re
 import sys
 import tempfile
 import time
+import traceback
 from collections import Counter
-from contextlib import suppress
 from pathlib import Path
 
 from ..reducer import reduce_protocol
 from ..running import Timeout, cpu_limit, save, summarise
-from .comparison import Comparison, choose_modes, compare
+from .comparison import Comparison, Failure, choose_modes, compare
 from .models.generator import generate
 from .modes import MODES
 from .variants import VARIANTS
@@ -24,19 +24,23 @@ _HOW_TO_REPEAT = re.compile(r"^# seed (\d+), mode ([\w-]+)$", re.MULTILINE)
 
 
 def _compare_with_timeout(source, seed, modes, folder):
-    with suppress(Timeout), cpu_limit(CPU_SECONDS_PER_MODEL):
-        return compare(source, seed, modes, folder)
-    return Comparison(Counter({"models": 1, "models timed out": 1}))
+    try:
+        with cpu_limit(CPU_SECONDS_PER_MODEL):
+            return compare(source, seed, modes, folder)
+    except Timeout:
+        return Comparison(Counter({"models": 1, "models timed out": 1}))
+    except Exception as error:  # from the oracle or a variant; it must not end a long run
+        failure = Failure("fuzzer", type(error).__name__, traceback.format_exc(-4), source)
+        return Comparison(Counter(models=1), [failure])
 
 
 def _reduce(failure, seed, folder):
     found = {failure.source: failure}
 
     def still_fails(source):
-        with suppress(Exception):  # the oracle reads only well-formed models
-            for each in _compare_with_timeout(source, seed, [failure.mode], folder).failures:
-                if (each.kind, each.source) == (failure.kind, source):
-                    found[source] = each
+        for each in _compare_with_timeout(source, seed, [failure.mode], folder).failures:
+            if (each.kind, each.source) == (failure.kind, source):
+                found[source] = each
         return source in found
 
     return found[reduce_protocol(failure.source, still_fails)]
@@ -47,7 +51,8 @@ def _models(options):
     for path in options.files:
         source = path.read_text("utf-8")
         saved = _HOW_TO_REPEAT.search(source)
-        yield path.name, source, int(saved[1]) if saved else 0, [saved[2]] if saved else [*MODES, *VARIANTS]
+        modes = [saved[2]] if saved and saved[2] != "fuzzer" else [*MODES, *VARIANTS]
+        yield path.name, source, int(saved[1]) if saved else 0, modes
     for seed in () if options.files else itertools.count(options.seed):
         yield f"{seed}.py", generate(seed), seed, choose_modes(seed)
 
@@ -64,7 +69,7 @@ def run(options, folder):
                 failures[failure.kind] += 1
                 # One fault often shows in several modes, and reducing it once is enough.
                 is_reduced = failure is comparison.failures[0] and failures[failure.kind] <= options.reduce
-                saved = _reduce(failure, seed, folder) if is_reduced else failure
+                saved = _reduce(failure, seed, folder) if is_reduced and failure.mode != "fuzzer" else failure
                 report = {f"seed {seed}, mode {saved.mode}": f"{saved.what}\n{saved.details}"}
                 save(options.output, saved.kind, name, saved.source, report)
             if time.monotonic() > deadline:

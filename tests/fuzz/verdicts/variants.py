@@ -64,6 +64,8 @@ def rename(source, seed):
     taken = _identifiers(tree) | {node.attr for node in ast.walk(tree) if isinstance(node, ast.Attribute)}
     members = {}
     for old in dict.fromkeys(name for cls in owners for name in _members(cls)):
+        if any(hasattr(container, old) for container in (dict, list, set)):
+            continue  # `x.values` may be the member or the method
         bases = [getattr(language, cls.bases[0].id) for cls in owners if old in _members(cls)]
         inherited = {name for base in bases for name in (*dir(base), *base.__annotations__)}
         members[old] = choose(old, [group - inherited for group in _suspicious_names()], taken)
