@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from quorate.checker.frontend import compile_model
-from quorate.models.language import Fifo, ModelError, Protocol, Ref
+from quorate.models.language import Fifo, MessageSet, ModelError, Protocol, Ref
 from quorate.models.language.decorators import Disabled
 from quorate.models.semantics import Cut, Kind, Outcome, OutOfDomainError, State, Step, StepFailed, System
 from quorate.models.semantics.domains import NamedDomain
@@ -47,7 +47,9 @@ class DifferentialHarness:
         fields = {ref: self.shape.shapes[ref.cluster].fields for ref in self.shape.refs}
         pairs = zip(self.shape.refs, state.processes, strict=True)
         processes = {ref: named(fields[ref], values) for ref, values in pairs}
-        sent, under_way = (frozenset(map(tuple, ask(state))) for ask in (self.system.sent, self.system.under_way))
+        has_history = self.system.keeps_sent or isinstance(self.program.network, MessageSet)
+        sent = frozenset(map(tuple, self.system.sent(state))) if has_history else frozenset()
+        under_way = frozenset(map(tuple, self.system.under_way(state)))
         shared = named(self.shape.fields, state.shared)
         queues = state.network if isinstance(self.program.network, Fifo) else ()
         parameters = self.system.protocol.parameters
