@@ -70,6 +70,8 @@ def _quantified(quantifier: ir.Quantifier) -> Builtin:
             body = lower_condition(inner, node.args[0].elt)
         else:
             body, generators = _lower_items(scope, node.args[0])
+            if body.type == ir.OptionalT(ir.Bool()):
+                body = ir.Equal(body.place, ir.Bool(), body, ir.Literal(body.place, body.type, True))
             body = truth(scope, node.args[0], body)
         generators, _ = free_clauses(scope, body, generators)
         lowered = ir.Quantified(scope.place(node), ir.Bool(), quantifier, body, generators)

@@ -11,7 +11,7 @@ from .convert import convert, dict_entries, to_integer
 from .evaluation import may_fail, with_callees
 from .scope import LocalScope
 from .static import resolve_static, unsupported_error
-from .truth import false_part, truth
+from .truth import alternative_test, false_part, truth
 
 ARITHMETIC: MappingProxyType[type[ast.operator], ir.ArithmeticOp] = MappingProxyType(
     {
@@ -223,6 +223,7 @@ def _choose(scope: LocalScope, node: ast.BoolOp, test: ir.Expr, first: ir.Expr, 
         sides = rest, false_part(first) or rest
     else:
         sides = rest if isinstance(first.type, ir.NoneT) else _unwrapped(first), rest
+        test = alternative_test(first, test)
     joined = ir.unite(*(side.type for side in sides))
     if joined is None and ir.Bool() in (_unwrapped(side).type for side in sides):
         raise _not_bool_error(scope, node, " or ".join(ir.describe(side.type) for side in (first, rest)))

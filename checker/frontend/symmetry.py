@@ -48,7 +48,7 @@ def _find_asymmetries(program: ir.Program) -> Iterator[ir.Asymmetry]:
             names = inference.names(source)
             if isinstance(source.type, ir.BagT):  # values come in the order of their keys
                 names |= _key_names(program, source)
-            yield from _notices(skip.iterable.place, names, why)
+            yield from (each.replaced(hides_failure=True) for each in _notices(skip.iterable.place, names, why))
 
 
 def _key_names(program: ir.Program, view: ir.Expr) -> frozenset[str]:

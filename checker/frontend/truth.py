@@ -7,6 +7,7 @@ import ast
 from ...models.language.records import is_named_tuple
 from .. import ir
 from . import build, dicts
+from .convert import convert
 from .evaluation import may_fail
 from .scope import LocalScope
 
@@ -22,6 +23,28 @@ def truth(scope: LocalScope, node: ast.expr, value: ir.Expr) -> ir.Expr:
     if isinstance(value.type, ir.OptionalT) and not _is_always_true(value.type.item) and scope.has_effects(value):
         return _test_once(scope, node, value)
     return _test(scope, node, value)
+
+
+def alternative_test(value: ir.Expr, test: ir.Expr) -> ir.Expr:
+    """Return the truth test of `value` in `value or default`, given its usual `test`.
+
+    It is equivalent, but has the form that the digests in stored checkpoints were computed from.
+    """
+    place = build.fresh(value.place)
+    if ir.is_int_enum(value.type):
+        return _differs(convert(value, ir.Int()) or value, 0)
+    if not isinstance(value.type, ir.OptionalT) or isinstance(test, ir.Call):
+        return test
+    item = ir.Unwrap(place, value.type.item, value)
+    if isinstance(item.type, ir.Bool):
+        is_true: ir.Expr = ir.Not(place, ir.Bool(), ir.Not(place, ir.Bool(), item))
+    elif ir.is_int_enum(item.type):
+        is_true = alternative_test(item, test)
+    elif _is_always_true(item.type):
+        is_true = ir.Literal(place, ir.Bool(), True)
+    else:
+        return test
+    return ir.Logic(place, ir.Bool(), ir.LogicOp.AND, (build.is_present(value), is_true))
 
 
 def _test(scope: LocalScope, node: ast.expr, value: ir.Expr) -> ir.Expr:

@@ -58,9 +58,11 @@ class _Encoder:
             for each in program.processes
         ]
         kinds = program.invariants, program.step_invariants, program.lemmas
+        # Stored digests lack the other kind. A checkpoint's identity has the symmetry in use as an entry of its own.
+        asymmetric = frozenset(each.name for each in program.notices if not each.hides_failure)
         return [
             processes,
-            self.encode((clusters, program.shared, program.network, program.faults, program.asymmetric), {}),
+            self.encode((clusters, program.shared, program.network, program.faults, asymmetric), {}),
             [self._steps(names) for names in (program.initial, program.actions, program.constraints)],
             [self._function(name) for name in program.histories],
             [self._function(each.function) for each in program.assumptions],

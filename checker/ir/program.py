@@ -110,6 +110,8 @@ class Asymmetry(Node):
 
     name: str
     why: str
+    hides_failure: bool = False
+    """Whether the order decides only if a step fails, and never what it computes."""
 
 
 class Uncompiled(Node):
