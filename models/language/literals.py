@@ -2,15 +2,20 @@
 
 from __future__ import annotations
 
+import copyreg
 from collections.abc import Iterable
-from enum import StrEnum
+from enum import EnumType, StrEnum
 from functools import cache
 from typing import Annotated, Any, cast
 
 from .domains import Range
 
 
-class StringLiteral(StrEnum):
+class _LiteralType(EnumType):
+    """The type of the generated enums. It exists so that they can be pickled, although no module has their name."""
+
+
+class StringLiteral(StrEnum, metaclass=_LiteralType):
     """The base of the enums that stand for `Literal["a", "b"]`. A member equals its string and has the same hash."""
 
     def __reduce_ex__(self, protocol: object) -> tuple[Any, ...]:
@@ -31,6 +36,13 @@ def _string_enum(strings: tuple[str, ...]) -> type[StringLiteral]:
         raise ValueError(f"{strings} cannot name the members of an enum")
     name = f"Literal[{', '.join(map(repr, strings))}]"
     return cast("type[StringLiteral]", cast(Any, StringLiteral)(name, [(each, each) for each in strings]))
+
+
+def _reduce_enum(cls: Any) -> Any:
+    return cls.__name__ if cls is StringLiteral else (string_enum, (tuple(map(str, cls)),))
+
+
+copyreg.pickle(_LiteralType, _reduce_enum)
 
 
 def _member(strings: tuple[str, ...], string: str) -> StringLiteral:
