@@ -47,6 +47,9 @@ pytestmark = pytest.mark.usefixtures("given_bounds")
 @pytest.fixture(autouse=True)
 def in_temporary_folder(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
+    yield
+    for file in tmp_path.glob("*.py"):  # other pages have modules of the same names
+        sys.modules.pop(file.stem, None)
 
 
 def blocks(document: str, language: str) -> list[str]:

@@ -23,7 +23,7 @@ def kept(quorate: Quorate) -> str:
 @pytest.mark.exhaustive
 def test_search_from_a_step_uses_the_trace_parameters(quorate: Quorate, kept: str) -> None:
     arguments = ("check", "counter.py", "--from", f"{kept}:4", "--exactly", "--property", "not_seven")
-    result = quorate(*arguments, "--trace", "whole.json")
+    result = quorate(*arguments, "--trace", "whole.json", "-v")
     assert result.exit_code == 1
     first, second, *_ = result.stdout.splitlines()
     assert first == "VIOLATED      counter.py --from kept.json:4  limit=7"
@@ -46,7 +46,7 @@ def test_json_names_the_start_state(quorate: Quorate, kept: str) -> None:
 
 
 def test_simulation_uses_the_start_state(quorate: Quorate, kept: str) -> None:
-    result = quorate("simulate", "counter.py", "--from", f"{kept}:5", "--exactly", "--engine", "reference")
+    result = quorate("simulate", "counter.py", "--from", f"{kept}:5", "--exactly", "--engine", "reference", "-v")
     assert result.stdout.startswith("VIOLATED      counter.py --from kept.json:5  limit=")
     assert "after 6 steps, 1 from there" in result.stdout
 
@@ -72,7 +72,7 @@ def test_missing_step_or_file_is_rejected(quorate: Quorate, kept: str, named: st
 
 
 def test_never_finds_the_shortest_trace(quorate: Quorate) -> None:
-    result = quorate("check", "die-hard", "--never", SOLVED, "--exactly", "--trace", "run.json")
+    result = quorate("check", "die-hard", "--never", SOLVED, "--exactly", "--trace", "run.json", "-v")
     assert result.exit_code == 1
     assert result.stdout.splitlines()[1] == f"  VIOLATED      never {SOLVED}  after 6 steps"
     assert mentions(result.stdout, "because", SOLVED, "(--never")
@@ -101,7 +101,7 @@ def test_never_combines_with_named_properties(quorate: Quorate) -> None:
 @pytest.mark.exhaustive
 def test_never_combines_with_from(quorate: Quorate, kept: str) -> None:
     arguments = ("check", "counter.py", "--from", f"{kept}:4", "--never", "self.count == 1", "--exactly")
-    result = quorate(*arguments, "--keep", "runs")
+    result = quorate(*arguments, "--keep", "runs", "-v")
     assert "  VIOLATED      never self.count == 1  after 6 steps, 2 from there\n" in result.stdout
     [run] = Path("runs").iterdir()
     again = quorate("check", "counter.py", "--from", run, "--never", "self.count == 2", "--exactly")
@@ -142,7 +142,7 @@ def test_never_sees_names_of_the_model_and_the_candidate_change(quorate: Quorate
     # The candidate change's `Vote` shadows the model's.
     expression = "any(s.role is Role.CANDIDATE and s.term == LAST for s in self.servers) and self.under_way(Vote)"
     arguments = ("check", "raft", "--with", "eager.py", "--engine", "reference", "--never", expression)
-    result = quorate(*arguments, "--keep", "runs")
+    result = quorate(*arguments, "--keep", "runs", "-v")
     assert "after 1 step" in result.stdout
     [run] = Path("runs").iterdir()
     assert quorate("replay", run, "--with", "eager.py").exit_code == 0
