@@ -108,7 +108,7 @@ def test_false_invariant_of_a_subclass_is_violated(model):
 @pytest.mark.exhaustive
 def test_invariant_of_a_subclass_is_searched_within_the_users_bounds_unless_others_are_named():
     assert prove(Adds(top=3), jobs=1).violation.name == "extra"
-    assert not prove(Adds(top=3), unbounded=["top"], jobs=1).violation.takes
+    assert prove(Adds(top=3), unbounded=["top"], jobs=1).violation.takes == {"top": 3}
     assert prove(Adds(top=2), jobs=1)
     assert prove(Adds(), ["natural"], jobs=1)
     found = prove(AddsTrue(), jobs=1)
