@@ -27,6 +27,8 @@ class ModelFailed(ModelError):
             instead=error.instead if error else _instead(cause),
         )
         self.found = trace
+        self.is_overflow = isinstance(cause, OutOfDomainError) and not _is_none(cause)
+        """Whether a value left its range, which at raised bounds may only mean that the model does not support them."""
         self.__cause__ = cause
 
     @property
@@ -50,8 +52,6 @@ def _is_none(cause: Exception | None) -> bool:
 
 
 def _code(cause: Exception | None) -> str:
-    if _is_none(cause):
-        return "misplaced-none"  # unlike an overflow, raising a bound does not excuse it
     return "outside-domain" if isinstance(cause, OutOfDomainError) else "failed-step"
 
 

@@ -256,7 +256,7 @@ class ViolationSearch:
 
 def _is_overflow(found: Evidence) -> bool:
     """Return whether a literal range overflows. At raised bounds that is no evidence against a protocol."""
-    return isinstance(found, ModelFailed) and found.code == "outside-domain"
+    return isinstance(found, ModelFailed) and found.is_overflow
 
 
 def _raises(names: tuple[str, ...], is_tight: bool) -> Iterator[tuple[tuple[str, ...], int, int]]:

@@ -65,7 +65,7 @@ class SearchQuery:
             result = run(self.problem_at(parameters))
         except ModelFailed as error:
             error.what += changed
-            if changed and error.code == "outside-domain":
+            if changed and error.is_overflow:
                 return InvalidBounds(f"skipped these bounds: {error.what}")
             raise
         except ModelError:

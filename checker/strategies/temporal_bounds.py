@@ -93,7 +93,7 @@ def _check_if_valid(
     try:
         return check(parameters, names, limits)
     except ModelFailed as error:
-        if error.code == "outside-domain":
+        if error.is_overflow:
             return None
         error.what += f" (with {', '.join(f'{name}={value}' for name, value in parameters.items())})"
         raise

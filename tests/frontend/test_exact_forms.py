@@ -77,7 +77,7 @@ def test_none_in_a_dict_that_excludes_it_fails_the_step(name, tmp_path):
 def test_misplaced_none_is_reported_at_its_line(case, line, tmp_path):
     with pytest.raises(ModelFailed) as raised:
         check(load(tmp_path, source_of(case + "\n")).Model(), engine="reference", exactly=True, deadlock=True)
-    assert raised.value.code == "misplaced-none"
+    assert (raised.value.code, raised.value.is_overflow) == ("outside-domain", False)
     assert raised.value.place.source().strip().startswith(line)
 
 
