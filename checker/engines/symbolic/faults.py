@@ -74,6 +74,8 @@ def arbitrary_states(context: EncodingContext, source: VariableFactory, name: st
 def _arbitrary_state(
     context: EncodingContext, fault: Crash | Partition, source: VariableFactory, name: str
 ) -> FaultState:
+    if context.bound(fault.times) == 0:  # a cluster of any size could not represent its other states
+        return _initial_state(context, fault)
     left = _budget(context, fault.times, source, name)
     if isinstance(fault, Crash):
         who = context.members(fault.of) if fault.stays_down else ()
