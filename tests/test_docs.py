@@ -36,8 +36,8 @@ from .budgets import AMPLE
 
 ROOT = Path(__file__).parent.parent
 COMMAND_LINE = "docs/command-line.md"
-CONFIGURATION = "docs/configuration.md"
-DRIVING = "docs/driving.md"
+CONFIGURATION = "docs/ci.md"
+DRIVING = "docs/testing.md#Drive an implementation with a script"
 OUTPUT_FORMATS = "docs/output-formats.md"
 PROOFS = "docs/proofs.md"
 
@@ -52,9 +52,18 @@ def in_temporary_folder(tmp_path, monkeypatch):
         sys.modules.pop(file.stem, None)
 
 
+def read(document: str) -> str:
+    """Return a page or, for `PAGE#Heading`, that section with its subsections."""
+    page, _, heading = document.partition("#")
+    text = (ROOT / page).read_text()
+    if not heading:
+        return text
+    _, level, rest = re.split(rf"\n(#+) {re.escape(heading)}\n", text)
+    return re.split(rf"\n#{{2,{len(level)}}} ", rest)[0]
+
+
 def blocks(document: str, language: str) -> list[str]:
-    text = (ROOT / document).read_text()
-    return re.findall(rf"^```{language}\n(.*?)^```$", text, flags=re.DOTALL | re.MULTILINE)
+    return re.findall(rf"^```{language}\n(.*?)^```$", read(document), flags=re.DOTALL | re.MULTILINE)
 
 
 def commands(block: str) -> list[tuple[list[str], str]]:
@@ -158,7 +167,7 @@ def test_readme_examples_match() -> None:
 
 def rows(heading: str, document: str = COMMAND_LINE) -> list[list[str]]:
     """Return the cells of the table rows in a section that have code in their first column."""
-    section = (ROOT / document).read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
+    section = read(f"{document.partition('#')[0]}#{heading}")
     lines = [line.strip("|").split("|") for line in section.splitlines() if line.startswith("| ")]
     return [[cell.strip() for cell in line] for line in lines if any("`" in cell for cell in line[:1])]
 

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from .test_docs import ROOT, assert_console_examples, blocks, quoted, rows, run
+from .test_docs import assert_console_examples, blocks, quoted, read, rows, run
 
 PAGE = "docs/quick-reference.md"
 ELECTION, GENEROUS = blocks(PAGE, "python")
@@ -43,7 +43,7 @@ def test_commands_give_the_described_results():
 
 
 def test_every_type_takes_its_example_default():
-    section = (ROOT / PAGE).read_text().split("\n## Types\n")[1].split("\n## ")[0]
+    section = read(f"{PAGE}#Types")
     table = [quoted(line.replace(r"\|", "|")) for line in section.splitlines() if line.startswith("| ")][1:]
     assert len(table) > 10
     fields = "".join(f"    field_{n}: {row[0]} = ghost({row[-1]})\n" for n, row in enumerate(table))

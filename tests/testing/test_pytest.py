@@ -47,10 +47,10 @@ execute.search_with_automatic_bounds = record
 
 @pytest.mark.exhaustive
 def test_documented_examples_match_real_output(run_pytest: Pytest, tmp_path: Path) -> None:
-    model, *tests = blocks(PAGE, "python")
-    (session,) = blocks(PAGE, "console")
+    model, *tests = blocks(PAGE, "python")[:3]  # the harness follows them
+    session, *_ = blocks(PAGE, "console")
     ((command, shown),) = commands(session)
-    for name, text in zip(("lock.py", "test_lock.py", "test_service.py"), (model, *tests), strict=True):
+    for name, text in zip(("file_lock.py", "test_lock.py", "test_service.py"), (model, *tests), strict=True):
         (tmp_path / name).write_text(text)
     (tmp_path / "conftest.py").write_text(LAZY_IMPORT_CONFTEST)
     found = run_pytest("-p", PLUGIN, *command[1:])
@@ -58,7 +58,7 @@ def test_documented_examples_match_real_output(run_pytest: Pytest, tmp_path: Pat
     assert doctest.OutputChecker().check_output(shown, found.stdout, doctest.ELLIPSIS), found.stdout
 
     expired = "require(self.holder is not None)\n        self.holder = None\n"
-    (tmp_path / "lock.py").write_text(model.replace(expired, f"{expired}        self.writing = frozenset()\n"))
+    (tmp_path / "file_lock.py").write_text(model.replace(expired, f"{expired}        self.writing = frozenset()\n"))
     (configuration,) = blocks(PAGE, "toml")
     (tmp_path / "pyproject.toml").write_text(configuration)
     (tmp_path / "conftest.py").write_text(FEW_EXAMPLES_CONFTEST)
