@@ -1,6 +1,6 @@
-"""Measure the cost of checkpoints, disk storage and clusters, and extrapolate to more machines.
+"""Measure the cost of checkpoints, disk storage and clusters.
 
-    python -m benchmarks.scale --out scale.json      measure, and print the tables for docs/cluster.md
+    python -m benchmarks.scale --out scale.json      measure, and print the tables for README.md
     python -m benchmarks.scale --read scale.json     print saved measurements
     python -m benchmarks.scale --invariance          compare all bundled models on 1, 2, 3 and 5 shards
 
@@ -12,15 +12,13 @@ from __future__ import annotations
 
 import argparse
 import json
-import statistics
 import tempfile
 from collections.abc import Iterator
 from functools import partial
 from pathlib import Path
-from typing import Annotated, Any, NamedTuple
+from typing import Annotated, Any
 
 from quorate.checker import Limits, Result, Scale, check
-from quorate.checker.engines.distributed.shard import ROUND_SECONDS
 from quorate.checker.loading.bundled import everything
 from quorate.checker.runtime.pool import run_forked
 from quorate.models.language import Protocol, Range, action, invariant, shared
@@ -110,54 +108,18 @@ def _summarise(found: Result) -> tuple[object, ...]:
     return found.verdict.value, *counts, [violation.trace.moments for violation in found.violations]
 
 
-class MachineSpec(NamedTuple):
-    """A machine's cores, memory in bytes, and network and disk bandwidth in bytes per second."""
-
-    cores: int = 16
-    memory: float = 64e9
-    network: float = 1.25e9
-    disk: float = 2e8
-
-
-def round_costs(thin: Runs) -> tuple[float, float]:
-    """Fit the duration of a round with P shards to a + b P^2, and return a and b."""
-    runs = {int(label.split()[1]) ** 2: run["seconds"] / run["depth"] for label, run in thin.items() if "Ray" in label}
-    b, a = statistics.linear_regression(list(runs), list(runs.values()))
-    return a, b
-
-
-def predict(
-    runs: Runs, thin: Runs, states: float, levels: float, shards: int, machine: MachineSpec
-) -> dict[str, float]:
-    """Predict the seconds spent in each phase of a search, assuming that phases do not overlap."""
-    baseline, (a, b), per_shard = runs["checkpoint, 1 thread"], round_costs(thin), states / shards
-    sent = per_shard * runs["100 shards in turn, 1 thread"]["sent"] * (1 - 1 / shards)
-    work = per_shard * baseline["seconds"] / baseline["states"] / machine.cores
-    rounds = levels + max(work / (ROUND_SECONDS * shards), sent / (machine.memory / 64))
-    transfer = {"network": sent / machine.network, "disk": per_shard * baseline["disk"] / machine.disk}
-    return {"work": work, **transfer, "rounds": rounds * (a + b * shards**2)}
-
-
 def tables(found: dict[str, Runs]) -> Iterator[str]:
-    """Yield the table rows of measurements and predictions."""
+    """Yield the table rows of measurements."""
     thin = found["thin"]
     yield from (f"thin | {label} | {1000 * run['seconds'] / run['depth']:.2f} ms" for label, run in thin.items())
-    yield "a round | {:.4f} s + {:.6f} s P^2".format(*round_costs(thin))
     for case in CASES:
-        yield from (f"{case} | {line}" for line in _lines(found[case], thin))
+        yield from (f"{case} | {line}" for line in _lines(found[case]))
 
 
-def _lines(runs: Runs, thin: Runs) -> Iterator[str]:
+def _lines(runs: Runs) -> Iterator[str]:
     for label, run in runs.items():
         rate = run["states"] / run["seconds"]
         yield f"{label} | {rate:,.0f} states/s | sent {run['sent']:.0f} B | disk {run['disk']:.0f} B"
-    two = runs["Ray, 2 shards"]
-    estimate = sum(predict(runs, thin, two["states"], two["depth"], 2, MachineSpec(cores=1)).values())
-    yield f"2 shards | predicted {estimate:.1f} s | measured {two['seconds']:.1f} s"
-    for shards in (1, 3, 10, 30, 100):
-        parts = predict(runs, thin, 1e10, 80, shards, MachineSpec())
-        cells = " | ".join(f"{name} {seconds:,.0f}" for name, seconds in parts.items())
-        yield f"1e10 states | {shards} machines | {cells} | {sum(parts.values()):,.0f} s"
 
 
 def main() -> None:

@@ -15,6 +15,7 @@ from pathlib import Path
 import pytest
 
 from quorate.checker import check
+from quorate.checker.loading.model import load
 from quorate.models.language import Protocol
 from quorate.models.mutants import MUTANTS
 from quorate.traces import Trace
@@ -65,6 +66,14 @@ def test_page_shows_a_normal_run_and_two_bugs(page: Path) -> None:
     kinds = [match[1] for match in DIAGRAM.finditer(page.read_text())]
     assert kinds.count("run") >= 1
     assert kinds.count("bug") >= 2
+
+
+@pytest.mark.parametrize("page", PAGES, ids=lambda page: page.stem)
+def test_page_has_the_recorded_state_counts(page: Path) -> None:
+    (row,) = re.findall(rf"\({page.name}\) \|(.*)", (page.parent / "README.md").read_text())
+    sizes = [size for name in re.findall(r"`(.+?)`", row) for size in load(name).model.sizes]
+    counts = {f"{figures.distinct:,}" for size in sizes for figures in (size.figures, size.symmetric) if figures}
+    assert counts - set(re.findall(r"\d+(?:,\d{3})*", page.read_text())) == set()
 
 
 def methods(file: Path) -> set[tuple[str, str]]:

@@ -14,7 +14,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-import yaml
 
 from quorate.checker.cli.progress import format_progress
 from quorate.checker.core import ShardUsage, Statistics
@@ -71,10 +70,8 @@ def test_documented_commands_print_the_documented_output(spawn: Spawn) -> None:
 
 
 @pytest.mark.exhaustive
-def test_documented_python_and_yaml_are_valid(folder: Path) -> None:
+def test_documented_python_runs(folder: Path) -> None:
     exec(compile(blocks(PAGE, "python")[0], PAGE, "exec"), {})
-    spec = yaml.safe_load(blocks(PAGE, "yaml")[0])["spec"]
-    assert spec["authOptions"] == {"mode": "token"}
 
 
 @pytest.mark.parametrize(

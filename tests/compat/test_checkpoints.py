@@ -137,7 +137,7 @@ def test_a_later_format_is_refused(work):
 @pytest.mark.represented_by("Raft", "Paxos")
 @pytest.mark.parametrize("name", BUNDLED)
 def test_a_bundled_protocol_keeps_its_digests(name):
-    """See "Changing quorate" in docs/compatibility.md if this fails."""
+    """See "Compatibility" in CONTRIBUTING.md if this fails."""
     module, *digests = BUNDLED[name]
     program = compile_model(getattr(import_module(f"quorate.models.{module}"), name))
     assert [text_digest(program), default_digest(program)] == digests

@@ -19,17 +19,13 @@ from quorate.checker.workflows.cost.analysis import find_scaled_cluster, measure
 PAGE = Path(__file__).parent.parent.parent / "docs" / "cost.md"
 
 
-def parse_rows(page: Path) -> dict[str, list[list[str]]]:
-    _, _, table = page.read_text().partition("| | decision |")
+def parse_rows(text: str) -> dict[str, list[list[str]]]:
+    _, _, table = text.partition("| | decision |")
     found = re.findall(r"^\| `([\w.]+)` \| (.*) \|$", table.partition("\n\n")[0], re.MULTILINE)
     return {model: [cell.split(" / ") for cell in cells.split(" | ")] for model, cells in found}
 
 
-PROTOCOL_PAGE_ROWS = {
-    model: row for page in sorted(PAGE.parent.glob("protocols/*.md")) for model, row in parse_rows(page).items()
-}
-
-ROWS = parse_rows(PAGE)
+ROWS, VARIANT_ROWS = map(parse_rows, PAGE.read_text().split("### Variants"))
 """Measurements by protocol. A cell has values for 3, 5 and 7 processes if they differ."""
 
 
@@ -38,15 +34,15 @@ def measure_row(model: str, size: int) -> tuple[str, ...]:
     return format_cost_cells(measure_cost(protocol(**{find_scaled_cluster(protocol): size}), states=1))
 
 
-def test_protocol_pages_match_the_table() -> None:
-    assert {model: PROTOCOL_PAGE_ROWS[model] for model in ROWS} == ROWS != {}
+def test_both_tables_are_found() -> None:
+    assert ("raft" in ROWS, "raft.etcd" in VARIANT_ROWS) == (True, True)
 
 
 @pytest.mark.long_except("raft.etcd")
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("model", [model for model in PROTOCOL_PAGE_ROWS if model not in ROWS])
-def test_variant_page_matches_measurements(model: str) -> None:
-    assert PROTOCOL_PAGE_ROWS[model] == [[cell] for cell in measure_row(model, 3)]
+@pytest.mark.parametrize("model", VARIANT_ROWS)
+def test_variant_matches_measurements(model: str) -> None:
+    assert VARIANT_ROWS[model] == [[cell] for cell in measure_row(model, 3)]
 
 
 @pytest.mark.long_except("multi_paxos")
