@@ -65,7 +65,8 @@ def test_networks_and_faults_are_accepted(declaration):
 @pytest.mark.parametrize("decorator", ["@recovery_goal()", "@eventually"])
 def test_progress_properties_are_accepted(decorator):
     fairness = 'fairness = (WeakFairness("nodes"),)'
-    assert f"`{decorator}`" in read(PAGE) and f"`{fairness}`" in read(PAGE)
+    assert f"`{decorator}`" in read(PAGE)
+    assert f"`{fairness}`" in read(PAGE)
     method = f"{decorator}\n    def starts(self) -> bool:\n        return any(node.term > 0 for node in self.nodes)"
     Path("election.py").write_text(f"{ELECTION}\n    {fairness}\n\n    {method}\n")
     assert run("check", "election.py", "--exactly", "-p", "nodes=2", "--property", "starts")[0] == 0

@@ -336,7 +336,7 @@ def test_bmc_without_a_violation_is_inconclusive(quorate, engine, snapshot):
     undecided = dict.fromkeys(("small", "not_seven"), Verdict.INCONCLUSIVE)
     entry = {"verdict": Verdict.INCONCLUSIVE, "reason": "no violation in 2 steps", "properties": undecided}
     calls = engine("bmc", lambda protocol: bmc_result(protocol, 3, **entry))
-    result = quorate("bmc", "counter.py", "--depth", "2", "--property", "small")
+    result = quorate("bmc", "counter.py", "--depth", "2", "--property", "small", "-v")
     assert result.exit_code == 3
     assert result.stdout == snapshot
     assert (calls[0]["arguments"], calls[0]["properties"]) == ((2,), ("small",))
@@ -345,7 +345,7 @@ def test_bmc_without_a_violation_is_inconclusive(quorate, engine, snapshot):
 
 def test_a_violation_within_a_depth_has_its_counterexample(quorate: Quorate, folder: Path, engine: StubEngine) -> None:
     engine("bmc", lambda protocol: bmc_result(protocol, 6))
-    result = quorate("bmc", "counter.py", "-p", "limit=6", "--depth", "9", "--trace", "it.json")
+    result = quorate("bmc", "counter.py", "-p", "limit=6", "--depth", "9", "--trace", "it.json", "-v")
     assert result.exit_code == 1
     assert mentions(result.stdout, "small  after 6 steps", "6  go_up()", "\nsearched ", "5 steps")
     assert json.loads((folder / "it.json").read_text())["length"] == 6
@@ -353,4 +353,4 @@ def test_a_violation_within_a_depth_has_its_counterexample(quorate: Quorate, fol
 
 def test_bmc_that_completed_no_depth_claims_no_coverage(quorate: Quorate, engine: StubEngine) -> None:
     engine("bmc", lambda protocol: bmc_result(protocol, 0))
-    assert "\nsearched  no runs " in quorate("bmc", "counter.py", "--depth", "2").stdout
+    assert "\nsearched  no runs " in quorate("bmc", "counter.py", "--depth", "2", "-v").stdout
