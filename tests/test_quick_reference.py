@@ -68,5 +68,6 @@ def test_progress_properties_are_accepted(decorator):
     assert f"`{decorator}`" in read(PAGE)
     assert f"`{fairness}`" in read(PAGE)
     method = f"{decorator}\n    def starts(self) -> bool:\n        return any(node.term > 0 for node in self.nodes)"
-    Path("election.py").write_text(f"{ELECTION}\n    {fairness}\n\n    {method}\n")
+    guarded = ELECTION.replace('require(self.role != "leader")', "require(self.term == 0)")
+    Path("election.py").write_text(f"{guarded}\n    {fairness}\n\n    {method}\n")
     assert run("check", "election.py", "--exactly", "-p", "nodes=2", "--property", "starts")[0] == 0
