@@ -77,6 +77,7 @@ class FinishedRun:
     def _result(self) -> Result:
         violations = tuple(self._violation(finding) for finding in self.findings)
         verdict, protocol = self._verdict(), self.problem.system.protocol
+        levels = self.statistics.course  # read first, so that their times fit within the elapsed time
         return Result(
             model=type(protocol).__name__,
             parameters=dict(protocol.parameters),
@@ -107,7 +108,7 @@ class FinishedRun:
             exhaustive=self._is_exhaustive(),
             any_messages=self.problem.reduction is not None,
             usage=self.usage,
-            levels=self.statistics.course,
+            levels=levels,
             draw=partial(state_graph, protocol, self.problem.system.without, first=self.problem.system.first),
         )
 
