@@ -8,6 +8,7 @@ from dataclasses import replace
 from ..models.language import ModelError
 from ..models.language.errors import suggest_names
 from ..models.semantics import Property, PropertyEvaluator, PropertyFailed, State, Step, StepFailed, System, View
+from ..models.semantics.evaluator import violated_properties
 from ..models.semantics.properties import properties
 from ..models.semantics.recovery import UNRESTRICTED, RecoveryScope
 from ..models.semantics.temporal import TemporalSpecification
@@ -74,23 +75,24 @@ class ExpectedViolation:
             case "deadlock":
                 return _is_deadlock(self._system, after)
             case "error":
-                return self._fails(before, step, after)
+                return _find_failure(self._system, self._evaluator, before, step, after) is not None
         return self.kind == "run"
 
     def matches_failure(self, failed: StepFailed) -> bool:
         """Return whether a step's failure is of the recorded kind."""
         return self.kind == ("assertion" if isinstance(failed.cause, AssertionError) else "error")
 
-    def _fails(self, before: State | None, step: Step, after: State) -> bool:
-        try:
-            if before is not None:
-                list(self._evaluator.of_step(before, step, after))
-            list(self._evaluator.of_state(after))
-            self._system.within(after)
-            TemporalSpecification(self._system).evaluate_all(after)
-        except PropertyFailed:
-            return True
-        return False
+
+def _find_failure(
+    system: System, evaluator: PropertyEvaluator, before: State | None, step: Step, after: State
+) -> Exception | None:
+    """Return the first exception that a property or constraint raises on a transition."""
+    try:
+        list(violated_properties(system, evaluator, before, step, after))
+        TemporalSpecification(system).evaluate_all(after)
+    except PropertyFailed as failed:
+        return failed.cause
+    return None
 
 
 def _build_full_evaluator(system: System) -> PropertyEvaluator:
@@ -133,15 +135,10 @@ def _load_view(system: System, state: State) -> View:
 
 
 def _reproduce_exception(system: System, before: State | None, step: Step, after: State | None) -> Exception | None:
+    if after is not None:
+        return _find_failure(system, _build_full_evaluator(system), before, step, after)
     try:
-        if after is None:
-            list(system.initial()) if before is None else system.take(before, step)
-        else:
-            evaluator = _build_full_evaluator(system)
-            _ = [] if before is None else list(evaluator.of_step(before, step, after))
-            list(evaluator.of_state(after))
-            system.within(after)
-            TemporalSpecification(system).evaluate_all(after)
-    except (StepFailed, PropertyFailed) as failed:
+        list(system.initial()) if before is None else system.take(before, step)
+    except StepFailed as failed:
         return failed.cause
     return None

@@ -2,10 +2,30 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from ...models.semantics import Outcome, PropertyEvaluator, PropertyFailed, State, Step, StepFailed, System
+from ...models.semantics.evaluator import violated_properties
 from .failures import SelfCheckFailed
 from .finding import Finding, failed_step
 from .options import Problem
+
+
+def check_transition(
+    system: System,
+    evaluator: PropertyEvaluator,
+    before: State | None,
+    step: Step | None,
+    after: State,
+    representative: State | None = None,
+) -> Iterator[Finding]:
+    """Yield a finding for each of `violated_properties`. A property that raises ends them with a model error."""
+    state = after if representative is None else representative
+    try:
+        for p in violated_properties(system, evaluator, before, step, after, state):
+            yield Finding("step invariant" if p.on_step else "invariant", p.name, before, state)
+    except PropertyFailed as failed:
+        yield Finding("error", failed.name, before, state, failed.cause)
 
 
 def confirm_violation(system: System, evaluator: PropertyEvaluator, before: State | None, after: State) -> Finding:
@@ -15,38 +35,17 @@ def confirm_violation(system: System, evaluator: PropertyEvaluator, before: Stat
     """
     for step, tried in system.attempts(before):
         if isinstance(tried, Outcome) and tried.state == after:
-            finding = _check_transition(system, evaluator, before, step, after)
-            if finding is not None:
+            for finding in check_transition(system, evaluator, before, step, after):
                 return finding
     raise SelfCheckFailed(f"the reference engine does not confirm the solver's violation in the state {after}")
 
 
-def _check_transition(
-    system: System, evaluator: PropertyEvaluator, before: State | None, step: Step, after: State
-) -> Finding | None:
-    try:
-        for p in () if before is None else evaluator.of_step(before, step, after):
-            return Finding("step invariant", p.name, before, after)
-        system.within(after)
-        for p in evaluator.broken(after):
-            return Finding("invariant", p.name, before, after)
-    except PropertyFailed as failed:
-        return Finding("error", failed.name, before, after, failed.cause)
-    return None
-
-
 def first_violation(problem: Problem, before: State | None, step: Step | None, after: State) -> Finding | None:
-    """Return the first violation on a random walk's step or in its initial state, if any."""
-    evaluator = problem.judge
-    try:
-        problem.system.within(after)
-        steps = list(evaluator.of_step(before, step, after)) if before and step else []
-        states = list(evaluator.of_state(after))
-    except PropertyFailed as failed:
-        return Finding("error", failed.name, before, after, failed.cause)
-    if steps:
-        return Finding("step invariant", steps[0].name, before, after)
-    return Finding("invariant", states[0].name, before, after) if states else None
+    """Return the model error or else the first violation on a random walk's step or in its initial state, if any."""
+    findings = list(check_transition(problem.system, problem.judge, before, step, after))
+    if not findings:
+        return None
+    return findings[-1] if findings[-1].sort == "error" else findings[0]
 
 
 def confirm_failure(system: System, before: State | None) -> Finding:

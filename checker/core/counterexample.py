@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 
-from ...models.semantics import Outcome, PropertyFailed, State, Step, StepFailed, System, Tried
+from ...models.semantics import Outcome, State, Step, StepFailed, System, Tried
 from ...traces import DoesNotReplay, Moment, Trace, explained, verify
+from .confirmation import check_transition
 from .failures import SelfCheckFailed
 from .finding import Finding, failed_step
 from .options import Problem
@@ -85,16 +86,8 @@ class _TraceReconstructor:
         return self._system.attempts(moments[-1].state if moments else None)
 
     def _shows(self, finding: Finding, before: State | None, step: Step, after: State) -> bool:
-        try:
-            # Stop at the violation: properties evaluated after it may raise.
-            for p in () if before is None else self._evaluator.of_step(before, step, after):
-                if (finding.sort, finding.name) == ("step invariant", p.name):
-                    return True
-            self._system.within(after)
-            list(self._evaluator.of_state(after))
-        except PropertyFailed as failed:
-            return (finding.sort, finding.name) == ("error", failed.name)
-        return False
+        findings = check_transition(self._system, self._evaluator, before, step, after)
+        return any((each.sort, each.name) == (finding.sort, finding.name) for each in findings)
 
     def _failing(self, moments: list[Moment], finding: Finding) -> Moment:
         for step, failed in self._attempts(moments):

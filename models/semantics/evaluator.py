@@ -52,3 +52,23 @@ class PropertyEvaluator:
     def vacuous(self) -> tuple[str, ...]:
         """Return the properties whose witness no evaluated state has satisfied."""
         return tuple(w.property for w in self._unseen)
+
+
+def violated_properties(
+    system: System,
+    evaluator: PropertyEvaluator,
+    before: State | None,
+    step: Step | None,
+    after: State,
+    representative: State | None = None,
+) -> Iterator[Property]:
+    """Yield the properties that a transition violates, in the order of an exhaustive search.
+
+    That is step invariants, if there is a step from a state, then constraints, which can only raise, then invariants.
+    The last two are evaluated on `representative`, by default `after`. Raises: `PropertyFailed`.
+    """
+    if before is not None and step is not None:
+        yield from evaluator.of_step(before, step, after)
+    state = after if representative is None else representative
+    system.within(state)
+    yield from evaluator.of_state(state)

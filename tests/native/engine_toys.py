@@ -227,7 +227,7 @@ class GraphJudge:
 
     def of_step(self, before: State, step: Step, after: State) -> Iterator[Property]:
         edge = self._graph.nodes[before.shared[0]].edges[step.arguments[0]]
-        yield from _named(edge.broken, self._graph.step_properties)
+        yield from _named(edge.broken, self._graph.step_properties, on_step=True)
         if edge.error:
             raise PropertyFailed("s1", KeyError("error"))
 
@@ -235,12 +235,13 @@ class GraphJudge:
 @dataclass(frozen=True)
 class _Named:
     name: str
+    on_step: bool
 
 
-def _named(mask: int, names: tuple[str, ...]) -> Iterator[Property]:
+def _named(mask: int, names: tuple[str, ...], on_step: bool = False) -> Iterator[Property]:
     for i, name in enumerate(names):
         if mask >> i & 1:
-            yield cast(Property, _Named(name))
+            yield cast(Property, _Named(name, on_step))
 
 
 def for_walks(code: ModelCode) -> ModelCode:

@@ -11,7 +11,16 @@ from typing import NamedTuple
 import numpy as np
 
 from ....models.semantics import Cut, Outcome, PropertyFailed, State, Step, StepFailed
-from ...core import Finding, Findings, Options, failed_step, is_send_only, require_stuttering, saturate_network
+from ...core import (
+    Finding,
+    Findings,
+    Options,
+    check_transition,
+    failed_step,
+    is_send_only,
+    require_stuttering,
+    saturate_network,
+)
 from ..native.engine.memory import RegionAllocator, signed
 from ..native.engine.model import NativeModel, mask_of
 from ..native.engine.program import is_unbounded
@@ -107,12 +116,5 @@ class ReferenceOracle:
             yield Finding("deadlock", "deadlock", before)
 
     def _at(self, before: State | None, step: Step | None, state: State) -> Iterator[Finding]:
-        judge, after = self.model.judge, self.model.representative(state)
-        try:
-            for p in judge.of_step(before, step, state) if before and step else ():
-                yield Finding("step invariant", p.name, before, after)
-            self.model.system.within(after)
-            for p in judge.of_state(after):
-                yield Finding("invariant", p.name, before, after)
-        except PropertyFailed as failed:
-            yield Finding("error", failed.name, before, after, failed.cause)
+        model = self.model
+        return check_transition(model.system, model.judge, before, step, state, model.representative(state))

@@ -83,16 +83,14 @@ class Walker:
     def _choices(self, before: State | None) -> tuple[list[Choice], Finding | None]:
         """Return the transitions within the constraints, or no transitions and a finding if one fails."""
         choices: list[Choice] = []
-        after: State | None = None
-        try:
-            for step, tried in self._problem.system.attempts(before):
-                if isinstance(tried, StepFailed):
-                    return [], failed_step(tried, before)
-                after = tried.state if isinstance(tried, Outcome) else None
-                if after is not None and self._problem.system.within(after):
-                    choices.append((step, after))
-        except PropertyFailed as failed:
-            return [], Finding("error", failed.name, before, after, failed.cause)
+        for step, tried in self._problem.system.attempts(before):
+            if isinstance(tried, StepFailed):
+                return [], failed_step(tried, before)
+            if isinstance(tried, Outcome):
+                try:
+                    choices += [(step, tried.state)] if self._problem.system.within(tried.state) else []
+                except PropertyFailed:  # a step invariant that raises too takes precedence
+                    return [], first_violation(self._problem, before, step, tried.state)
         return choices, None
 
     def _check_choices(self, before: State | None, choices: list[Choice]) -> tuple[list[Choice], Finding | None]:

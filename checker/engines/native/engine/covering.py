@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from dataclasses import replace
 
 from .....models.semantics import Outcome, PropertyFailed, State, StepFailed
 from ....core import (
@@ -11,6 +12,7 @@ from ....core import (
     LimitExceeded,
     Options,
     Statistics,
+    check_transition,
     failed_step,
     no_initial_state,
     require_stuttering,
@@ -172,12 +174,8 @@ class CoveringSearch(LevelSearch):
     def _in_state(self, state: State, path: list[State]) -> Iterator[Finding]:
         """Yield the findings in `state`, which `path` leads to."""
         before, after = path[-1] if path else None, self._model.representative(state)
-        try:
-            self._model.system.within(state)
-            for p in self._model.judge.of_state(state):
-                yield Finding("invariant", p.name, before, after)
-        except PropertyFailed as failed:
-            yield Finding("error", failed.name, before, after, failed.cause)
+        for finding in check_transition(self._model.system, self._model.judge, before, None, state):
+            yield replace(finding, after=after)
 
     def _on_steps(self, before: State) -> Iterator[Finding]:
         """Yield the findings in the steps from `before`, after applying all send-only steps."""
