@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Hashable, Iterator
 from contextlib import suppress
 from itertools import islice
 
 from ..models.language import ModelError
+from ..models.semantics.traversal import BreadthFirst
 from .process import ProcessValidator, delivery_call, empty_prefixes
 from .steps import LocalState, LocalTransition, LogStep, StepCall
 
@@ -81,19 +82,17 @@ class UnloggedSearch:
 
     def _prefixes(self, states: list[LocalState], depth: int, number: int) -> list[LocalTransition]:
         """Return sequences of up to `depth` unlogged moves with distinct results, shortest first."""
-        prefixes = empty_prefixes(states)
-        visited = set(map(self._key, prefixes)) if depth else set()
-        for prefix in prefixes:  # The list doubles as the breadth-first queue.
-            if len(prefix.moves) == depth or self._budget <= 0:
-                break
-            for longer in unlogged_moves(self._process, prefix, number, self._names):
-                self._budget -= 1
-                if (key := self._key(longer)) not in visited:
-                    visited.add(key)
-                    prefixes.append(longer)
-        return prefixes
 
-    def _key(self, prefix: LocalTransition) -> object:
+        def extend(prefix: LocalTransition) -> Iterator[LocalTransition]:
+            if len(prefix.moves) < depth and self._budget > 0:
+                for longer in unlogged_moves(self._process, prefix, number, self._names):
+                    self._budget -= 1
+                    yield longer
+
+        prefixes = empty_prefixes(states)
+        return list(BreadthFirst(prefixes, extend, self._key)) if depth else prefixes
+
+    def _key(self, prefix: LocalTransition) -> Hashable:
         received = tuple(move.call.packet for move in prefix.moves if move.call.packet and self._consumes)
         return prefix.after.key(), received and (prefix.before, received)
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ...models.semantics.traversal import BreadthFirst
 from .expressions import Call, ReadField
 from .frozen import Node
 from .program import Function, Program
@@ -13,14 +14,8 @@ from .walk import walk
 
 def reachable_functions(program: Program, *names: str) -> Iterator[Function]:
     """Yield these functions and their transitive callees once each, in breadth-first order."""
-    seen = dict.fromkeys(names)
-    todo = list(seen)
-    while todo:
-        function = program.functions[todo.pop(0)]
-        yield function
-        new = dict.fromkeys(name for name in direct_callees(*function.body) if name not in seen)
-        seen |= new
-        todo += new
+    for name in BreadthFirst(dict.fromkeys(names), lambda caller: direct_callees(*program.functions[caller].body)):
+        yield program.functions[name]
 
 
 def direct_callees(*nodes: Node) -> Iterator[str]:

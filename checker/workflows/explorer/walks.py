@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import re
-from collections import deque
 from collections.abc import Iterator
 from functools import lru_cache
 from itertools import islice
 
 from ....models.language import ModelError
 from ....models.semantics import Cut, Kind, Outcome, State, Step, StepFailed, System, Tried
+from ....models.semantics.traversal import BreadthFirst
 from ....traces import Moment, Trace
 
 StepIndices = tuple[int, ...]
@@ -88,21 +88,20 @@ class WalkNavigator:
 
     def find_delivery(self, state: State) -> StepIndices | None:
         """Return the shortest walk from `state` that ends in a delivery, or None within the search limit."""
-        seen, waiting = {state}, deque([(state, StepIndices())])
-        while waiting and len(seen) < MAX_SEARCH_STATES:
-            before, path = waiting.popleft()
-            for number, (step, after) in self._list_successors(before):
-                if step.kind is Kind.RECEIVE:
+        search = BreadthFirst([(state, StepIndices())], self._extend, key=lambda reached: reached[0])
+        for before, path in search:
+            if search.discovered >= MAX_SEARCH_STATES:
+                break
+            for number, (step, tried) in enumerate(self.attempts(before)):
+                if step.kind is Kind.RECEIVE and isinstance(tried, Outcome):
                     return (*path, number)
-                if after not in seen:
-                    seen.add(after)
-                    waiting.append((after, (*path, number)))
         return None
 
-    def _list_successors(self, state: State) -> Iterator[tuple[int, tuple[Step, State]]]:
-        for number, (step, tried) in enumerate(self.attempts(state)):
+    def _extend(self, reached: tuple[State, StepIndices]) -> Iterator[tuple[State, StepIndices]]:
+        state, path = reached
+        for number, (_, tried) in enumerate(self.attempts(state)):
             if isinstance(tried, Outcome):
-                yield number, (step, tried.state)
+                yield tried.state, (*path, number)
 
 
 def _make_moment(position: int, step: Step, tried: Tried | StepFailed) -> Moment:

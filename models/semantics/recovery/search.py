@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections import OrderedDict, deque
+from collections import OrderedDict
 from collections.abc import Callable, Iterable, Iterator
 from random import Random
 
+from ..traversal import BreadthFirst
 from .system import Move, Node, Queue, RecoverySystem
 
 Point = tuple[Node, Queue]
@@ -64,10 +65,7 @@ class RecoverySearch:
 
     def later_points(self, start: Point) -> Iterator[Point]:
         """Yield the states that synchronous steps reach, nearest first."""
-        found = [self._drain(start)]
-        for point in found:  # grows while it is read
-            yield point
-            found += [after for after in dict.fromkeys(self._synchronous(point)) if after not in found]
+        yield from BreadthFirst([self._drain(start)], self._synchronous)
 
     def dead_end(self, start: Point) -> Point:
         """Return the state at which a synchronous execution stops making progress."""
@@ -122,23 +120,14 @@ class RecoverySearch:
 
     def _search(self, start: Point, successors: Callable[[Point], Iterable[Point]], budget: int) -> bool:
         """Search breadth-first for the goal, or for a state that is known to recover."""
-        parents: dict[Point, Point | None] = {start: None}
-        todo = deque([start])
-        while todo:
-            point = todo.popleft()
+        search = BreadthFirst([start], successors)
+        for point in search:
             if self._is_done(point):
-                on_path: Point | None = point
-                while on_path is not None:
-                    self._recovering.add(on_path)
-                    on_path = parents[on_path]
+                self._recovering.update(search.path_to(point))
                 return True
-            if len(parents) > budget:
+            if search.discovered > budget:
                 raise Undecided
-            for after in successors(point):
-                if after not in parents:
-                    parents[after] = point
-                    todo.append(after)
-        self.closure = len(parents)
+        self.closure = search.discovered
         return False
 
     def _may_recover(self, start: Point, budget: int) -> bool:
