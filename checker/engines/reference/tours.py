@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
-from contextlib import suppress
 from random import Random
 
-from ....models.semantics import Outcome, State, StepFailed
+from ....models.semantics import Outcome, State
+from ....models.semantics.walks import advance, swarm_weights
 from ....traces import Moment
 from ...core import Options, Problem, Statistics, first_violation
 from .coverage import CoverageTarget, CoverageTargets
@@ -57,7 +57,7 @@ class TourGenerator:
 
     def _walk(self, missing: set[CoverageTarget]) -> Walk:
         walk: list[Moment] = []
-        weights: defaultdict[str, int] = defaultdict(lambda: 1 << self._random.randrange(8))
+        weights = swarm_weights(self._random, 8)
         wanted = set(missing)
         while len(walk) <= self._steps:
             self._options.limits.check(self._statistics)
@@ -103,9 +103,7 @@ class TourGenerator:
         walk: list[Moment] = []
         for moment in moments:
             before = walk[-1].state if walk else None
-            with suppress(StepFailed):
-                tried = self._problem.system.take(before, moment.step)
-                again = Moment(moment.step, tried.sent, tried.state) if isinstance(tried, Outcome) else None
-                if again and self._can_extend(before, again):
-                    walk.append(again)
+            outcome = advance(self._problem.system, before, moment.step)
+            if outcome and self._can_extend(before, again := Moment(moment.step, outcome.sent, outcome.state)):
+                walk.append(again)
         return tuple(walk)

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import random
-from collections import defaultdict
 from dataclasses import replace
 
 from ....models.semantics import Outcome, PropertyFailed, State, Step, StepFailed
+from ....models.semantics.walks import swarm_weights
 from ...core import (
     COMPLETED,
     Finding,
@@ -29,9 +29,8 @@ Choice = tuple[Step, State]
 class Walker:
     """A simulator that runs random walks until the first finding.
 
-    A walk chooses among the steps that change the state. It gives each step title a new random weight from 1 to 128, so
-    that common steps do not always crowd out the rare ones that a bug needs (Holzmann, Joshi and Groce, Swarm
-    Verification Techniques, 2011). Properties are checked on every successor, whether or not it is chosen.
+    A walk chooses among the steps that change the state, and gives each step title a new random weight from 1 to 128.
+    Properties are checked on every successor, whether or not it is chosen.
     """
 
     def __init__(self, problem: Problem, options: Options, walks: WalkOptions) -> None:
@@ -41,7 +40,7 @@ class Walker:
         self._random = random.Random(walks.seed)
         self._visited: set[State] = set()
         self._path: list[State] = []
-        self._weights: defaultdict[str, int] = defaultdict(lambda: 1 << self._random.randrange(8))
+        self._weights = swarm_weights(self._random, 8)
         self.statistics = Statistics()
         self.usage = Usage()
         self.findings: list[Finding] = []

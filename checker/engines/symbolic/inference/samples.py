@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Iterator, Sequence
-from contextlib import suppress
 from functools import cached_property
 from random import Random
 from typing import Any
@@ -12,9 +11,10 @@ from typing import Any
 from .....models.language import Bag, Cluster, Fifo, ModelError, Protocol
 from .....models.language.arithmetic import names_in
 from .....models.language.parameters import without_derived
-from .....models.semantics import Outcome, State, Step, StepFailed, System
+from .....models.semantics import Outcome, State, Step, System
 from .....models.semantics.steps import Kind
 from .....models.semantics.views import View
+from .....models.semantics.walks import advance, candidate_steps
 from .... import ir
 from ..context import EncodingContext
 
@@ -79,7 +79,7 @@ class Sampler:
 
     def _successor(self, state: State, weights: dict[object, float]) -> State | None:
         """Take one random step. Computing all successors to choose one would cost ten times as much."""
-        steps = list(self._steps(state))
+        steps = list(candidate_steps(self.system, state, self._network_steps(state)))
         shares = [ARGUMENT_DECAY ** min(_magnitude(step), 10) for step in steps]
         totals: dict[object, float] = {}
         for step, share in zip(steps, shares, strict=True):
@@ -101,17 +101,12 @@ class Sampler:
         while steps:
             (number,) = self.random.choices(range(len(steps)), chances)
             del chances[number]
-            with suppress(StepFailed):  # the prover reports it
-                tried = self.system.take(state, steps.pop(number))
-                if isinstance(tried, Outcome) and tried.state != state:
-                    return tried.state
+            if outcome := advance(self.system, state, steps.pop(number)):
+                return outcome.state
         return None
 
-    def _steps(self, state: State) -> Iterator[Step]:
+    def _network_steps(self, state: State) -> Iterator[Step]:
         system = self.system
-        yield from system.protocol_steps
-        for number, fields in enumerate(state.processes):
-            yield from (step for step, _ in system.moves.actions(number, fields))
         duplicates = system.carrier.kept(state.network) is not None
         for envelope in system.carrier.deliverable(state.network):
             number = system.number(envelope.target)
@@ -121,8 +116,6 @@ class Sampler:
                     yield move[0]._replace(kind=Kind.DUPLICATE)
         for envelope, _ in system.carrier.losses(state.network):
             yield Step(Kind.LOSE, "lose", None, (), envelope)
-        for fault, kept in zip(system.breakages, state.faults, strict=True):
-            yield from (step for step, _ in fault.steps(kept))
 
 
 def _magnitude(step: Step) -> int:

@@ -1,0 +1,39 @@
+"""The parts that all random walks share. Each walk has its own tuned rule for choosing a step."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator
+from random import Random
+
+from .state import State
+from .steps import Outcome, Step, StepFailed
+from .system import System
+
+
+def swarm_weights(random: Random, levels: int) -> defaultdict[str, int]:
+    """Return the weights of steps for one walk: powers of two below `2**levels`, each drawn when it is first read.
+
+    With equal weights, common steps would always crowd out the rare ones that a bug needs (Holzmann, Joshi and Groce,
+    Swarm Verification Techniques, 2011).
+    """
+    return defaultdict(lambda: 1 << random.randrange(levels))
+
+
+def candidate_steps(system: System, state: State, network_steps: Iterable[Step]) -> Iterator[Step]:
+    """Yield the actions, then `network_steps`, then the faults, without computing successors. Some may be disabled."""
+    yield from system.protocol_steps
+    for number, fields in enumerate(state.processes):
+        yield from (step for step, _ in system.moves.actions(number, fields))
+    yield from network_steps
+    for fault, kept in zip(system.breakages, state.faults, strict=True):
+        yield from (step for step, _ in fault.steps(kept))
+
+
+def advance(system: System, state: State | None, step: Step) -> Outcome | None:
+    """Take a step. Return None if it is disabled, is pruned, fails or leaves the state unchanged."""
+    try:
+        tried = system.take(state, step)
+    except StepFailed:  # a search reports it
+        return None
+    return tried if isinstance(tried, Outcome) and tried.state != state else None
