@@ -25,7 +25,7 @@ class _DrawnStep(NamedTuple):
     outcome: Outcome
 
     def __repr__(self) -> str:
-        moment = Moment(self.step, self.outcome.sent, self.outcome.state)
+        moment = Moment.of(self.step, self.outcome)
         return format_encoded_step(encode_moment(self.system, 0, moment))
 
 

@@ -59,7 +59,7 @@ def _extend(
     """Yield each one-step extension. A failing step is included only if it matches `expected`."""
     for step, tried in system.attempts(run.moments[-1].state if run.moments else None):
         if isinstance(tried, Outcome):
-            moment = Moment(step, tried.sent, tried.state)
+            moment = Moment.of(step, tried)
         elif isinstance(tried, StepFailed) and expected and expected.matches_failure(tried):
             moment = Moment(step, (), None)
         else:

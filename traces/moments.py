@@ -6,7 +6,7 @@ import re
 from dataclasses import dataclass, field
 from typing import Literal, Protocol
 
-from ..models.semantics import Envelope, State, Step, System
+from ..models.semantics import Envelope, Outcome, State, Step, System
 from ..models.semantics import Kind as StepKind
 
 Kind = Literal["invariant", "step invariant", "assertion", "deadlock", "stuck", "temporal", "error", "run"]
@@ -27,6 +27,11 @@ class Moment:
     step: Step
     sent: tuple[Envelope, ...]
     state: State | None
+
+    @classmethod
+    def of(cls, step: Step, outcome: Outcome) -> Moment:
+        """Return the moment of a step that succeeded."""
+        return cls(step, outcome.sent, outcome.state)
 
 
 @dataclass(frozen=True)

@@ -60,7 +60,7 @@ class PartialReplayer:
             return None
         except StepFailed as failed:
             return Moment(failed.step, (), None) if self._expected.matches_failure(failed) else None
-        return Moment(step, tried.sent, tried.state) if isinstance(tried, Outcome) else None
+        return Moment.of(step, tried) if isinstance(tried, Outcome) else None
 
     def _is_violation(self, before: State | None, moment: Moment) -> bool:
         return moment.state is None or self._expected.occurs(before, moment.step, moment.state)

@@ -294,7 +294,7 @@ class _Replayer:
             raise explain_disabled(self._system, before, step)
         if isinstance(tried, Cut):
             raise StepPruned(tried.bound, self._system.protocol.parameters.get(tried.bound))
-        self._record(Moment(step, tried.sent, tried.state), recorded)
+        self._record(Moment.of(step, tried), recorded)
         shown = (is_last or not self._expected.only_at_end) and self._expected.occurs(before, step, tried.state)
         if not (shown or is_last):
             self._require_assumed(f"step {len(self._moments) - 1}")

@@ -103,7 +103,7 @@ def _first_matching(
 ) -> Moment:
     for step, outcome in tries:
         if isinstance(outcome, Outcome) and wanted(step, outcome):
-            return Moment(step, outcome.sent, outcome.state)
+            return Moment.of(step, outcome)
     raise SelfCheckFailed(
         "no step leads to the next state of the counterexample: the model is not deterministic, or not symmetric"
     )

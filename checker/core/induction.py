@@ -72,7 +72,7 @@ def _violates(expected: ExpectedViolation, before: State, step: Step, after: Sta
 def _steps_between(system: System, before: State, after: State) -> list[Moment]:
     """Return the steps from one state to another, in step order."""
     taken = ((step, tried) for step, tried in system.attempts(before) if isinstance(tried, Outcome))
-    return [Moment(step, tried.sent, tried.state) for step, tried in taken if tried.state == after]
+    return [Moment.of(step, tried) for step, tried in taken if tried.state == after]
 
 
 def _failing_step(system: System, state: State, name: str) -> Moment:

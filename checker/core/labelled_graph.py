@@ -188,7 +188,7 @@ class LabelledGraph(Edges):
         for node in path:
             state, wanted = self.state(node), next(preferred, None)
             attempts = self.system.attempts(moments[-1].state if moments else None)
-            steps = [Moment(s, o.sent, o.state) for s, o in attempts if isinstance(o, Outcome) and o.state == state]
+            steps = [Moment.of(s, o) for s, o in attempts if isinstance(o, Outcome) and o.state == state]
             if not steps:
                 raise SelfCheckFailed(f"no step leads to the next state of the counterexample, {state}")
             moments.append(next((each for each in steps if each.step == wanted), steps[0]))

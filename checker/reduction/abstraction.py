@@ -133,4 +133,4 @@ def _replay_step(system: System, before: State | None, step: Step, found: State 
         return Moment(step, (), None)
     if not isinstance(tried, Outcome):
         raise SelfCheckFailed(f"{step.name} is enabled on the unbounded network but not in the concretised trace")
-    return Moment(step, tried.sent, tried.state)
+    return Moment.of(step, tried)

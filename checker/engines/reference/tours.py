@@ -72,7 +72,7 @@ class TourGenerator:
     def _next(self, before: State | None, wanted: set[CoverageTarget], weights: defaultdict[str, int]) -> Moment | None:
         """Choose a step that extends the walk, or return None if there is none."""
         tries = self._problem.system.attempts(before)
-        choices = [Moment(step, tried.sent, tried.state) for step, tried in tries if isinstance(tried, Outcome)]
+        choices = [Moment.of(step, tried) for step, tried in tries if isinstance(tried, Outcome)]
         while choices:
             new = [moment for moment in choices if self.parts.covered_by(before, moment.step) & wanted] or choices
             moment = self._random.choices(new, [weights[each.step.title] for each in new])[0]
@@ -104,6 +104,6 @@ class TourGenerator:
         for moment in moments:
             before = walk[-1].state if walk else None
             outcome = advance(self._problem.system, before, moment.step)
-            if outcome and self._can_extend(before, again := Moment(moment.step, outcome.sent, outcome.state)):
+            if outcome and self._can_extend(before, again := Moment.of(moment.step, outcome)):
                 walk.append(again)
         return tuple(walk)

@@ -55,4 +55,4 @@ def _shuffle(steps: list[Step], weights: defaultdict[str, int], random: Random) 
 
 def _try_step(system: System, state: State, step: Step) -> Moment | None:
     outcome = advance(system, state, step) if system.takes(step.title) else None
-    return Moment(step, outcome.sent, outcome.state) if outcome and system.within(outcome.state) else None
+    return Moment.of(step, outcome) if outcome and system.within(outcome.state) else None

@@ -32,7 +32,7 @@ class Attempt(NamedTuple):
     def moment(self) -> Moment:
         """The step as part of a trace; it has no state if the step was not taken."""
         if isinstance(self.outcome, Outcome):
-            return Moment(self.step, self.outcome.sent, self.outcome.state)
+            return Moment.of(self.step, self.outcome)
         return Moment(self.step, (), None)
 
 

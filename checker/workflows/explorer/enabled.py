@@ -32,7 +32,7 @@ def _describe_step(system: System, state: State | None, step: Step, tried: Tried
         case StepFailed():
             return {**about, "fails": describe_step_failure(tried)}
         case Outcome() if state is not None:
-            return {**about, "notes": _describe_effects(system, state, Moment(step, tried.sent, tried.state))}
+            return {**about, "notes": _describe_effects(system, state, Moment.of(step, tried))}
     return about
 
 

@@ -110,7 +110,7 @@ def _make_moment(position: int, step: Step, tried: Tried | StepFailed) -> Moment
             return Moment(step, (), None)
         case Cut(bound):
             raise _make_walk_error(position, f"it is pruned by the bound {bound}")
-    return Moment(step, tried.sent, tried.state)
+    return Moment.of(step, tried)
 
 
 def _matches(moment: Moment, step: Step, tried: Tried | StepFailed) -> bool:
