@@ -21,7 +21,7 @@ from ..workflows.compare.version import Version, Versions
 from . import options
 from .command import Subcommand
 from .compare_json import as_json
-from .compare_text import report, summary
+from .compare_text import STATUSES, report, summary
 from .driver import CHECK_RENDERER, OutputOptions, ResultRenderer, run_and_report
 from .progress import ProgressMeter
 from .quantities import as_seconds
@@ -29,13 +29,6 @@ from .watchdog import command_limits
 
 GRACE_SECONDS = 20.0
 """Time allowed for reporting after the comparison's budget expires."""
-
-_STATUSES = {
-    ComparisonVerdict.VIOLATED: ExitStatus.VIOLATED,
-    ComparisonVerdict.INCONCLUSIVE: ExitStatus.INCONCLUSIVE,
-    ComparisonVerdict.CHANGED: ExitStatus.HOLDS,
-    ComparisonVerdict.SAME: ExitStatus.HOLDS,
-}
 
 
 @click.command("compare", cls=Subcommand)
@@ -137,4 +130,4 @@ def _diverging_traces(result: Comparison) -> list[tuple[str, Trace]]:
 
 def _status(result: Comparison) -> ExitStatus:
     interrupted = result.interrupted and result.answer is not ComparisonVerdict.VIOLATED
-    return ExitStatus.INTERRUPTED if interrupted else _STATUSES[result.answer]
+    return ExitStatus.INTERRUPTED if interrupted else STATUSES[result.answer]

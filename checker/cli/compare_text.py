@@ -14,16 +14,20 @@ from ..core import Result, Verdict
 from ..loading.parameters import format_parameter_value
 from ..reporting import coverage_text
 from ..reporting.text import format_labelled_rows, pluralise
-from ..reporting.verdicts import VERDICT_WIDTH
+from ..reporting.verdicts import VERDICT_WIDTH, format_label
+from ..runtime.exit_status import ExitStatus
 from ..workflows.compare.comparison import Comparison, ComparisonVerdict, abbreviate
 from ..workflows.compare.difference import Difference, StepOutcome
 
-_COLOURS = {
-    ComparisonVerdict.VIOLATED: "red",
-    ComparisonVerdict.CHANGED: "yellow",
-    ComparisonVerdict.SAME: "green",
-    ComparisonVerdict.INCONCLUSIVE: "yellow",
+STATUSES = {
+    ComparisonVerdict.VIOLATED: ExitStatus.VIOLATED,
+    ComparisonVerdict.INCONCLUSIVE: ExitStatus.INCONCLUSIVE,
+    ComparisonVerdict.CHANGED: ExitStatus.HOLDS,
+    ComparisonVerdict.SAME: ExitStatus.HOLDS,
 }
+
+_SEVERITIES = STATUSES | {ComparisonVerdict.CHANGED: ExitStatus.INCONCLUSIVE}
+"""A change does not fail the command, but it must not look like a pass."""
 
 
 def report(comparison: Comparison) -> str:
@@ -55,7 +59,7 @@ def summary(comparison: Comparison) -> str:
 
 
 def _status(comparison: Comparison, width: int = 0) -> str:
-    return click.style(f"{comparison.answer.value.upper():{width}}", fg=_COLOURS[comparison.answer], bold=True)
+    return format_label(comparison.answer.value, _SEVERITIES[comparison.answer], width)
 
 
 def _side_by_side(comparison: Comparison) -> str:

@@ -10,11 +10,11 @@ import click
 from ...logs import Coverage, Followed, Refusal, Verdict
 from ...traces import Trace
 from ..reporting.text import format_labelled_rows, pluralise
+from ..reporting.verdicts import format_label
 from ..runtime.exit_status import ExitStatus
 from .driver import ResultRenderer
 from .follow_json import as_json
 
-_COLOURS = {Verdict.ACCEPTED: "green", Verdict.REFUSED: "red", Verdict.INCONCLUSIVE: "yellow"}
 _STATUSES = {
     Verdict.ACCEPTED: ExitStatus.HOLDS,
     Verdict.REFUSED: ExitStatus.VIOLATED,
@@ -42,7 +42,7 @@ def summary(result: Followed) -> str:
 
 
 def _verdict_label(result: Followed, width: int = 0) -> str:
-    return click.style(f"{result.verdict.value.upper():{width}}", fg=_COLOURS[result.verdict], bold=True)
+    return format_label(result.verdict.value, _STATUSES[result.verdict], width)
 
 
 def _acceptance(result: Followed) -> str:

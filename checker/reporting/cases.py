@@ -5,8 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
-import click
-
 from ...models.language import ModelError
 from ...traces import Replayed
 from ..core import Result, Verdict
@@ -17,13 +15,8 @@ from . import coverage_text
 from .formats import CaseOutcome, ReportCase
 from .proof_text import describe_scope, format_proof_counterexample, reason
 from .text import format_counterexample, format_titled_trace, pluralise
+from .verdicts import format_label
 
-_COLOURS = {
-    CaseOutcome.PASSED: "green",
-    CaseOutcome.VIOLATED: "red",
-    CaseOutcome.INCONCLUSIVE: "yellow",
-    CaseOutcome.ERROR: "yellow",
-}
 _LABEL_WIDTH = max(len(outcome.value) for outcome in CaseOutcome)
 
 
@@ -45,7 +38,7 @@ def _is_passing_replay(case: ReportCase) -> bool:
 
 
 def _label(outcome: CaseOutcome) -> str:
-    return click.style(f"{outcome.label.upper():{_LABEL_WIDTH}}", fg=_COLOURS[outcome], bold=True)
+    return format_label(outcome.label, outcome.status, _LABEL_WIDTH)
 
 
 def summarise_case(case: ReportCase) -> str:

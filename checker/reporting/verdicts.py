@@ -1,4 +1,4 @@
-"""Labels, colours and exit statuses of verdicts."""
+"""Labels, colours and exit statuses of verdicts. An outcome's colour follows from the status that it stands for."""
 
 from __future__ import annotations
 
@@ -7,23 +7,34 @@ import click
 from ..core import Result, Verdict
 from ..runtime.exit_status import ExitStatus
 
-_COLOURS = {Verdict.HOLDS: "green", Verdict.VIOLATED: "red", Verdict.INCONCLUSIVE: "yellow"}
-_STATUSES = {
+STATUSES = {
     Verdict.HOLDS: ExitStatus.HOLDS,
     Verdict.VIOLATED: ExitStatus.VIOLATED,
     Verdict.INCONCLUSIVE: ExitStatus.INCONCLUSIVE,
 }
 
+_COLOURS = {ExitStatus.HOLDS: "green", ExitStatus.VIOLATED: "red"}
+
+
+def colour_of(severity: ExitStatus) -> str:
+    """Return green for a pass, red for a violation and yellow for anything else."""
+    return _COLOURS.get(severity, "yellow")
+
+
+def format_label(text: str, severity: ExitStatus, width: int = 0) -> str:
+    """Return an outcome's name in upper case, bold and coloured."""
+    return click.style(f"{text.upper():{width}}", fg=colour_of(severity), bold=True)
+
 
 def verdict_label(verdict: Verdict, width: int = 0) -> str:
     """Return the coloured, upper-case verdict."""
-    return click.style(f"{verdict.value.upper():{width}}", fg=_COLOURS[verdict], bold=True)
+    return format_label(verdict.value, STATUSES[verdict], width)
 
 
 def headline_label(result: Result, width: int = 0) -> str:
     """Return the label of a whole check. An interrupted one skipped searches, so it must not read as a pass."""
     if result.interrupted and result.verdict is Verdict.HOLDS:
-        return click.style(f"{'INTERRUPTED':{width}}", fg=_COLOURS[Verdict.INCONCLUSIVE], bold=True)
+        return format_label("interrupted", ExitStatus.INTERRUPTED, width)
     return verdict_label(result.verdict, width)
 
 
@@ -35,4 +46,4 @@ def status(result: Result) -> ExitStatus:
     """Return the exit status. A violation takes precedence over a later interrupt."""
     if result.interrupted and result.verdict is not Verdict.VIOLATED:
         return ExitStatus.INTERRUPTED
-    return _STATUSES[result.verdict]
+    return STATUSES[result.verdict]

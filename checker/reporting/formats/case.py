@@ -10,7 +10,9 @@ from ....traces import Replay, Replayed, Trace
 from ....traces.show import show
 from ...core import Result, Verdict
 from ...core.proof import Proof, ProofOutcome
+from ...runtime.exit_status import ExitStatus
 from ..proof_text import describe_scope
+from ..verdicts import STATUSES
 
 CaseResult = Result | Proof | Replayed | ModelError
 """The result of a check, proof or replay, or the error that prevented it. A stale trace counts as an error."""
@@ -28,6 +30,24 @@ class CaseOutcome(Enum):
     def label(self) -> str:
         """The display name. Machine-readable formats use `value`."""
         return "error" if self is CaseOutcome.ERROR else self.value
+
+    @property
+    def status(self) -> ExitStatus:
+        """The exit status that the outcome stands for."""
+        return _CASE_STATUSES[self]
+
+    @classmethod
+    def of(cls, verdict: Verdict) -> CaseOutcome:
+        """Return the outcome of a verdict if no violation is expected."""
+        return next(outcome for outcome in cls if outcome.status is STATUSES[verdict])
+
+
+_CASE_STATUSES = {
+    CaseOutcome.PASSED: ExitStatus.HOLDS,
+    CaseOutcome.VIOLATED: ExitStatus.VIOLATED,
+    CaseOutcome.INCONCLUSIVE: ExitStatus.INCONCLUSIVE,
+    CaseOutcome.ERROR: ExitStatus.ERROR,
+}
 
 
 @dataclass(frozen=True)
@@ -97,19 +117,13 @@ def _outcome(found: CaseResult) -> CaseOutcome:
             return _OF_PROOF[found.outcome]
         case Result(verdict=Verdict.HOLDS, interrupted=True):  # it skipped searches that could have failed it
             return CaseOutcome.INCONCLUSIVE
-    return _OF_VERDICT[found.verdict]
+    return CaseOutcome.of(found.verdict)
 
 
 _OF_PROOF = {
     ProofOutcome.PROVED: CaseOutcome.PASSED,
     ProofOutcome.VIOLATED: CaseOutcome.VIOLATED,
     ProofOutcome.NOT_PROVED: CaseOutcome.INCONCLUSIVE,
-}
-
-_OF_VERDICT = {
-    Verdict.HOLDS: CaseOutcome.PASSED,
-    Verdict.VIOLATED: CaseOutcome.VIOLATED,
-    Verdict.INCONCLUSIVE: CaseOutcome.INCONCLUSIVE,
 }
 
 

@@ -19,12 +19,6 @@ from ..proof_text import describe_scope, reason
 from .attribution import locate_violation, repository_path
 from .case import CaseOutcome, ReportCase
 
-_OUTCOMES = {
-    Verdict.HOLDS: CaseOutcome.PASSED,
-    Verdict.VIOLATED: CaseOutcome.VIOLATED,
-    Verdict.INCONCLUSIVE: CaseOutcome.INCONCLUSIVE,
-}
-
 
 @dataclass(frozen=True)
 class ReportEntry:
@@ -96,14 +90,16 @@ def _result_entries(result: Result) -> Iterator[ReportEntry]:
             yield replace(entry, message=f"{entry.message} (design rule)") if name in result.design_rules else entry
         else:
             yield ReportEntry(
-                printable(name), _OUTCOMES[verdict], _describe_unviolated(result, printable(name), verdict)
+                printable(name), CaseOutcome.of(verdict), _describe_unviolated(result, printable(name), verdict)
             )
     yield from map(_violation_entry, violations.values())
     for each in result.recovery:
         if each.goal not in result.properties and not result.violations:
             yield ReportEntry(printable(each.goal), CaseOutcome.PASSED, printable(str(each)))
     if not (result.properties or result.violations):  # it looked for deadlocks only
-        yield ReportEntry("deadlock", _OUTCOMES[result.verdict], f"no deadlock was found: {printable(result.reason)}")
+        yield ReportEntry(
+            "deadlock", CaseOutcome.of(result.verdict), f"no deadlock was found: {printable(result.reason)}"
+        )
 
 
 def _withdraw_pass(entry: ReportEntry) -> ReportEntry:
