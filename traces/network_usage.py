@@ -6,6 +6,7 @@ from collections import Counter
 
 from ..models.language import Bag
 from .message_flow import track_messages
+from .show import pluralise
 from .trace import Trace
 
 
@@ -20,4 +21,4 @@ def needs(trace: Trace) -> str:
         return ""
     times = Counter(len(flight.received) for flight in track_messages(trace))
     repeats = [f"{times[n]} delivered {'twice' if n == 2 else f'{n} times'}" for n in sorted(times) if n > 1]
-    return ", ".join([f"{peak} message{'s' * (peak > 1)} in flight", *repeats])
+    return ", ".join([f"{pluralise(peak, 'message')} in flight", *repeats])

@@ -21,6 +21,7 @@ from .formatting import format_encoded_step
 from .lasso import Lasso
 from .matching import StaleStep, StepDisabled, StepPruned, decode_assumed_state, describe_ambiguity, match_step
 from .moments import ASSUMED, Moment, Reason
+from .show import pluralise
 from .similarity import agree, describe_differences, describe_missing_name
 from .states import encode_state
 from .trace import Trace
@@ -89,7 +90,7 @@ class Replayed:
             case Replay.REPRODUCED if self.kind == "run":
                 return f"reproduced: {_all_possible(self.step)}"
             case Replay.REPRODUCED:
-                return f"reproduced: {self._violation_text} after {_format_step_count(self.step)}{self._origin_text}"
+                return f"reproduced: {self._violation_text} after {pluralise(self.step, 'step')}{self._origin_text}"
             case Replay.STALE:
                 return f"stale: {f'step {self.step}, {self.action}: ' if self.action else ''}{self.reason}"
         if self.reason:
@@ -152,10 +153,6 @@ def stale(recording: Recording, reason: str) -> Replayed:
 
 def _all_possible(steps: int) -> str:
     return "the only step is possible" if steps == 1 else f"all {steps} steps are possible"
-
-
-def _format_step_count(number: int) -> str:
-    return f"{number} step" + "s" * (number != 1)
 
 
 def replay(source: Source, system: System, bounds: RecoveryBounds | None = None) -> Replayed:

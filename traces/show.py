@@ -1,9 +1,9 @@
-"""Deterministic formatting of model values and source paths."""
+"""Deterministic formatting of model values, parameters, counts and source paths."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import fields, is_dataclass
 from enum import Enum
 from pathlib import Path
@@ -47,6 +47,23 @@ def printable(text: str) -> str:
 def format_keyword_call(name: str, arguments: Iterable[tuple[str, Any]]) -> str:
     """Format a record, message or action call: `Vote(term=1, granted=True)`."""
     return f"{name}({', '.join(f'{n}={show(v)}' for n, v in arguments)})"
+
+
+def format_parameter_value(value: object) -> str:
+    """Format a value in the syntax of `-p`."""
+    if isinstance(value, bool):
+        return str(value).lower()
+    return value.name if isinstance(value, Enum) else str(value)
+
+
+def format_bounds(parameters: Mapping[str, object], format_value: Callable[[Any], str] = format_parameter_value) -> str:
+    """Format parameters as `servers=3 terms=2`."""
+    return " ".join(f"{name}={format_value(value)}" for name, value in parameters.items())
+
+
+def pluralise(number: int, noun: str) -> str:
+    """Format a count as `1 step` or `1,234 steps`."""
+    return f"{number:,} {noun}{'' if number == 1 else 's'}"
 
 
 def order_values(values: Iterable[Any]) -> list[Any]:

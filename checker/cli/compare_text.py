@@ -10,10 +10,10 @@ import click
 
 from ...traces.changes import FieldChange, diff_states
 from ...traces.formatting import format_encoded, format_encoded_message, format_encoded_step
+from ...traces.show import format_bounds, format_parameter_value, pluralise
 from ..core import Result, Verdict
-from ..loading.parameters import format_parameter_value
 from ..reporting import coverage_text
-from ..reporting.text import format_labelled_rows, pluralise
+from ..reporting.text import format_labelled_rows
 from ..reporting.verdicts import VERDICT_WIDTH, format_label
 from ..runtime.exit_status import ExitStatus
 from ..workflows.compare.comparison import Comparison, ComparisonVerdict, abbreviate
@@ -32,9 +32,7 @@ _SEVERITIES = STATUSES | {ComparisonVerdict.CHANGED: ExitStatus.INCONCLUSIVE}
 
 def report(comparison: Comparison) -> str:
     """Return the full report."""
-    parameters = " ".join(
-        f"{name}={format_parameter_value(value)}" for name, value in comparison.candidate.parameters.items()
-    )
+    parameters = format_bounds(comparison.candidate.parameters)
     models = f"{click.style(comparison.candidate.model, bold=True)} compared with {comparison.base.model}"
     first = [
         f"{_status(comparison, VERDICT_WIDTH)}  {models}  {parameters}".rstrip(),

@@ -8,6 +8,7 @@ from pathlib import Path
 import click
 
 from ...models.language import Place
+from ...traces.show import format_bounds
 from ..loading.model_errors import relative_to_cwd
 from ..pipeline.commands import option_values
 from ..reporting.console import print_stdout
@@ -43,7 +44,7 @@ def _origin(place: Place | None) -> str:
 def _values(entry: ConfiguredCheck) -> dict[str, str]:
     """Return the effective settings by configuration key. Empty values are not displayed."""
     spec = entry.asked
-    parameters = " ".join(f"{name}={value}" for name, value in spec.parameters.items())
+    parameters = format_bounds(spec.parameters, str)
     options = {key: " ".join(option_values(entry.request, field)) for key, field in FIELDS.items()}
     model = {"model": spec.model, "with": " ".join(spec.candidates), "size": spec.size or "", "parameters": parameters}
     if proof := entry.proof:

@@ -9,7 +9,8 @@ import click
 
 from ...logs import Coverage, Followed, Refusal, Verdict
 from ...traces import Trace
-from ..reporting.text import format_labelled_rows, pluralise
+from ...traces.show import pluralise
+from ..reporting.text import format_labelled_rows
 from ..reporting.verdicts import format_label
 from ..runtime.exit_status import ExitStatus
 from .driver import ResultRenderer

@@ -10,12 +10,13 @@ import click
 
 from ...models.language import Protocol
 from ...models.semantics import System
+from ...traces.show import format_bounds, pluralise
 from ..engines.native.layout.pack import Packing
 from ..engines.native.layout.show import FieldSummary, LayoutSummary, SectionSummary, summarise_layout
 from ..engines.native.layout.state import StateLayout
 from ..frontend import compile_model
 from ..loading.model import ModelSpec
-from ..loading.parameters import format_parameter_value, parameter_to_json
+from ..loading.parameters import parameter_to_json
 from ..reporting.console import print_stdout
 from . import options
 from .command import Subcommand
@@ -45,9 +46,9 @@ def _data(model: str, protocol: Protocol, layout: LayoutSummary) -> dict[str, An
 
 
 def _text(model: str, protocol: Protocol, layout: LayoutSummary) -> str:
-    parameters = " ".join(f"{name}={format_parameter_value(value)}" for name, value in protocol.parameters.items())
+    parameters = format_bounds(protocol.parameters)
     title = f"{click.style(model, bold=True)}  {parameters}".rstrip()
-    words = f"{layout.words:,} word{'' if layout.words == 1 else 's'}"
+    words = pluralise(layout.words, "word")
     total = f"a state has {words} of 64 bits: {layout.bits:,} bits in {layout.cells:,} cells"
     names = [name for section in layout.sections for name in (section.name, *(f"  {f.name}" for f in section.lines))]
     width = max(map(len, names))

@@ -9,8 +9,9 @@ from typing import Any
 import click
 
 from ...models.language.parameters import Derived
+from ...traces.show import format_parameter_value
 from ..loading import bundled
-from ..loading.parameters import defaults, format_parameter_value, parameter_to_json
+from ..loading.parameters import defaults, parameter_to_json
 from ..reporting.console import print_stdout
 from ..reporting.wrapping import fit_terminal
 from . import options

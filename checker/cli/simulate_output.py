@@ -8,8 +8,8 @@ from dataclasses import replace
 from pathlib import Path
 
 from ...traces.branches import Arm
+from ...traces.show import pluralise
 from ..loading.model import options_for
-from ..reporting.text import pluralise
 from ..reporting.trace_files import save_in_folder
 from ..strategies.test_generation import CoverageTarget, Tour
 

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from ...models.language import ModelError, Protocol
 from ...models.semantics import Cut, Outcome, PropertyEvaluator, PropertyFailed, State, Step, StepFailed, System
-from ...traces.show import show
+from ...traces.show import format_bounds, show
 from ...traces.states import encode_state
 from .source_files import locate_exception
 
@@ -75,8 +75,7 @@ class _GraphBuilder:
         self._queue: list[State] = []
         self._cut: set[str] = set()
         protocol = system.protocol
-        bounds = " ".join(f"{name}={show(value)}" for name, value in protocol.parameters.items())
-        self.graph = StateGraph(model=type(protocol).__name__, bounds=bounds)
+        self.graph = StateGraph(model=type(protocol).__name__, bounds=format_bounds(protocol.parameters, show))
         for _, outcome in system.initial():
             if isinstance(outcome, Outcome) and system.within(outcome.state):
                 self._node(outcome.state, initial=True)

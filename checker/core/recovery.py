@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from ...traces.show import format_bounds
 from .coverage import ANY, Parameters
 
 
@@ -33,7 +34,7 @@ class RecoveryResult:
     def __str__(self) -> str:
         if self.certain is not None:
             return f"{self.goal}: stuck ({'certain' if self.certain else f'suspected, headroom {self.headroom}'})"
-        bounds = " ".join(f"{name}={value}" for name, value in self.parameters.items() if value is not ANY)
+        bounds = format_bounds({name: value for name, value in self.parameters.items() if value is not ANY}, str)
         scope = f"all {self.states:,} start states" if self.exhaustive else f"the first {self.states:,} start states"
         sampled = f", and {self.sampled:,} sampled at wider bounds" if self.sampled else ""
         outcome = f"undecided in {self.undecided:,} of" if self.undecided else "reachable from"

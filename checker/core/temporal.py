@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from ...traces.show import show
+from ...traces.show import format_bounds, pluralise, show
 from .coverage import Parameters
 
 VACUOUS = "no reachable state satisfies its premise"
@@ -35,7 +35,7 @@ class TemporalCoverage:
         return next((f"{name} is undecided: {why}" for name, why in self.undecided.items() if why != VACUOUS), "")
 
     def __str__(self) -> str:
-        bounds = " ".join(f"{name}={show(value)}" for name, value in self.parameters.items())
-        states = f"{self.distinct_states:,} state{'s' * (self.distinct_states != 1)}"
+        bounds = format_bounds(self.parameters, show)
+        states = pluralise(self.distinct_states, "state")
         scope = f"the fair behaviours of {states}" if self.finished else f"unfinished after {states}"
         return scope + (f" at {bounds}" if bounds else "")

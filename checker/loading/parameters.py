@@ -1,4 +1,4 @@
-"""Parsing and formatting of protocol parameters."""
+"""Parsing and JSON encoding of protocol parameters."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ from enum import Enum
 
 from ...models.language import ModelError, Protocol
 from ...models.language.parameters import Derived
+from ...traces.show import format_parameter_value
 from .suggestions import did_you_mean
 
 
@@ -58,13 +59,6 @@ def _parse_choice(model: type[Protocol], name: str, text: str, members: Mapping[
 def _domain_error(model: type[Protocol], name: str, text: str, wanted: str, advice: str = "") -> ModelError:
     what = f"{name}={text} is outside the domain of this parameter of {model.__name__}: {wanted}"
     return ModelError("parameter-domain", what, instead=advice)
-
-
-def format_parameter_value(value: object) -> str:
-    """Format a value in the syntax of `-p`."""
-    if isinstance(value, bool):
-        return str(value).lower()
-    return value.name if isinstance(value, Enum) else str(value)
 
 
 def parameter_to_json(value: object) -> bool | int | str:

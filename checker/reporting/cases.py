@@ -7,14 +7,14 @@ from dataclasses import replace
 
 from ...models.language import ModelError
 from ...traces import Replayed
+from ...traces.show import format_bounds, pluralise
 from ..core import Result, Verdict
 from ..core.proof import Proof
 from ..core.result import describe_assumptions
-from ..loading.parameters import format_parameter_value
 from . import coverage_text
 from .formats import CaseOutcome, ReportCase
 from .proof_text import describe_scope, format_proof_counterexample, reason
-from .text import format_counterexample, format_titled_trace, pluralise
+from .text import format_counterexample, format_titled_trace
 from .verdicts import format_label
 
 _LABEL_WIDTH = max(len(outcome.value) for outcome in CaseOutcome)
@@ -75,7 +75,7 @@ def _summarise_result(result: Result) -> str:
             f" after {pluralise(violation.length, 'step')}" for violation in result.violations if violation.found
         ]
         return f"{result.reason}{''.join(lengths[:1])}"
-    bounds = " ".join(f"{name}={format_parameter_value(value)}" for name, value in result.parameters.items())
+    bounds = format_bounds(result.parameters)
     temporal = f"; temporal properties in {result.temporal}" if result.temporal else ""
     recovery = "; recovery checked" if result.recovery else "; recovery not checked" if result.unchecked_goals else ""
     waived = f"; waived: {', '.join(result.waived)}" if result.waived else ""

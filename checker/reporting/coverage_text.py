@@ -5,9 +5,9 @@ from __future__ import annotations
 import shlex
 from collections.abc import Callable, Iterator, Mapping, Sequence
 
+from ...traces.show import format_bounds, format_parameter_value
 from ..core import ANY, Coverage, Result
 from ..loading.model import WITH
-from ..loading.parameters import format_parameter_value
 
 HEADER = ("bound", "initial", "exhaustive", "partial", "random walks", "pruned")
 
@@ -22,7 +22,7 @@ def format_coverage(coverage: Coverage, cut: Mapping[str, int]) -> str:
 
 
 def _format_changes(changed: Mapping[str, object]) -> str:
-    return " ".join(f"{name}={format_parameter_value(value)}" for name, value in changed.items())
+    return format_bounds(changed)
 
 
 def align_columns(rows: Sequence[Sequence[str]]) -> str:

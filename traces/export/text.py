@@ -13,7 +13,7 @@ from ..lasso import describe_loop
 from ..message_flow import track_messages
 from ..moments import Reason
 from ..phases import PHASE_MEANINGS
-from ..show import printable
+from ..show import pluralise, printable
 from ..states import encode_envelope
 from .assumed_state import list_assumed_entries
 
@@ -111,7 +111,7 @@ def format_violation_lines(trace: TraceData, *, in_full: bool = False) -> Iterat
     """Yield the violation and its causes, or nothing for a run without a violation."""
     if trace.kind == "run":
         return
-    after = f"after {trace.length} step" + "s" * (trace.length != 1)
+    after = f"after {pluralise(trace.length, 'step')}"
     after = after if trace.loop is None else f"when {describe_loop(trace)}"
     yield {
         "deadlock": f"deadlock {after}: no step can be taken",

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from itertools import pairwise
 
 from ....traces.canvas import LINE_HEIGHT, Element, add, create_svg, to_markup, wrap_lines
+from ....traces.show import pluralise
 from .base import GraphData
 from .distances import compute_depths
 from .labels import MAX_LINE_LENGTH, PADDING, Text, draw_text, group_edges, label_edge, label_node, measure_text
@@ -74,7 +75,7 @@ class _StateDiagram:
         bounds = str(self._graph.graph["bounds"])
         yield from wrap_lines(bounds, MAX_LINE_LENGTH, 3) if bounds else ()
         states, by = sum(data["states"] for _, data in self._graph.nodes(data=True)), self._graph.graph["by"]
-        yield f"{states:,} state{'s' * (states != 1)}" + (f", merged by {by}" if by else "")
+        yield pluralise(states, "state") + (f", merged by {by}" if by else "")
         if self._graph.graph.get("cut"):
             yield f"steps pruned by {self._graph.graph['cut']}"
         if self._graph.graph["way"]:

@@ -7,7 +7,7 @@ from enum import Enum
 
 from ....models.language import ModelError
 from ....traces import Replay, Replayed, Trace
-from ....traces.show import show
+from ....traces.show import format_bounds, show
 from ...core import Result, Verdict
 from ...core.proof import Proof, ProofOutcome
 from ...runtime.exit_status import ExitStatus
@@ -73,7 +73,7 @@ class ReportCase:
         if isinstance(self.found, Proof):
             return describe_scope(self.found)
         parameters = self.found.parameters if isinstance(self.found, Result) else {}
-        return " ".join(f"{name}={show(value)}" for name, value in parameters.items())
+        return format_bounds(parameters, show)
 
     @property
     def warnings(self) -> tuple[str, ...]:

@@ -12,7 +12,7 @@ from ....models.language import ModelError, Place
 from ....traces import Trace
 from ....traces.formatting import format_encoded_step
 from ....traces.lasso import describe_loop
-from ....traces.show import printable
+from ....traces.show import pluralise, printable
 from ...core import ModelFailed, Result, Verdict, Violation
 from ...core.proof import Proof
 from ..proof_text import describe_scope, reason
@@ -132,7 +132,7 @@ def _violation_entry(violation: Violation) -> ReportEntry:
         return ReportEntry(
             printable(violation.name), CaseOutcome.VIOLATED, f"{printable(message)}; no trace is available"
         )
-    after = f"after {trace.length} step{'' if trace.length == 1 else 's'}"
+    after = f"after {pluralise(trace.length, 'step')}"
     after = after if trace.loop is None else f"when {describe_loop(trace)}"
     return ReportEntry(
         printable(violation.name), CaseOutcome.VIOLATED, f"{printable(message)} {after}", trace, locate_violation(trace)

@@ -11,11 +11,12 @@ from pathlib import Path
 from ....models.language import ModelError, Protocol
 from ....models.language.parameters import without_derived
 from ....models.semantics.retransmissions import takes_retransmissions, with_retransmissions
+from ....traces.show import format_parameter_value
 from ...frontend import ModelErrors, compile_model
 from ...ir.roles import protocol_constants
 from ...loading.importing import ModuleScope
 from ...loading.model import WITH, LoadedModel, load
-from ...loading.parameters import defaults, format_parameter_value, instantiate_model
+from ...loading.parameters import defaults, instantiate_model
 from .encoding import encode_value
 from .revision import record_opened_files, revised
 

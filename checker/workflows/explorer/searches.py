@@ -11,6 +11,7 @@ from typing import Any
 
 from ....models.language.never import NEVER_PREFIX
 from ....traces import read_header
+from ....traces.show import format_bounds
 from ...runtime.supervisor import SpawnedWorker, describe_exit
 from .service import ExplorerService
 
@@ -77,7 +78,7 @@ class SearchLauncher:
                 or f"found at step {violation['length']}: {violation['property'].removeprefix(NEVER_PREFIX)}",
                 "walk": walk,
             }
-        bounds = " ".join(f"{name}={value}" for name, value in result["parameters"].items())
+        bounds = format_bounds(result["parameters"], str)
         cut = f"; steps were pruned by {', '.join(result['cut'])}" if result["cut"] else ""
         return {"said": f"nothing found: {result['reason']}\n{bounds}{cut}", "walk": ""}
 
