@@ -7,9 +7,10 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import pairwise
 
-from ...models.language import Bag, MessageSet, ModelError, Protocol
+from ...models.language import Bag, MessageSet, Protocol
 from ...models.language.decorators import MethodRole
 from ...models.language.domains import Bound
+from ...models.language.protocol import try_parameters
 from ...models.semantics import Envelope, Kind, Outcome, State, Step, StepFailed, System
 from ...models.semantics.network import NetworkSemantics, build_network_semantics
 from ...models.semantics.shape import methods_with_role
@@ -109,10 +110,7 @@ def _keeps_copy(moments: Sequence[Moment], in_flight: Mapping[Envelope, int]) ->
 def _raise_bounds(protocol: Protocol, short: Mapping[Bound, int]) -> Protocol | None:
     """Return the protocol with raised bounds, or None if they are not parameters or the values are invalid."""
     raised = {bound: least for bound, least in short.items() if isinstance(bound, str) and bound in protocol._defaults}
-    try:
-        return protocol.with_parameters(**raised) if raised else None
-    except ModelError:
-        return None
+    return try_parameters(protocol, raised) if raised else None
 
 
 def _replay_steps(trace: Trace, system: System, steps: Iterable[Step]) -> Trace:

@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Mapping
-from contextlib import suppress
 from dataclasses import dataclass
 from functools import cached_property, reduce
 from random import Random
 
 from ...models.language import ModelError, Protocol
 from ...models.language.parameters import dependent_parameters, without_derived
-from ...models.language.protocol import explicit_parameters
+from ...models.language.protocol import explicit_parameters, try_parameters
 from .. import ir
 from ..core import Parameters
 from ..ir.parameter_uses import SILENT, ParameterUses, Use
@@ -274,8 +273,8 @@ class Bounds:
 def _widens(protocol: Protocol, name: str) -> bool:
     """Return whether a higher value lowers none of the parameters that are derived from it."""
     for by in (2, 1):
-        with suppress(ModelError):
-            raised = protocol.with_parameters(**{name: protocol.parameters[name] + by}).parameters
+        if (larger := try_parameters(protocol, {name: protocol.parameters[name] + by})) is not None:
+            raised = larger.parameters
             return all(
                 raised[each] >= protocol.parameters[each] for each in dependent_parameters(type(protocol), [name])
             )

@@ -8,6 +8,7 @@ from types import MappingProxyType
 
 from ...models.language import ModelError, Protocol
 from ...models.language.parameters import without_derived
+from ...models.language.protocol import try_parameters
 from ...models.semantics import System
 from ...traces import Recording, Replay, Replayed, Source, open_recording, recorded_parameters, stale
 from ...traces import replay as follow
@@ -59,9 +60,8 @@ def _replay_raising_bounds(recording: Recording, protocol: Protocol, given: Cont
         if bound in given or known.get(bound) not in (ParameterRole.CAPACITY, ParameterRole.BOUND):
             break
         raised[bound] = protocol.parameters[bound] + 1
-        try:
-            protocol = protocol.with_parameters(**{bound: raised[bound]})
-        except ModelError:
+        if (larger := try_parameters(protocol, {bound: raised[bound]})) is None:
             break
+        protocol = larger
         replayed = replace(follow(recording, System(protocol), bounds), raised=dict(raised))
     return replayed

@@ -7,12 +7,12 @@ taken or that a property is not vacuous, so each of these needs a concrete execu
 from __future__ import annotations
 
 from collections.abc import Sequence
-from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from itertools import combinations
 
-from ...models.language import Bag, MessageSet, ModelError, Protocol
+from ...models.language import Bag, MessageSet, Protocol
+from ...models.language.protocol import try_parameters
 from ...models.language.recovery import RecoveryGoal
 from ...models.semantics import PropertyEvaluator, State, System
 from ...models.semantics.recovery.predicates import GoalPredicates
@@ -95,8 +95,8 @@ def _raise_bounds(protocol: Protocol, bounds: Sequence[str]) -> tuple[Protocol, 
     assert isinstance(network, Bag)
     for name in bounds:
         for increase in range(MAX_INCREASE, 0, -1):
-            with suppress(ModelError):  # the parameter may have a range of its own
-                protocol = protocol.with_parameters(**{name: protocol.parameters[name] + increase})
+            if (larger := try_parameters(protocol, {name: protocol.parameters[name] + increase})) is not None:
+                protocol = larger
                 free |= {name} if increase == MAX_INCREASE else set()
                 break
     return protocol, network.duplicates in free and (network.capacity is None or network.capacity in free)

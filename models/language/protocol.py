@@ -251,6 +251,14 @@ def with_explicit(protocol: Protocol, names: Iterable[str]) -> Protocol:
     return other
 
 
+def try_parameters(protocol: Protocol, values: Mapping[str, object]) -> Protocol | None:
+    """Return a copy with these values, or None if a parameter's domain or a `@fits` method forbids them."""
+    try:
+        return protocol.with_parameters(**values)
+    except ModelError:
+        return None
+
+
 def with_never(cls: type[Protocol], never: NeverInvariant) -> type[Protocol]:
     """Return a subclass with an extra invariant named `str(never)`. Raise `ModelError` on a syntax error."""
     return _cached_subclass(cls, never)

@@ -8,9 +8,10 @@ from functools import cached_property
 from random import Random
 from typing import Any
 
-from .....models.language import Bag, Cluster, Fifo, ModelError, Protocol
+from .....models.language import Bag, Cluster, Fifo, Protocol
 from .....models.language.arithmetic import names_in
 from .....models.language.parameters import without_derived
+from .....models.language.protocol import try_parameters
 from .....models.semantics import Outcome, State, Step, System
 from .....models.semantics.steps import Kind
 from .....models.semantics.views import View
@@ -136,7 +137,5 @@ def enlarged(protocol: Protocol, context: EncodingContext, more: int, room: int 
         for name, value in without_derived(type(protocol), protocol.parameters).items()
         if name in context.free
     }
-    try:
-        return protocol.with_parameters(**larger)
-    except ModelError:
-        return protocol
+    instance = try_parameters(protocol, larger)
+    return protocol if instance is None else instance
