@@ -2,19 +2,25 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Iterator
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from itertools import islice
+from typing import Any
 
+from ..models.language import Place, Process, Ref
 from ..models.language.decorators import Disabled
 from ..models.semantics import OutOfDomainError
+from ..models.semantics.locate import trace_assignments
+from ..traces.moments import Reason
 from ..traces.show import format_source_path
-from ..traces.why import StopSite, explain_assertion, explain_guard
+from ..traces.why import StopSite, explain_assertion, explain_field, explain_guard
 from .events import Crashes, Looks, Observation, Receives, Sent, Size
+from .execution import ProcessExecutor
 from .formatting import format_call, format_changes, format_event, format_message, format_sends, format_value
 from .messages import matches
 from .process import ProcessValidator
-from .provenance import find_assignment, find_message_source
 from .steps import LocalState, LocalTransition, LogStep, StepCall
 from .validator import LogValidator
 
@@ -133,7 +139,7 @@ def _last_assignment(process: ProcessValidator, state: LocalState, name: str) ->
     index = process.signature.field_index[name]
     for step, transition in _recent_moves(process, state):
         if transition.before.fields[index] != transition.after.fields[index]:
-            place = find_assignment(process.executor, transition.moves[-1].call, name)
+            place = _find_assignment(process.executor, transition.moves[-1].call, name)
             source = f" by {format_source_path(place.file)}:{place.line}" if place else ""
             return f", set{source} in the step of line {step.position.line:,}"
     return ""
@@ -147,7 +153,7 @@ def _send_difference(process: ProcessValidator, state: LocalState, event: Sent) 
         return Objection(text)
     message = similar[0].message
     field = next(name for name, logged in event.fields.items() if not matches(logged, getattr(message, name)))
-    reason = find_message_source(process.executor, call, event.target, message, field)
+    reason = _find_message_source(process.executor, call, event.target, message, field)
     if reason is None:
         return Objection(text)
     stop = StopSite(reason.expression, reason.file, reason.line, (reason,))
@@ -176,3 +182,36 @@ def _missing_message(process: ProcessValidator, event: Receives) -> Objection:
         return Objection(f"{event.source!r} has not sent any {event.message.__name__} to {event.who!r}")
     closest = max(sent, key=lambda m: sum(matches(logged, getattr(m, name)) for name, logged in event.fields.items()))
     return Objection(f"{event.source!r} has not sent this message; the closest is {format_message(closest)}")
+
+
+def _find_message_source(
+    executor: ProcessExecutor, call: StepCall, target: Ref[Any], message: Any, field: str
+) -> Reason | None:
+    """Return the expression that computed a field of a message sent by the call."""
+    reasons: list[Reason | None] = []
+    cls = type(executor.process)
+
+    def send(self: Process, to: Ref[Any], m: object) -> None:
+        if to is target and m == message:
+            reasons.append(explain_field(sys._getframe(1), m, field))
+        cls.send(self, to, m)
+
+    _execute_as(executor, call, type(cls.__name__, (cls,), {"send": send}))
+    return reasons[0] if reasons else None
+
+
+def _find_assignment(executor: ProcessExecutor, call: StepCall, field: str) -> Place | None:
+    """Return the location of the call's last assignment to a field."""
+    places: list[Place] = []
+    _execute_as(executor, call, trace_assignments(type(executor.process), field, places.append))
+    return places[-1] if places else None
+
+
+def _execute_as(executor: ProcessExecutor, call: StepCall, instrumented: type) -> None:
+    original = type(executor.process)
+    executor.process.__class__ = instrumented
+    try:
+        with suppress(Exception):
+            executor.execute(call)
+    finally:
+        executor.process.__class__ = original

@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+import signal
+import threading
 import time
-from collections.abc import Iterable, Sequence
-from contextlib import closing
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import ExitStack, closing, contextmanager
 from dataclasses import dataclass, replace
 from enum import Enum
+from functools import partial
+from types import FrameType
 
 from ..models.language import ModelError, Protocol
 from ..traces import Trace
@@ -19,7 +23,6 @@ from .merge import LogMerger
 from .readers import Reader, bundled_reader
 from .refusal import Refusal, explain_rejection
 from .runs import build_trace
-from .shutdown import intercept_first
 from .steps import Position
 from .stream import EventStream, describe_exception, locate
 from .validator import LogValidator
@@ -93,7 +96,7 @@ def follow(
     validator = LogValidator(protocol, frozenset(unlogged), properties, every_state)
     with closing(_Validation(logs, validator, reader, grows)) as run:
         try:
-            with intercept_first(ends if grows else (), run.stop_waiting):
+            with _intercept_first(ends if grows else (), run.stop_waiting):
                 return run.validate()
         except SearchLimitError as limit:
             return run.result(Verdict.INCONCLUSIVE, limit.reason, limit.advice)
@@ -229,3 +232,30 @@ class _Validation:
         # A property violation in any causal order is a counterexample to the model, so it stands.
         code = validator.mismatch.code
         return code == "assumption" or (code != "property" and validator.system.order_matters)
+
+
+@contextmanager
+def _intercept_first(interrupts: tuple[type[BaseException], ...], stop: Callable[[], None]) -> Iterator[None]:
+    """Call `stop` instead of raising when a signal handler first raises one of `interrupts`. Later ones propagate.
+
+    An asynchronous exception would abandon the current line and terminate the generators that hold the backlog.
+    """
+    stopping = False
+
+    def intercept(handler: Callable[[int, FrameType | None], object], number: int, frame: FrameType | None) -> None:
+        nonlocal stopping
+        try:
+            handler(number, frame)
+        except interrupts:
+            if stopping:
+                raise
+            stopping = True
+            stop()
+
+    with ExitStack() as cleanup:
+        if interrupts and threading.current_thread() is threading.main_thread():
+            for number in signal.valid_signals():
+                if callable(handler := signal.getsignal(number)):
+                    cleanup.callback(signal.signal, number, handler)
+                    signal.signal(number, partial(intercept, handler))
+        yield

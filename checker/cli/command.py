@@ -1,11 +1,11 @@
-"""Base class of all subcommands: error handling, common options and access to the original arguments."""
+"""Base class of all subcommands: error handling, common options, help sections and access to the original arguments."""
 
 from __future__ import annotations
 
 import os
 import shlex
 import sys
-from collections.abc import Container, Iterator
+from collections.abc import Container, Iterator, Sequence
 from contextlib import contextmanager
 from typing import Any
 
@@ -13,11 +13,26 @@ import click
 from click.core import ParameterSource
 
 from ..reporting.console import escape_commands, escape_unencodable, wants_colour
-from .help import write_options
 from .signals import interruptible
 
 _TRACEBACK = "quorate.traceback"
 _RAW_ARGUMENTS = "quorate.typed"
+
+MAX_UNGROUPED = 12
+"""Subcommands with at most this many options list them in a single section."""
+
+_SECTIONS = {
+    "Model": "--model --with --without --from",
+    "Logs": "--log --unlogged --live",
+    "Bounds": "--parameter --size --exactly --time --depth --unbounded --any",
+    "Properties": "--property --waive --never --deadlock --recovery --no-recovery --all --invariant --lemma"
+    " --no-lemmas --houdini --infer --no-properties --every-state",
+    "Search": "--walks --steps --k --symmetry --engine --threads --jobs --seed --hash-seed --no-cache",
+    "Limits (inconclusive when reached)": "--time-limit --memory-limit --max-states --max-depth",
+    "Large state spaces": "--checkpoint --resume --disk --cluster --shards",
+    "Output": "--trace --keep --traces --format --output --report --curves --quiet --verbose --progress --color",
+    "Exit status": "--allow-inconclusive --strict",
+}
 
 
 class Subcommand(click.Command):
@@ -33,7 +48,7 @@ class Subcommand(click.Command):
             return super().parse_args(ctx, args)
 
     def format_options(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
-        write_options(self.get_params(ctx), ctx, formatter)
+        _write_options(self.get_params(ctx), ctx, formatter)
 
     def invoke(self, ctx: click.Context) -> Any:
         escape_unencodable()
@@ -107,3 +122,16 @@ def _traceback_option() -> click.Option:
 
 def _set_traceback(ctx: click.Context, option: click.Parameter, value: bool) -> None:
     ctx.meta[_TRACEBACK] = value
+
+
+def _write_options(params: Sequence[click.Parameter], context: click.Context, formatter: click.HelpFormatter) -> None:
+    """Write the help of every option, grouped by topic. Options without a topic come last."""
+    options = [param for param in params if isinstance(param, click.Option)]
+    rows = {max(option.opts, key=len): row for option in options if (row := option.get_help_record(context))}
+    grouped = len(rows) > MAX_UNGROUPED
+    for title, flags in _SECTIONS.items() if grouped else ():
+        if section := [rows.pop(flag) for flag in flags.split() if flag in rows]:
+            with formatter.section(title):
+                formatter.write_dl(section)
+    with formatter.section("Other options" if grouped else "Options"):
+        formatter.write_dl(list(rows.values()))

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from dataclasses import fields, replace
 from functools import wraps
 from pathlib import Path
@@ -11,7 +11,6 @@ from typing import TYPE_CHECKING, Any, TypeVar, cast
 
 import click
 
-from .parameters import parse_assignments
 from .quantities import as_bytes, as_seconds
 from .reporting import parse_report_targets
 
@@ -37,13 +36,26 @@ def parse_path(context: click.Context, option: click.Parameter, text: str | None
     return None if text in (None, "-") else Path(text or "")
 
 
+def _parse_assignments(context: click.Context, option: click.Parameter, given: Iterable[str]) -> dict[str, str]:
+    """Parse `name=value` pairs. Raises: `click.BadParameter` for a malformed pair or a repeated name."""
+    values: dict[str, str] = {}
+    for text in given:
+        name, equals, value = (part.strip() for part in text.partition("="))
+        if not (name and equals and value):
+            raise click.BadParameter(f"{text!r} is not of the form name=value", context, option)
+        if name in values:
+            raise click.BadParameter(f"{name} is given twice", context, option)
+        values[name] = value
+    return values
+
+
 parameter = click.option(
     "-p",
     "--parameter",
     "parameters",
     metavar="NAME=VALUE",
     multiple=True,
-    callback=parse_assignments,
+    callback=_parse_assignments,
     help="Set a model parameter or cluster size; may be repeated.",
 )
 

@@ -4,19 +4,26 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import replace
 from typing import Any
 
 import click
 
-from ...models.language import Protocol
-from ..core.proof import Obligation
+from ...models.language import ModelError, Protocol
+from ...models.language.proofs import with_proofs_defining
+from ...models.language.protocol import as_instance_of
+from ...models.semantics import System
+from ..core.proof import Obligation, Proof
 from ..loading.model import ModelSpec
-from ..reporting.proof_text import ProofReport
+from ..reporting.proof_json import as_json
+from ..reporting.proof_text import ProofReport, counterexamples, report, summary
+from ..reporting.text import property_summaries
+from ..runtime.exit_status import ExitStatus
 from . import options
 from .command import Subcommand
-from .driver import OutputOptions, run_and_report
+from .driver import OutputOptions, ResultRenderer, relativise_paths, run_and_report
 from .progress import ProgressMeter, format_clock
-from .prove_output import PROOF_RENDERER, make_proof_report
 
 
 @click.command("prove", cls=Subcommand)
@@ -96,7 +103,7 @@ def command(
             progress=make_proof_progress(spec, progress),
             stage=show_stage,
         )
-        return make_proof_report(proof, protocol, is_default=not invariants)
+        return _make_proof_report(proof, protocol, is_default=not invariants)
 
     run_and_report(spec, search, OutputOptions(**report), PROOF_RENDERER)
 
@@ -110,3 +117,59 @@ def make_proof_progress(spec: ModelSpec, progress: ProgressMeter) -> Callable[[i
         progress.show_line(lambda: f"{spec}  {done} of {total} obligations  {format_clock(elapsed)}  {obligation}")
 
     return show_line
+
+
+def _make_proof_report(proof: Proof, protocol: Protocol, is_default: bool) -> ProofReport:
+    """Attach the summary of each property to a proof."""
+    names = (*proof.invariants, *proof.lemmas)
+    named = property_summaries(System(protocol))
+    with suppress(ModelError):  # an inferred lemma may have the name of one in a proof class that does not fit
+        named = property_summaries(System(as_instance_of(with_proofs_defining(type(protocol), names), protocol)))
+    return ProofReport(proof, {name: named.get(name, "") for name in names}, is_default)
+
+
+def _status(account: ProofReport) -> ExitStatus:
+    """Return the exit status. A failure takes precedence over a later interrupt.
+
+    A counterexample to induction is a failure if the user named the invariants, and inconclusive otherwise.
+    """
+    proof = account.proof
+    if proof.violation or (proof.failures and not account.is_default):
+        return ExitStatus.VIOLATED
+    if proof.interrupted:
+        return ExitStatus.INTERRUPTED
+    return ExitStatus.HOLDS if proof else ExitStatus.INCONCLUSIVE
+
+
+def _with_model_name(account: ProofReport, model: str) -> ProofReport:
+    """Use the model's command-line name, and paths relative to the current folder."""
+    proof = account.proof
+    return replace(
+        account,
+        proof=replace(
+            proof.named(model),
+            weakened=tuple(map(relativise_paths, proof.weakened)),
+            assumes=tuple(map(relativise_paths, proof.assumes)),
+            warnings=tuple(map(relativise_paths, proof.warnings)),
+        ),
+    )
+
+
+def _has_begun(account: ProofReport) -> bool:
+    """Return whether a state was searched or an obligation reached the solver."""
+    proof = account.proof
+    return proof.checked_states > 0 or any(outcome.seconds > 0 for outcome in proof.outcomes)
+
+
+PROOF_RENDERER = ResultRenderer[ProofReport](
+    _with_model_name,
+    report,
+    summary,
+    as_json,
+    lambda account: counterexamples(account.proof),
+    _status,
+    "unknown",
+    warnings=lambda account: account.proof.warnings,
+    unfinished=lambda account: not account.proof.failures,
+    has_begun=_has_begun,
+)

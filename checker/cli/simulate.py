@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import shlex
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -10,21 +11,23 @@ from typing import Any
 import click
 
 from ...models.language import Protocol
+from ...traces.branches import Arm
+from ...traces.show import pluralise
 from ..core import Result, WalkOptions
-from ..loading.model import ModelSpec
+from ..loading.model import ModelSpec, options_for
 from ..pipeline.execute import run_check
 from ..pipeline.plan import choose_bounds, hard_limits
 from ..pipeline.request import BoundsMode, CheckRequest
 from ..reporting.console import print_stderr, print_stdout
 from ..reporting.output import require_folder
+from ..reporting.trace_files import save_in_folder
 from ..reporting.wrapping import fit_terminal
-from ..strategies.test_generation import Tour, tour
+from ..strategies.test_generation import CoverageTarget, Tour, tour
 from . import options
 from .command import Subcommand
 from .driver import CHECK_RENDERER, OutputOptions, run_and_report
 from .progress import ProgressMeter
 from .reporting import ReportTarget, report_result
-from .simulate_output import save_tour
 
 
 @click.command("simulate", cls=Subcommand)
@@ -83,9 +86,37 @@ def command(spec: ModelSpec, request: CheckRequest, count: int, steps: int, trac
 
     def deliver(result: Result, reports: Sequence[ReportTarget]) -> bool:
         if traces and tours:
-            written = save_tour(tours[0], str(spec), traces)
+            written = _save_tour(tours[0], str(spec), traces)
             if not output.quiet:
                 (print_stdout if output.is_text else print_stderr)(fit_terminal(f"\n{written}"))
         return report_result(result, reports)
 
     run_and_report(spec, walk, output, replace(CHECK_RENDERER, deliver=deliver), limits)
+
+
+def _save_tour(tour: Tour, model: str, folder: Path) -> str:
+    """Save the traces in a folder and return a summary. Raises: `ModelError` if it cannot be written."""
+    for trace in tour.traces:
+        save_in_folder(folder, replace(trace, model=model))
+    return "\n".join(_summary_lines(tour, model, folder))
+
+
+def _summary_lines(tour: Tour, model: str, folder: Path) -> Iterator[str]:
+    command = shlex.join(["quorate", "replay", str(folder), *options_for(model)])
+    if tour.traces:
+        runs = pluralise(len(tour.traces), "run")
+        yield f"saved     {runs} without a violation in {folder}; to replay them: {command}"
+    (steps, branches), (all_steps, all_branches) = (
+        _count_steps_and_branches(tour.met),
+        _count_steps_and_branches(tour.met | tour.missed),
+    )
+    yield f"coverage  {steps} of {all_steps} actions, handlers and faults, {branches} of {all_branches} branches"
+    if tour.ended:
+        yield f"stopped   {tour.ended}"
+    # Steps by name, then branches by source location.
+    yield from (f"missed    {part}" for part in sorted(tour.missed, key=lambda part: (isinstance(part, Arm), part)))
+
+
+def _count_steps_and_branches(parts: Iterable[CoverageTarget]) -> tuple[int, int]:
+    kinds = [isinstance(part, Arm) for part in parts]
+    return kinds.count(False), kinds.count(True)

@@ -7,7 +7,7 @@ import random
 import pytest
 
 from quorate.checker.workflows.explorer import ExplorerService
-from quorate.checker.workflows.explorer.enabled import list_enabled_steps
+from quorate.checker.workflows.explorer.service import list_enabled_steps
 from quorate.checker.workflows.explorer.verdicts import PropertyStatus, WalkEvaluator
 from quorate.checker.workflows.explorer.walks import MAX_LISTED_STEPS, WalkNavigator, parse_walk
 from quorate.models.language import ModelError

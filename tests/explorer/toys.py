@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Annotated
 
-from quorate.checker.workflows.explorer.enabled import list_enabled_steps
+from quorate.checker.workflows.explorer.service import list_enabled_steps
 from quorate.checker.workflows.explorer.walks import StepIndices, WalkNavigator
 from quorate.models.language import (
     AtMost,

@@ -2,22 +2,38 @@
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterator, Mapping
+from collections.abc import Container, Iterable, Iterator, Mapping
 from dataclasses import replace
 from threading import RLock
 from typing import Any
 
 from ....models.language import ModelError, Protocol
-from ....models.semantics import Cut, Outcome, PropertyFailed, State, System
-from ....traces import EXPORTERS, Replay, Source, Trace, name_of, open_recording, replay, write
+from ....models.semantics import Cut, Outcome, PropertyFailed, State, Step, StepFailed, System, Tried
+from ....traces import (
+    ASSUMED,
+    EXPORTERS,
+    Moment,
+    Recording,
+    Replay,
+    Source,
+    Trace,
+    name_of,
+    open_recording,
+    replay,
+    write,
+)
 from ....traces.canvas import to_markup as as_svg
+from ....traces.disabled import describe_step_failure
 from ....traces.export.page.page import draw_embedded
-from ....traces.export.text import format_reason_lines
+from ....traces.export.text import annotate_steps, format_reason_lines
 from ....traces.export.viewer_data import build_viewer_data
+from ....traces.formatting import format_encoded_step
+from ....traces.steps import encode_step
+from ...frontend import compile_model
+from ...ir.roles import ParameterRole, classify_parameters
+from ...strategies.replay import MAX_BOUND_INCREASES
 from ...strategies.replay import replay as replay_with_room
-from .capacity import find_capacity_parameters, raise_capacities, strip_violation
 from .disabled import list_disabled_steps
-from .enabled import list_enabled_steps
 from .verdicts import PropertyStatus, PropertyVerdict, WalkEvaluator
 from .walks import MAX_LISTED_STEPS, StepIndices, WalkNavigator, format_walk, parse_walk
 
@@ -36,8 +52,8 @@ class ExplorerService:
         self._watched = watched
         self._protocol = protocol
         self._lock = RLock()
-        self._bounds = [name for name in find_capacity_parameters(protocol) if name not in fixed]
-        self._walks = WalkNavigator(System(raise_capacities(protocol, self._bounds)))
+        self._bounds = [name for name in _find_capacity_parameters(protocol) if name not in fixed]
+        self._walks = WalkNavigator(System(_raise_capacities(protocol, self._bounds)))
         self._verdicts = WalkEvaluator(self._walks)
 
     @property
@@ -109,7 +125,7 @@ class ExplorerService:
     def import_trace(self, source: Source) -> tuple[str, str]:
         """Convert the replayable prefix of a trace to a walk. Also return the reason for stopping early, or ""."""
         with self._lock:
-            replayed = replay(strip_violation(source), self._walks.system)
+            replayed = replay(_strip_violation(source), self._walks.system)
             if replayed.trace is None:
                 raise ModelError("no-such-walk", "cannot replay the trace's first state", because=replayed.reason)
             stopped = "" if replayed.outcome is Replay.REPRODUCED else str(replayed)
@@ -121,7 +137,7 @@ class ExplorerService:
 
     def _minimise_capacity(self, run: Trace) -> Trace:
         """Replay a run on the original protocol, raising its network capacity only as far as needed."""
-        recorded = strip_violation(replace(run, system=System(self._protocol)))
+        recorded = _strip_violation(replace(run, system=System(self._protocol)))
         found = replay_with_room(recorded, type(self._protocol)).trace
         return replace(run, system=found.system, moments=found.moments) if found else run
 
@@ -152,3 +168,50 @@ def _encode_verdict(verdict: PropertyVerdict) -> dict[str, Any]:
     about = verdict.prop.documentation.partition("\n")[0]
     why = [line for reason in verdict.why for line in format_reason_lines(reason)]
     return {"name": verdict.prop.name, "says": verdict.truth.value, "about": about, "why": why}
+
+
+def _raise_capacities(protocol: Protocol, names: Iterable[str]) -> Protocol:
+    """Raise the named bounds by the largest amount that a replay may add."""
+    return protocol.with_parameters(**{name: protocol.parameters[name] + MAX_BOUND_INCREASES for name in names})
+
+
+def _find_capacity_parameters(protocol: Protocol) -> tuple[str, ...]:
+    """Return the parameters that limit the number of messages in flight."""
+    return tuple(
+        name for name, role in classify_parameters(compile_model(protocol)).items() if role is ParameterRole.CAPACITY
+    )
+
+
+def _strip_violation(source: Source) -> Recording:
+    """Open a trace as a plain run, so that replay takes every step. One that ends in a failure is unchanged."""
+    recording = open_recording(source)
+    fails = recording.steps[-1]["state"] is None
+    return recording if fails else recording.until(recording.header.length)
+
+
+def list_enabled_steps(walks: WalkNavigator, state: State | None) -> list[dict[str, Any]]:
+    """Return the steps of a state as JSON, or the initial steps if `state` is None.
+
+    Each has a `number`, a `process` and a label (`said`). `notes` lists its effects, `cut` names a bound that prunes
+    it, and `fails` describes an exception that it raises.
+    """
+    attempts = enumerate(walks.attempts(state))
+    return [{"number": number, **_describe_step(walks.system, state, *each)} for number, each in attempts]
+
+
+def _describe_step(system: System, state: State | None, step: Step, tried: Tried | StepFailed) -> dict[str, Any]:
+    encoded = encode_step(system, step)
+    about = {"process": encoded["process"], "said": format_encoded_step(encoded), "notes": []}
+    match tried:
+        case Cut(bound):
+            return {**about, "cut": f"{bound}={system.protocol.parameters.get(bound)}"}
+        case StepFailed():
+            return {**about, "fails": describe_step_failure(tried)}
+        case Outcome() if state is not None:
+            return {**about, "notes": _describe_effects(system, state, Moment.of(step, tried))}
+    return about
+
+
+def _describe_effects(system: System, state: State, moment: Moment) -> list[str]:
+    ((_, notes),) = annotate_steps(Trace(system, (Moment(ASSUMED, (), state), moment)))
+    return notes
