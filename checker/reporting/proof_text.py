@@ -13,13 +13,23 @@ from itertools import groupby
 import click
 
 from ...traces import Trace
+from ...traces.show import format_parameter_value, pluralise
 from ..core.proof import Answer, Obligation, ObligationResult, Proof, ProofOutcome
 from ..core.result import Violation, describe_assumptions
-from ..loading.parameters import format_parameter_value
-from .text import assumption_rows, format_counterexample, format_labelled_rows, format_titled_trace, pluralise
+from ..runtime.exit_status import ExitStatus
+from .text import assumption_rows, format_counterexample, format_labelled_rows, format_titled_trace
+from .verdicts import colour_of, format_label
 
-_COLOURS = {Answer.PROVED: "green", Answer.UNKNOWN: "yellow", Answer.NOT_INDUCTIVE: "red"}
-_OUTCOME_COLOURS = {ProofOutcome.PROVED: "green", ProofOutcome.VIOLATED: "red", ProofOutcome.NOT_PROVED: "yellow"}
+_SEVERITIES = {
+    Answer.PROVED: ExitStatus.HOLDS,
+    Answer.NOT_INDUCTIVE: ExitStatus.VIOLATED,
+    Answer.UNKNOWN: ExitStatus.INCONCLUSIVE,
+}
+PROOF_STATUSES = {
+    ProofOutcome.PROVED: ExitStatus.HOLDS,
+    ProofOutcome.VIOLATED: ExitStatus.VIOLATED,
+    ProofOutcome.NOT_PROVED: ExitStatus.INCONCLUSIVE,
+}
 _LABEL_WIDTH = max(len(answer.value) for answer in Answer)
 
 
@@ -59,7 +69,7 @@ def summary(proof_report: ProofReport) -> str:
 def _status_label(proof: Proof) -> str:
     """Return the coloured, upper-case outcome. An attempt without any counterexample is *unknown*."""
     label = proof.answer if proof.answer is Answer.UNKNOWN else proof.outcome
-    return click.style(label.value.upper(), fg=_OUTCOME_COLOURS[proof.outcome], bold=True)
+    return format_label(label.value, PROOF_STATUSES[proof.outcome])
 
 
 def describe_scope(proof: Proof) -> str:
@@ -219,7 +229,7 @@ def _group(title: str, outcomes: list[ObligationResult]) -> Iterator[str]:
     count = pluralise(len(outcomes), "obligation")
     yield f"  {title}  {count:>15}  {_seconds(outcomes):8.2f} s  {_group_status(outcomes)}"
     for outcome in unproved:
-        marked = click.style(f"{outcome.answer.value:{_LABEL_WIDTH}}", fg=_COLOURS[outcome.answer])
+        marked = click.style(f"{outcome.answer.value:{_LABEL_WIDTH}}", fg=colour_of(_SEVERITIES[outcome.answer]))
         yield f"    {marked}  {_describe_outcome(outcome)}  ({outcome.seconds:.2f} s)"
 
 

@@ -18,6 +18,7 @@ import z3
 from ....models.language import ModelError
 from ....models.semantics import Kind, Outcome, PropertyEvaluator, PropertyFailed, State, Step, System
 from ....models.semantics.steps import DUPLICATE
+from ....traces.show import format_bounds
 from ... import ir
 from ...core import SelfCheckFailed
 from ...ir.callgraph import fields_read, fields_written
@@ -307,5 +308,5 @@ def _splice(one: State, other: State, random: Random) -> State:
 
 
 def _describe(system: System, state: State) -> str:
-    parameters = " ".join(f"{name}={value}" for name, value in system.protocol.parameters.items())
+    parameters = format_bounds(system.protocol.parameters, str)
     return f"the state {state} with {parameters}"

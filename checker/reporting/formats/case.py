@@ -11,7 +11,7 @@ from ....traces.show import format_bounds, show
 from ...core import Result, Verdict
 from ...core.proof import Proof, ProofOutcome
 from ...runtime.exit_status import ExitStatus
-from ..proof_text import describe_scope
+from ..proof_text import PROOF_STATUSES, describe_scope
 from ..verdicts import STATUSES
 
 CaseResult = Result | Proof | Replayed | ModelError
@@ -37,9 +37,10 @@ class CaseOutcome(Enum):
         return _CASE_STATUSES[self]
 
     @classmethod
-    def of(cls, verdict: Verdict) -> CaseOutcome:
+    def of(cls, verdict: Verdict | ProofOutcome) -> CaseOutcome:
         """Return the outcome of a verdict if no violation is expected."""
-        return next(outcome for outcome in cls if outcome.status is STATUSES[verdict])
+        status = STATUSES[verdict] if isinstance(verdict, Verdict) else PROOF_STATUSES[verdict]
+        return next(outcome for outcome in cls if outcome.status is status)
 
 
 _CASE_STATUSES = {
@@ -114,17 +115,10 @@ def _outcome(found: CaseResult) -> CaseOutcome:
         case Replayed():
             return CaseOutcome.VIOLATED if found.shows_violation else CaseOutcome.PASSED
         case Proof():
-            return _OF_PROOF[found.outcome]
+            return CaseOutcome.of(found.outcome)
         case Result(verdict=Verdict.HOLDS, interrupted=True):  # it skipped searches that could have failed it
             return CaseOutcome.INCONCLUSIVE
     return CaseOutcome.of(found.verdict)
-
-
-_OF_PROOF = {
-    ProofOutcome.PROVED: CaseOutcome.PASSED,
-    ProofOutcome.VIOLATED: CaseOutcome.VIOLATED,
-    ProofOutcome.NOT_PROVED: CaseOutcome.INCONCLUSIVE,
-}
 
 
 def _violated(found: CaseResult) -> set[str]:
