@@ -27,12 +27,8 @@ from .failures import ExitStatus, report_failure
 from .progress import show_progress
 from .reporting import ReportTarget, write_reports
 
-_STATUSES = {
-    CaseOutcome.VIOLATED: ExitStatus.VIOLATED,
-    CaseOutcome.ERROR: ExitStatus.ERROR,
-    CaseOutcome.INCONCLUSIVE: ExitStatus.INCONCLUSIVE,
-}
-"""Exit status of each failing outcome, in order of precedence."""
+_FAILURES = (CaseOutcome.VIOLATED, CaseOutcome.ERROR, CaseOutcome.INCONCLUSIVE)
+"""The failing outcomes, in order of precedence."""
 
 
 @click.command("ci", cls=Subcommand)
@@ -115,7 +111,7 @@ def _print_diagnostics(case: ReportCase) -> None:
 
 def _status(cases: Sequence[ReportCase]) -> ExitStatus:
     outcomes = {case.outcome for case in cases}
-    return next((status for outcome, status in _STATUSES.items() if outcome in outcomes), ExitStatus.HOLDS)
+    return next((outcome.status for outcome in _FAILURES if outcome in outcomes), ExitStatus.HOLDS)
 
 
 def _save_traces(case: ReportCase, folder: Path) -> None:

@@ -14,6 +14,7 @@ import click
 
 from ...models.language import Protocol
 from ...traces import Trace
+from ...traces.show import pluralise
 from ..core import Limits, ModelFailed, Result, StopReason
 from ..loading.model import ModelSpec
 from ..reporting import brief, text, trace_files
@@ -176,7 +177,7 @@ def _status(result: R, report: OutputOptions, renderer: ResultRenderer[R]) -> Ex
             print_stderr(f"{renderer.undecided}: nothing was checked, so --allow-inconclusive does not apply")
     warnings = len(renderer.warnings(result))
     if status is ExitStatus.HOLDS and report.strict and warnings:
-        print_stderr(f"{text.pluralise(warnings, 'warning')}: exiting with 2 because of --strict")
+        print_stderr(f"{pluralise(warnings, 'warning')}: exiting with 2 because of --strict")
         status = ExitStatus.ERROR
     return status
 

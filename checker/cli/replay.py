@@ -15,6 +15,7 @@ from ...models.language import ModelError
 from ...traces import Replay, Replayed
 from ..loading.model_errors import relativize_error
 from ..reporting.console import print_stderr, print_stdout
+from ..reporting.verdicts import colour_of
 from ..reporting.wrapping import fit_terminal
 from ..runtime.exit_status import ExitStatus
 from ..workflows.saved_traces import ModelResolver, TracePath, UnrelatedTrace, find_trace_files, read_saved_trace
@@ -95,7 +96,7 @@ def _status_of(result: FileReplay) -> ExitStatus:
     return ExitStatus.VIOLATED if result.replayed.shows_violation else ExitStatus.HOLDS
 
 
-_COLOURS = {Replay.REPRODUCED: "red", Replay.FIXED: "green", Replay.STALE: "yellow"}
+_SEVERITIES = {Replay.REPRODUCED: ExitStatus.VIOLATED, Replay.FIXED: ExitStatus.HOLDS, Replay.STALE: ExitStatus.ERROR}
 
 
 def _as_text(results: list[FileReplay]) -> str:
@@ -112,7 +113,7 @@ def _format_replay(result: FileReplay) -> str:
         return click.style(f"{_outcome(result)}: {why}", fg="yellow")
     first, *others = result.replayed.describe().splitlines()
     own = [f"  replayed on its own model, {result.model}"] if result.on_own_model else []
-    return "\n".join([click.style(first, fg=_COLOURS[result.replayed.outcome]), *own, *others])
+    return "\n".join([click.style(first, fg=colour_of(_SEVERITIES[result.replayed.outcome])), *own, *others])
 
 
 def _outcome(result: FileReplay) -> str:

@@ -10,12 +10,13 @@ from typing import Any
 import click
 
 from ...traces import Replay, Replayed, write
+from ...traces.show import format_bounds, pluralise
 from .. import Limits, Violation, shrink
-from ..loading.parameters import format_parameter_value, parameter_to_json
+from ..loading.parameters import parameter_to_json
 from ..reporting import trace_files
 from ..reporting.console import print_stdout
 from ..reporting.output import require_writable
-from ..reporting.text import format_counterexample, pluralise
+from ..reporting.text import format_counterexample
 from ..reporting.wrapping import fit_terminal
 from ..runtime.exit_status import ExitStatus
 from ..workflows.saved_traces import ModelResolver, read_saved_trace
@@ -106,7 +107,7 @@ def _as_text(result: ShrinkOutcome) -> str:
 def _summarise(replayed: Replayed, shrunk: Violation) -> str:
     length, recorded = shrunk.length, replayed.recorded_length
     instead = f" instead of {recorded:,}" if length < recorded else ""
-    parameters = " ".join(f"{name}={format_parameter_value(value)}" for name, value in shrunk.takes.items())
+    parameters = format_bounds(shrunk.takes)
     first = f"{shrunk.name} is violated after {pluralise(length, 'step')}{instead}"
     return "\n".join(
         [

@@ -9,12 +9,12 @@ import click
 
 from ...models.language import ModelError
 from ...traces import Recording, Replay, name_of, open_recording, write
+from ...traces.show import pluralise
 from .. import Refound, refind
 from ..loading.model_errors import relativize_error
 from ..loading.trace_matching import with_recorded_proofs
 from ..reporting.console import print_stderr, print_stdout
 from ..reporting.output import write_into
-from ..reporting.text import pluralise
 from ..reporting.trace_files import save_as
 from ..reporting.wrapping import fit_terminal
 from ..runtime.exit_status import ExitStatus

@@ -10,10 +10,10 @@ import click
 
 from ...traces import needs
 from ...traces.export.text import format_causes, format_steps
+from ...traces.show import format_bounds, pluralise
 from ..core import ANY, Coverage, Parameters, Result, StopReason, Verdict, Violation
 from ..core.recovery import RecoveryResult
 from . import coverage_text, shards, text
-from .text import format_bounds, pluralise
 from .verdicts import headline_label
 
 Rows = Iterator[tuple[str, str]]

@@ -17,8 +17,8 @@ from ...models.semantics import System
 from ...models.semantics.properties import properties
 from ...traces import EXPORTERS, Trace, needs
 from ...traces.lasso import describe_loop
+from ...traces.show import format_bounds, pluralise
 from ..core import ANY, Coverage, Result, StartState, Verdict, Violation
-from ..loading.parameters import format_parameter_value
 from . import coverage_text, shards
 from .verdicts import VERDICT_WIDTH, headline_label, verdict_label
 
@@ -106,11 +106,6 @@ def summary(result: Result) -> str:
     return f"{headline_label(result)}  {model_label(result)}: {result.reason}{bounds}"
 
 
-def format_bounds(parameters: Mapping[str, object]) -> str:
-    """Return parameters as `servers=3 terms=2`."""
-    return " ".join(f"{name}={format_parameter_value(value)}" for name, value in parameters.items())
-
-
 def model_label(result: Result) -> str:
     """Return the model name with the options that restricted the search."""
     return " ".join([result.model, shlex.join(coverage_text.restricting_options(result))]).rstrip()
@@ -126,11 +121,6 @@ def format_length(violation: Violation, start: StartState | None) -> str:
     return (
         f"  after {pluralise(violation.length, 'step')}{there}{'' if violation.shortest else ' (may not be minimal)'}"
     )
-
-
-def pluralise(number: int, noun: str) -> str:
-    """Format a count as `1 step` or `1,234 steps`."""
-    return f"{number:,} {noun}{'' if number == 1 else 's'}"
 
 
 def format_labelled_rows(rows: Iterable[tuple[str, str]]) -> str:
