@@ -1,0 +1,123 @@
+"""A model that needs every phase of a check, and searches that return prepared outcomes in place of running."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import cache
+from types import SimpleNamespace
+
+from quorate.checker.core import Coverage, Result, StopReason, Verdict, Violation
+from quorate.checker.core.recovery import RecoveryResult
+from quorate.checker.core.temporal import TemporalCoverage
+from quorate.checker.frontend import compile as frontend
+from quorate.checker.pipeline import execute, plan, rules
+from quorate.checker.reporting.formats import ReportCase
+from quorate.checker.strategies import problem, temporal_bounds
+from quorate.models.language import always_eventually, design_rule, invariant, recovery_goal
+from quorate.models.semantics import shape, system
+
+from ..recovery import mirror
+
+PHASES = ("safety", "deadlock", "remainder", "remainder-deadlock", "guarantees", "goal", "second-goal", "temporal")
+STOPS = {"limit": StopReason.TIME, "interrupt": StopReason.INTERRUPTED, "lost": StopReason.WORKER_LOST}
+
+_OWN_PROPERTY = {
+    "deadlock": "deadlock",
+    "remainder-deadlock": "deadlock",
+    "goal": "catches_up",
+    "second-goal": "is_written",
+    "temporal": "settles",
+}
+
+
+class Staged(mirror.Mirroring):
+    @invariant
+    def known(self) -> bool:
+        return True
+
+    @invariant
+    def guarantee(self) -> bool:
+        return True
+
+    @design_rule
+    @invariant
+    def rule(self) -> bool:
+        return True
+
+    @recovery_goal()
+    def is_written(self) -> bool:
+        return True
+
+    @always_eventually
+    def settles(self) -> bool:
+        return True
+
+
+def violated_name(phase, outcome):
+    """Return the property that an outcome violates, if any."""
+    name = {"violated": "guarantee", "rule": "rule", "expected": "known"}.get(outcome)
+    return name and _OWN_PROPERTY.get(phase, name)
+
+
+class Stage:
+    """The searches of a check. Each returns the outcome given for its phase, by default *holds*."""
+
+    def __init__(self, monkeypatch):
+        self.protocol, self.outcomes, self.ran = Staged(), {}, []
+        # Reading the model again for each of several hundred checks would take a minute.
+        for module, name in ((frontend, "_compile"), (shape, "_mark"), (system, "Shape")):
+            monkeypatch.setattr(module, name, cache(getattr(module, name)))
+        monkeypatch.setattr(plan, "_has_uncompiled_steps", lambda protocol: False)
+        monkeypatch.setattr(problem, "check_unused", lambda program: ())
+        monkeypatch.setattr(execute, "plan_budget", lambda *_: None)
+        monkeypatch.setattr(execute, "recovery_bounds", lambda *_: ())
+        monkeypatch.setattr(execute, "StuckSearch", self._recover)
+        monkeypatch.setattr(execute, "search_with_automatic_bounds", self._search)
+        monkeypatch.setattr(temporal_bounds, "check_with_increasing_bounds", self._check_temporal)
+        monkeypatch.setattr(execute, "request_guarantees", rules.request_guarantees)
+        for name in ("shrink_result", "describe_stuck", "require_progress"):
+            monkeypatch.setattr(execute, name, lambda result, *_: result)
+        monkeypatch.setattr(execute, "diagnose", lambda *_: None)
+
+    def check(self, request, outcomes):
+        """Return the result of a check, and its outcome in `quorate ci`."""
+        self.outcomes, self.ran = outcomes, []
+        result = execute.run_check(self.protocol, request)
+        return result, ReportCase("", "", result, 0.0, request.expected).outcome.label
+
+    def _search(self, compiled, query, *_):
+        if query.ignored:
+            phase = "remainder-deadlock" if query.options.deadlock else "remainder"
+        else:
+            phase = "deadlock" if query.options.deadlock else "guarantees" if self.ran else "safety"
+        names = [name for name in ("known", "guarantee", "rule") if name in (query.properties or [name])]
+        coverage = Coverage({}, None, (), 1 + PHASES.index(phase), {}, {}, (), ())
+        return replace(self._result(phase, names), coverage=coverage, design_rules=("rule",) * ("rule" in names))
+
+    def _recover(self, protocol, goal, *_):
+        result = self._result("goal" if goal.name == "catches_up" else "second-goal", [goal.name])
+        result = replace(result, recovery=(RecoveryResult(goal.name, {}),), warnings=result.warnings if result else ())
+        return SimpleNamespace(run=lambda explore: result)
+
+    def _check_temporal(self, *_):
+        result = self._result("temporal", ["settles"])
+        undecided = {"settles": result.reason} if result.verdict is Verdict.INCONCLUSIVE else {}
+        return replace(result, temporal=TemporalCoverage(("settles",), (), {}, 1, undecided, not undecided))
+
+    def _result(self, phase, names):
+        """Return a result whose reason, warning and number of states identify the phase."""
+        self.ran.append(phase)
+        outcome = self.outcomes.get(phase, "holds")
+        name = violated_name(phase, outcome)
+        verdict = Verdict.VIOLATED if name else Verdict.INCONCLUSIVE if outcome in STOPS else Verdict.HOLDS
+        verdicts = dict.fromkeys(names, Verdict.HOLDS if verdict is Verdict.HOLDS else Verdict.INCONCLUSIVE)
+        return Result(
+            *("Staged", self.protocol.parameters, "reference", verdict, phase, PHASES.index(phase), 0, 0, {}, 1.0),
+            properties=verdicts | ({name: verdict} if name else {}),
+            violations=(Violation(name, "invariant", None),) if name else (),
+            actions={},
+            warnings=(phase,),
+            interrupted=outcome in ("interrupt", "holds-so-far"),
+            exhaustive=verdict is Verdict.HOLDS,
+            stop_reason=STOPS.get(outcome, StopReason.VIOLATION if name else StopReason.COMPLETED),
+        )
