@@ -51,13 +51,14 @@ def search_with_automatic_bounds(
     coverage = search.coverage
     is_cut_short = result.exhaustive and not (result.violations or (coverage.is_final and coverage.minimum_met))
     interrupted = stop.reason is StopReason.INTERRUPTED
-    if result.verdict is Verdict.HOLDS and not coverage.minimum_met:
+    is_ignored = result.violations and result.exhaustive and search.found is None  # the expected violation can pass
+    if (result.verdict is Verdict.HOLDS or is_ignored) and not coverage.minimum_met:
         reason = f"{stop} before the minimum for a pass finished"
         if seconds is None:
             undecided = dict.fromkeys(result.properties, Verdict.INCONCLUSIVE)
-            result = replace(
-                result, verdict=Verdict.INCONCLUSIVE, reason=reason, properties=undecided, exhaustive=False
-            )
+            undecided |= {each.name: Verdict.VIOLATED for each in result.violations}
+            result = replace(result, verdict=Verdict.INCONCLUSIVE, reason=reason, properties=undecided)
+            result = replace(result, exhaustive=False, stop_reason=stop.reason)
         else:
             warnings += (f"{reason}, so this result covers less than a default check",)
     if coverage.simulated_only and not result.violations:
