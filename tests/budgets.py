@@ -5,7 +5,7 @@ import time
 import pytest
 
 from quorate.checker.cli import watchdog
-from quorate.checker.pipeline import budget, execute, explosion, recovery
+from quorate.checker.pipeline import budget, explosion, phases, recovery
 from quorate.checker.pipeline.recovery import is_checked_by_default
 from quorate.checker.strategies import shrinking
 from quorate.checker.strategies.auto_bounds import driver, minimum
@@ -25,7 +25,7 @@ def ample_time():
         patch.setattr(budget, "REPORT_SECONDS", AMPLE)
         patch.setattr(explosion, "MAX_SECONDS", AMPLE)
         # It would use the rest of a budget that tests make ample; tests/pipeline/test_rules.py restores it.
-        patch.setattr(execute, "request_guarantees", lambda request, result: None)
+        patch.setattr(phases, "request_guarantees", lambda request, result: None)
         yield
 
 

@@ -45,10 +45,10 @@ def fits_default(seconds: float) -> bool:
     return seconds >= 3 * driver.DEFAULT_BUDGET_SECONDS
 
 
-def safety_seconds(request: CheckRequest) -> float | None:
-    """Return the budget of the safety search, or None for the default."""
+def share_seconds(request: CheckRequest, share: float) -> float | None:
+    """Return a share of the user's budget, or None for the default."""
     seconds = explicit_seconds(request)
-    return seconds and seconds * (1 - request.reserved)
+    return seconds and share * seconds
 
 
 def guarantee_seconds(request: CheckRequest, now: float) -> float:
@@ -56,12 +56,6 @@ def guarantee_seconds(request: CheckRequest, now: float) -> float:
     seconds = explicit_seconds(request)
     left = (request.since or now) + (seconds or driver.DEFAULT_BUDGET_SECONDS) - now
     return left if seconds else max(left, MIN_GUARANTEE_SECONDS)
-
-
-def goal_seconds(request: CheckRequest, share: float, goals: int) -> float | None:
-    """Return the time for each of the recovery goals that split a `share` of the budget, or None for the default."""
-    seconds = explicit_seconds(request)
-    return seconds and share * seconds / goals
 
 
 def enumeration_seconds(seconds: float | None) -> float:
@@ -86,7 +80,7 @@ def temporal_budget(request: CheckRequest, share: float, now: float) -> Temporal
 def watchdog_seconds(request: CheckRequest) -> float:
     """Return the time after which the whole check is aborted."""
     searches = 2 if request.deadlock and not request.time_limit else 1
-    return searches * (safety_seconds(request) or _default_limit() + RECOVERY_SECONDS) + REPORT_SECONDS
+    return searches * (explicit_seconds(request) or _default_limit() + RECOVERY_SECONDS) + REPORT_SECONDS
 
 
 def _default_limit() -> float:

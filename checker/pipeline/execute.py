@@ -1,17 +1,16 @@
-"""Execution of a plan: compile the model, run each search on an engine, and combine the results."""
+"""Execution of a check: run its phases in order, each on an engine."""
 
 from __future__ import annotations
 
 import os
-import time
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
 
-from ...models.language import ModelError, Protocol
+from ...models.language import Protocol
 from ...models.language.recovery import RecoveryGoal, recovery_goals
 from ...models.semantics.recovery import RecoveryScope
-from ..core import Limits, Options, Progress, Result, StopReason, TracePrefix, Verdict
+from ..core import Limits, Options, Progress, Result, TracePrefix
 from ..core.dead_candidates import require_progress
 from ..frontend import compile_model
 from ..strategies.auto_bounds.driver import search_with_automatic_bounds
@@ -25,45 +24,59 @@ from ..strategies.simulation import run_simulation
 from ..strategies.unbounded_network import check_unbounded_with_fallback
 from ..strategies.witnesses import confirm_precondition
 from .caveats import list_caveats
+from .combine import Ranking, combine
 from .commands import follow_up_arguments
 from .explosion import diagnose
-from .plan import Plan, SearchPlan, plan, plan_remainder
-from .recovery import continues_with_recovery, merge_recovery, plan_budget, plan_enumeration, plan_recovery
+from .phases import Phase, PhaseKind, PhaseResult, is_due, narrow, plan
+from .plan import Plan, SearchPlan, plan_searches
+from .recovery import plan_budget, plan_enumeration
 from .request import BoundsMode, CheckRequest
-from .rules import merge_guarantees, request_guarantees
-from .temporal import check_with_temporal_properties
+from .temporal import check_temporal_properties
 
 
 def run_check(protocol: Protocol, request: CheckRequest, progress: Progress = lambda statistics: None) -> Result:
-    """Plan and execute a request. Raises: `ModelError`, `ModelFailed`, `SelfCheckFailed`."""
-    return check_with_temporal_properties(protocol, request, partial(_check_states, protocol, progress), progress)
+    """Run the phases of a request and combine their results. Raises: `ModelError`, `ModelFailed`, `SelfCheckFailed`."""
+    goals = [goal.name for goal in recovery_goals(type(protocol))]
+    first, *later = plan(protocol, request)
+    ran, skipped = [_run(protocol, first, (), progress)], list[Phase]()
+    for planned in later:
+        so_far = combine(Ranking(ran, skipped, request.expected), goals)
+        phase = narrow(protocol, planned, ran, so_far)
+        if phase is not None and is_due(phase, so_far):
+            ran.append(_run(protocol, phase, ran, progress))
+        elif phase is not None:
+            skipped.append(phase)
+    ranking = Ranking(ran, skipped, request.expected)
+    return _with_diagnosis(combine(ranking, goals), ranking.lead)
 
 
-def _check_states(protocol: Protocol, progress: Progress, request: CheckRequest) -> Result:
-    """Check everything but the temporal properties."""
-    request = replace(request, since=request.since or time.monotonic())
-    recovery = plan_recovery(protocol, request)
-    try:
-        result = None if recovery.safety is None else _check_safety(protocol, recovery.safety, progress)
-    except ModelError as error:
-        if error.code != "no-property" or not recovery.goals:
-            raise
-        result = None
-    for goal in recovery.goals:
-        if result is None or continues_with_recovery(result, request):
-            result = merge_recovery(result, _check_goal(protocol, request, goal, recovery.seconds, progress), request)
-    assert result is not None
-    unchecked = [
-        goal.name for goal in recovery_goals(type(protocol)) if all(goal.name != r.goal for r in result.recovery)
-    ]
-    return replace(result, unchecked_goals=tuple(unchecked))
+def _run(protocol: Protocol, phase: Phase, earlier: Sequence[PhaseResult], progress: Progress) -> PhaseResult:
+    if phase.searches is not None:
+        return _check_safety(phase, phase.searches, earlier, progress)
+    if phase.goal is not None:
+        return PhaseResult(phase, _check_goal(protocol, phase, phase.goal, progress))
+    planned = plan_searches(protocol, phase.request)
+    result = check_temporal_properties(planned, phase.temporal, phase.share, progress, is_alone=not earlier)
+    return PhaseResult(phase, result)
 
 
-def _check_goal(
-    protocol: Protocol, request: CheckRequest, goal: RecoveryGoal, seconds: float | None, progress: Progress
-) -> Result:
+def _check_safety(phase: Phase, plan: Plan, earlier: Sequence[PhaseResult], progress: Progress) -> PhaseResult:
+    """Run one search of a plan, and add the warnings and commands that depend on the request."""
+    search, compiled, is_second = phase.search, _compile(plan), phase.kind is PhaseKind.DEADLOCK
+    if is_second and search.bounds is BoundsMode.AUTOMATIC:  # each search has its own budget
+        search = replace(search, limits=replace(search.limits, since=None))
+    result = _search(plan, search, compiled, progress)
+    widest = earlier[-1].result if is_second else result
+    if plan.request.never is None and phase.search is plan.main:
+        result = require_progress(result, plan.protocol, partial(_probe, plan, result.any_messages))
+    warnings = (*result.warnings, *list_caveats(plan, compiled.program, result, widest))
+    return PhaseResult(phase, replace(result, warnings=warnings, follow_up=follow_up_arguments(plan, result)), compiled)
+
+
+def _check_goal(protocol: Protocol, phase: Phase, goal: RecoveryGoal, progress: Progress) -> Result:
     """Search for a state from which the goal is unreachable."""
-    planned = plan_enumeration(protocol, request, goal, seconds)
+    request = phase.request
+    planned = plan_enumeration(protocol, request, goal, phase.share)
     options, begin = _options(planned, planned.main, progress), TracePrefix.of(request.begin)
     program, symmetry = compile_model(protocol), planned.request.symmetry
     # like a temporal property, a goal is checked by the caller, so the problem needs no property of its own
@@ -71,57 +84,29 @@ def _check_goal(
         program, protocol, (), symmetry=symmetry, without=request.without, begin=begin, temporal=True
     )
     scope = RecoveryScope(compiled.problem.system.without, recovery_bounds(program, protocol))
-    search = StuckSearch(protocol, goal, scope, plan_budget(protocol, program, request, seconds), options)
+    search = StuckSearch(protocol, goal, scope, plan_budget(protocol, program, request, phase.share), options)
     result = confirm_precondition(search.run(partial(_explore, planned.main, compiled)), compiled, goal, options)
     if result.violations and result.recovery:
         result = describe_stuck(shrink_result(result, protocol.parameters, replace(options, limits=Limits()), begin))
     return replace(result, follow_up=follow_up_arguments(planned, result))
 
 
-def _check_safety(protocol: Protocol, request: CheckRequest, progress: Progress) -> Result:
-    """Check the safety properties. If only a design rule is broken, look for a broken guarantee too."""
-    result = replace(_check_properties(protocol, request, progress), waived=request.waive)
-    rest = request_guarantees(request, result)
-    return result if rest is None else merge_guarantees(result, execute(plan(protocol, rest), progress))
-
-
-def _check_properties(protocol: Protocol, request: CheckRequest, progress: Progress) -> Result:
-    result = execute(plan(protocol, request), progress)
-    rest = plan_remainder(protocol, request, result)
-    if rest is None:
+def _with_diagnosis(result: Result, lead: PhaseResult) -> Result:
+    """Add the likely causes of state explosion, if the result is that of a safety search that reached a limit."""
+    if lead.phase.searches is None or lead.compiled is None or result.interrupted:
         return result
-    others = execute(rest, progress)
-    if any(violation.name != request.expected for violation in others.violations):
-        return others.with_violations(result.violations)
-    if others.exhaustive and not others.interrupted:
-        return replace(result, properties={**result.properties, **others.properties}, warnings=others.warnings)
-    return replace(others, verdict=Verdict.INCONCLUSIVE, properties={**result.properties, **others.properties})
-
-
-def execute(plan: Plan, progress: Progress) -> Result:
-    """Run the searches of a plan and add the warnings and commands that depend on the request."""
-    compiled = _compile(plan, plan.main)
-    if plan.safety is None:
-        result = safety = _search(plan, plan.main, compiled, progress)
-    else:
-        safety = _search(plan, plan.safety, _compile(plan, plan.safety), progress)
-        result = _continue_after(safety, plan, compiled, progress)
-    if plan.request.never is None:
-        result = require_progress(result, plan.protocol, partial(_probe, plan, result.any_messages))
-    warnings = (*result.warnings, *list_caveats(plan, compiled.program, result, safety))
-    result = replace(result, warnings=warnings, follow_up=follow_up_arguments(plan, result))
     try:
-        return replace(result, diagnosis=diagnose(plan, compiled, result))
+        return replace(result, diagnosis=diagnose(lead.phase.searches, lead.compiled, lead.result))
     except KeyboardInterrupt:
         return replace(result, interrupted=True)
 
 
-def _compile(plan: Plan, search: SearchPlan) -> CompiledProblem:
+def _compile(plan: Plan) -> CompiledProblem:
     return compile_problem(
         plan.protocol,
         plan.properties,
-        deadlock=search.deadlock,
-        symmetry=plan.request.symmetry and search.bounds is BoundsMode.FIXED,
+        deadlock=plan.request.deadlock,
+        symmetry=plan.request.symmetry and plan.main.bounds is BoundsMode.FIXED,
         without=plan.request.without,
         begin=TracePrefix.of(plan.request.begin),
     )
@@ -183,24 +168,3 @@ def _probe(plan: Plan, unbounded: bool, protocol: Protocol, names: Sequence[str]
     options = Options(limits, threads=plan.request.threads, cached=not plan.request.no_cache)
     search = replace(plan.main, unbounded_network=unbounded, scale=None)
     return _explore(search, compile_problem(protocol, names), options)
-
-
-def _continue_after(safety: Result, plan: Plan, compiled: CompiledProblem, progress: Progress) -> Result:
-    """Run the main search unless the safety search settles the check, and return the worse result."""
-    if safety.interrupted or (safety.violations and not plan.request.keep_going):
-        return safety
-    search = plan.main
-    if search.bounds is BoundsMode.AUTOMATIC:  # each search has its own budget
-        search = replace(search, limits=replace(search.limits, since=None))
-    main = _search(plan, search, compiled, progress)
-    is_optional = plan.safety is not None and plan.safety.optional
-    is_lost = main.stop_reason is StopReason.WORKER_LOST
-    if safety.violations:
-        result = safety.with_violations(main.violations)
-        if main.interrupted or not main.exhaustive:  # the violation may be expected, and a deadlock is not ruled out
-            result = replace(result, exhaustive=False, interrupted=main.interrupted, stop_reason=main.stop_reason)
-    elif main.violations or main.interrupted or is_lost or safety.exhaustive or is_optional:
-        result = main
-    else:
-        result = safety
-    return replace(result, elapsed_seconds=safety.elapsed_seconds + main.elapsed_seconds)

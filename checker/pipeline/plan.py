@@ -1,7 +1,8 @@
-"""The planner: the only code that chooses a check's bounds, network mode, storage and fallbacks. It runs no search."""
+"""The choice of bounds, network mode, storage and fallbacks for the searches of a phase. It runs no search."""
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from pathlib import Path
 
@@ -9,16 +10,17 @@ from ...models.language import Fifo, ModelError, Protocol
 from ...models.language.never import NEVER_PREFIX
 from ...models.language.protocol import substituted_processes
 from ...models.semantics.lineage import is_bundled_protocol
+from ...models.semantics.properties import declares_invariants
 from ...models.semantics.retransmissions import declared_retransmissions, takes_retransmissions, with_retransmissions
 from ...traces import open_recording
-from ..core import Limits, Result, Scale
+from ..core import Limits, Scale
 from ..frontend import compile_model
 from ..ir.roles import network_bound_names
 from ..loading.trace_matching import takes_a_retransmission
 from ..strategies.exhaustive import Engine
 from ..strategies.problem import add_never_property, has_safety_properties
 from ..strategies.unbounded_network import has_messages
-from .budget import fits_default, safety_seconds, watchdog_seconds
+from .budget import fits_default, share_seconds, watchdog_seconds
 from .request import BoundsMode, CheckRequest, NetworkMode
 from .rules import select_unwaived
 
@@ -57,8 +59,11 @@ class Plan:
     """A violation at which automatic bounds do not stop."""
 
 
-def plan(protocol: Protocol, request: CheckRequest) -> Plan:
-    """Decide how to answer a request. Raises: `ModelError` for conflicting options or an invalid model."""
+def plan_searches(protocol: Protocol, request: CheckRequest, share: float = 1.0) -> Plan:
+    """Plan the searches for a request, which get a `share` of its time budget.
+
+    Raises: `ModelError` for conflicting options or an invalid model.
+    """
     validate(request)
     protocol, properties = add_never_property(protocol, select_unwaived(protocol, request), request.never)
     protocol = with_retransmissions(protocol) if _adds_retransmissions(protocol, request) else protocol
@@ -71,7 +76,7 @@ def plan(protocol: Protocol, request: CheckRequest) -> Plan:
         deadlock=request.deadlock,
         engine=request.engine,
         limits=_limits(request),
-        seconds=safety_seconds(request),
+        seconds=share_seconds(request, share),
         scale=_scale(request) if bounds is BoundsMode.FIXED else None,
         shrink=request.bounds is None,
     )
@@ -86,22 +91,24 @@ def plan(protocol: Protocol, request: CheckRequest) -> Plan:
     return Plan(protocol, properties, request, main, safety)
 
 
-def plan_remainder(protocol: Protocol, request: CheckRequest, result: Result) -> Plan | None:
-    """Plan the check of everything else, if `result` stopped at the expected violation."""
-    if [violation.name for violation in result.violations] != [request.expected] or result.interrupted:
-        return None
+def has_safety_search(plan: Plan) -> bool:
+    """Return whether a plan has a property, an assertion or deadlocks to check."""
+    is_selected = declares_invariants(type(plan.protocol)) if plan.properties is None else bool(plan.properties)
+    return is_selected or plan.request.deadlock or has_safety_properties(compile_model(plan.protocol), ())
+
+
+def plan_remainder(protocol: Protocol, request: CheckRequest, checked: Iterable[str], share: float) -> Plan | None:
+    """Plan the check of everything else, after the search for the `checked` properties found the expected violation."""
     rest = replace(
         request,
-        properties=tuple(
-            name for name in result.properties if name != request.expected and not name.startswith(NEVER_PREFIX)
-        ),
+        properties=tuple(name for name in checked if name != request.expected and not name.startswith(NEVER_PREFIX)),
         deadlock=request.deadlock and request.expected != "deadlock",
         keep_going=request.keep_going or request.expected == "assertion",  # assertions cannot be deselected
     )
     has_assertions = request.expected != "assertion" and has_safety_properties(compile_model(protocol), ())
     if not (rest.properties or rest.never or rest.deadlock or has_assertions):
         return None
-    planned = plan(protocol, rest)
+    planned = plan_searches(protocol, rest, share)
     safety = planned.safety and _in_subfolder(planned.safety, "remainder")
     return replace(planned, main=_in_subfolder(planned.main, "remainder"), safety=safety, ignored=request.expected)
 

@@ -51,8 +51,6 @@ class CheckRequest:
     """Whether a named size or a mutant sets all parameters."""
     exactly: bool = False
     seconds: float | None = None
-    reserved: float = 0.0
-    """The share of the time budget that is left to a later search."""
     seed: int = 0
     symmetry: bool = False
     walks: WalkOptions | None = None

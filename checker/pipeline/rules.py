@@ -44,13 +44,5 @@ def request_guarantees(request: CheckRequest, result: Result) -> CheckRequest | 
         return None
     now = time.monotonic()
     seconds = guarantee_seconds(request, now)
-    rest = replace(request, properties=guarantees, waive=(), expected="", deadlock=False, reserved=0.0)
+    rest = replace(request, properties=guarantees, waive=(), expected="", deadlock=False)
     return replace(rest, seconds=round(seconds, 1), time_limit=None, since=now) if seconds >= 1 else None
-
-
-def merge_guarantees(result: Result, guarantees: Result) -> Result:
-    """Add the outcome of the search for a broken guarantee to a result with a broken rule."""
-    found = [replace(each, follow_up=guarantees.follow_up) for each in guarantees.violations]
-    seconds = result.elapsed_seconds + guarantees.elapsed_seconds
-    reason = f"the guarantee {found[0].name} is violated, and {result.reason}" if found else result.reason
-    return replace(result.with_violations(found), guarantees=guarantees, reason=reason, elapsed_seconds=seconds)

@@ -103,6 +103,12 @@ def properties(shape: Shape) -> tuple[Property, ...]:
     return tuple(found)
 
 
+def declares_invariants(protocol: type[Protocol]) -> bool:
+    """Return whether a protocol has a property that is checked by default."""
+    roles = MethodRole.INVARIANT, MethodRole.STEP_INVARIANT
+    return bool(protocol.invariants or protocol.step_invariants or any(methods_with_role(protocol, r) for r in roles))
+
+
 def _reject_hidden(protocol: type[Protocol], visible: Property) -> None:
     """Raise `ModelError` if a method of one base class hides a property that an unrelated base defines."""
     name = visible.name

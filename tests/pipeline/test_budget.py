@@ -5,25 +5,29 @@ from dataclasses import replace
 import pytest
 
 from quorate.checker.pipeline import budget
-from quorate.checker.pipeline.plan import hard_limits, plan
-from quorate.checker.pipeline.recovery import plan_recovery
+from quorate.checker.pipeline.phases import plan
+from quorate.checker.pipeline.plan import hard_limits
 from quorate.checker.pipeline.request import CheckRequest
 from quorate.checker.strategies.auto_bounds import driver
-from quorate.models.zab import Zab
+
+from .staged import Staged
+
+
+def seconds_by_phase(request):
+    return {each.kind.name: budget.share_seconds(each.request, each.share) for each in plan(Staged(), request)}
 
 
 @pytest.mark.parametrize("option", ["seconds", "time_limit"])
 def test_shares_add_up_to_the_budget(option):
     request = CheckRequest(**{option: 60.0}, since=100.0)
-    recovery = plan_recovery(Zab(), budget.without_temporal_share(request))
-    safety = plan(Zab(), recovery.safety).main.seconds
-    assert (safety, recovery.seconds) == pytest.approx((30.0, 10.0))
+    seconds = seconds_by_phase(request)
+    assert [seconds[kind] for kind in ("SAFETY", "RECOVERY", "TEMPORAL")] == pytest.approx([30.0, 10.0 / 2, 20.0])
+    assert plan(Staged(), request)[0].search.seconds == pytest.approx(30.0)
     assert budget.temporal_budget(request, budget.TEMPORAL_SHARE, now=140.0).deadline == 60.0
 
 
 def test_default_budget_is_not_divided():
-    recovery = plan_recovery(Zab(), budget.without_temporal_share(CheckRequest()))
-    assert (plan(Zab(), recovery.safety).main.seconds, recovery.seconds) == (None, None)
+    assert set(seconds_by_phase(CheckRequest()).values()) == {None}
 
 
 def test_temporal_properties_keep_their_share_after_an_overrun():

@@ -7,7 +7,7 @@ import pytest
 from click.testing import CliRunner
 
 from quorate.checker.cli import check, main
-from quorate.checker.pipeline.plan import plan
+from quorate.checker.pipeline.plan import plan_searches
 from quorate.checker.pipeline.request import CheckRequest
 from quorate.checker.workflows.ci.configuration import load_configuration
 from quorate.checker.workflows.ci.values import KEYS
@@ -52,13 +52,13 @@ def parse(monkeypatch, tmp_path):
     ],
 )
 def test_options_select_bounds_and_network(parse, options, bounds, unbounded):
-    search = plan(*parse(f"quorate check raft {options}")).main
+    search = plan_searches(*parse(f"quorate check raft {options}")).main
     assert (search.bounds.name, search.unbounded_network) == (bounds, unbounded)
 
 
 @pytest.mark.parametrize("request_", [CheckRequest(), CheckRequest(explicit=frozenset({"servers"}))])
 def test_deadlock_keeps_the_safety_search(request_):
-    assert plan(Raft(), replace(request_, deadlock=True)).safety == plan(Raft(), request_).main
+    assert plan_searches(Raft(), replace(request_, deadlock=True)).safety == plan_searches(Raft(), request_).main
 
 
 @pytest.mark.parametrize(
@@ -99,4 +99,4 @@ def test_invalid_search_options_point_to_their_line(tmp_path, keys):
 
 
 def test_deadlock_keeps_the_reduced_search_on_a_message_set():
-    assert plan(Paxos(), CheckRequest(deadlock=True)).safety == plan(Paxos(), CheckRequest()).main
+    assert plan_searches(Paxos(), CheckRequest(deadlock=True)).safety == plan_searches(Paxos(), CheckRequest()).main

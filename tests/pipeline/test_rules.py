@@ -10,7 +10,7 @@ from typing import Annotated
 import pytest
 
 from quorate.checker import check, check_for
-from quorate.checker.pipeline import execute, rules
+from quorate.checker.pipeline import phases, rules
 from quorate.models.language import ModelError, Protocol, Range, action, design_rule, invariant, shared
 from quorate.models.raft import Raft
 from quorate.models.semantics import System
@@ -47,7 +47,7 @@ class Overflows(Counter):
 
 @pytest.fixture
 def with_guarantees(given_bounds, monkeypatch):
-    monkeypatch.setattr(execute, "request_guarantees", rules.request_guarantees)
+    monkeypatch.setattr(phases, "request_guarantees", rules.request_guarantees)
 
 
 def test_waived_rule_is_skipped_and_reported():

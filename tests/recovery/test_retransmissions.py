@@ -6,7 +6,7 @@ from quorate.checker import Verdict, bmc, check, check_for, prove, simulate
 from quorate.checker.frontend import compile_model
 from quorate.checker.loading import bundled
 from quorate.checker.loading.model import load
-from quorate.checker.pipeline.plan import plan
+from quorate.checker.pipeline.plan import plan_searches
 from quorate.checker.pipeline.request import CheckRequest
 from quorate.checker.strategies import flooding
 from quorate.checker.strategies.replay import replay
@@ -146,9 +146,9 @@ def takes_resend(protocol):
 
 @pytest.mark.exhaustive
 def test_only_an_unchanged_bundled_protocol_at_fixed_bounds_omits_them():
-    assert not takes_resend(plan(MultiPaxos(), CheckRequest(exactly=True)).protocol)
-    assert takes_resend(plan(MultiPaxos(), CheckRequest()).protocol)
-    assert takes_resend(plan(MultiPaxos(), CheckRequest(exactly=True, never="False")).protocol)
+    assert not takes_resend(plan_searches(MultiPaxos(), CheckRequest(exactly=True)).protocol)
+    assert takes_resend(plan_searches(MultiPaxos(), CheckRequest()).protocol)
+    assert takes_resend(plan_searches(MultiPaxos(), CheckRequest(exactly=True, never="False")).protocol)
     for model in (SamePaxos, MultiPaxos.with_process(SameReplica), MultiPaxos.with_network(Fifo(capacity=1))):
         assert takes_resend(model())
 

@@ -337,7 +337,7 @@ class ExpectedToLag(mirror.Lossy):
 
 def test_expected_violation_does_not_hide_a_stuck_state():
     request = CheckRequest(exactly=True, recovery=True, engine="reference", expected="is_unwritten")
-    assert [each.name for each in run_check(ExpectedToLag(), request).violations] == ["is_unwritten", "catches_up"]
+    assert [each.name for each in run_check(ExpectedToLag(), request).violations] == ["catches_up", "is_unwritten"]
 
 
 @pytest.mark.exhaustive

@@ -13,7 +13,7 @@ from quorate.checker import check, check_for, replay, shrink
 from quorate.checker.frontend import compile_model
 from quorate.checker.frontend.overrides import specification_warnings
 from quorate.checker.loading.bundled import everything
-from quorate.checker.pipeline import execute, rules
+from quorate.checker.pipeline import phases, rules
 from quorate.checker.strategies.recovery import sampling, search
 from quorate.checker.workflows.compare.definitions import Definitions
 from quorate.models.language.recovery import recovery_goals
@@ -155,7 +155,7 @@ def test_short_time_budget_still_checks_some_states_and_warns():
 
 @pytest.mark.exhaustive
 def test_broken_design_rule_does_not_hide_a_stuck_state(with_recovery, monkeypatch):
-    monkeypatch.setattr(execute, "request_guarantees", rules.request_guarantees)
+    monkeypatch.setattr(phases, "request_guarantees", rules.request_guarantees)
     result = check_for(mirror.BreaksARule())
     assert [(each.name, each.kind) for each in result.violations] == [
         ("catches_up", "stuck"),

@@ -1,0 +1,217 @@
+"""The result of a check, from the results of its phases. No other code ranks their verdicts.
+
+An unexpected violation outranks a phase that was skipped or undecided, which outranks the expected violation, which
+outranks *holds*. Since a check passes only with one of the last two, an undecided phase never leads to a pass.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from functools import cached_property
+
+from ..core import INTERRUPTED, Result, Stop, StopReason, Verdict, Violation
+from .phases import Phase, PhaseKind, PhaseResult
+from .plan import choose_bounds
+from .request import BoundsMode
+
+_SAFETY = (PhaseKind.SAFETY, PhaseKind.DEADLOCK, PhaseKind.REMAINDER)
+
+
+@dataclass(frozen=True)
+class Ranking:
+    """The phases that ran, of which there is at least one, and those that were skipped with work left to do."""
+
+    ran: Sequence[PhaseResult]
+    skipped: Sequence[Phase]
+    expected: str
+
+    def of_kind(self, *kinds: PhaseKind) -> list[PhaseResult]:
+        """Return the phases of these kinds that ran."""
+        return [each for each in self.ran if each.phase.kind in kinds]
+
+    def has_failed(self, each: PhaseResult) -> bool:
+        """Return whether a phase found an unexpected violation."""
+        return any(violation.name != self.expected for violation in each.result.violations)
+
+    @cached_property
+    def _current(self) -> Sequence[PhaseResult]:
+        """The phases from the remainder on, which repeats whatever the searches before it left open."""
+        kinds = [each.phase.kind for each in self.ran]
+        return self.ran[kinds.index(PhaseKind.REMAINDER) :] if PhaseKind.REMAINDER in kinds else self.ran
+
+    def is_open(self, each: PhaseResult) -> bool:
+        """Return whether a phase left something undecided that no later one repeats."""
+        # Callers treat an interrupted *holds* as no pass, but would accept an interrupted expected violation.
+        is_cut_short = each.result.interrupted and any(other.result.violations for other in self.ran)
+        return any(each is other for other in self._current) and (is_cut_short or not _is_decided(each))
+
+    def _worst_search(self, phases: Sequence[PhaseResult]) -> PhaseResult:
+        """Return the search for safety violations that speaks for these phases, or the first phase if none is one."""
+        searches = [each for each in phases if each.phase.kind in _SAFETY]
+        undecided = [each for each in searches if self.is_open(each)]
+        return [
+            *filter(self.has_failed, searches),
+            *(each for each in reversed(undecided) if _was_aborted(each.result)),
+            *undecided,
+            *(each for each in searches if each.result.violations),
+            *reversed(searches),
+            phases[0],
+        ][0]
+
+    @cached_property
+    def main(self) -> PhaseResult:
+        """The phase that gives the result its coverage and design rules."""
+        return self._worst_search(self.ran)
+
+    @cached_property
+    def _contenders(self) -> list[PhaseResult]:
+        later = self.of_kind(PhaseKind.RECOVERY, PhaseKind.TEMPORAL)
+        return [self.main, *(each for each in later if each is not self.main)]
+
+    @cached_property
+    def lead(self) -> PhaseResult:
+        """The phase that gives the result its parameters, its statistics and its first violation."""
+        failed = list(filter(self.has_failed, self._contenders))
+        return [
+            *(each for each in failed if each.phase.kind is PhaseKind.RECOVERY),  # worse than a broken design rule
+            *failed,
+            *filter(self.is_open, [self.main]),
+            *(each for each in self._contenders if each.result.violations),
+            self.main,
+        ][0]
+
+    @cached_property
+    def reported(self) -> list[PhaseResult]:
+        """The phases whose warnings and verdicts on properties are listed. Of the others, only violations are."""
+        phases, is_after_failure = [], False
+        for each in self._contenders:
+            is_hidden = is_after_failure or self.has_failed(each)
+            if each is self.lead or each.phase.kind is PhaseKind.TEMPORAL or not is_hidden:
+                phases.append(self._worst_search(self._current) if each is self.main else each)
+            is_after_failure |= each is self.lead and self.has_failed(each)
+        return phases
+
+
+def combine(ranking: Ranking, goals: Sequence[str]) -> Result:
+    """Return the result of a check of a model with these recovery goals."""
+    ran, lead, main = ranking.ran, ranking.lead, ranking.main.result
+    violations = _violations(ranking)
+    recovery = tuple(report for each in ran for report in each.result.recovery)
+    guarantees = next((each.result for each in ranking.of_kind(PhaseKind.GUARANTEES)), None)
+    warnings = [text for each in ranking.reported for text in each.result.warnings]
+    result = replace(
+        lead.result,
+        violations=violations,
+        properties=dict(_verdicts(ranking)) | {each.name: Verdict.VIOLATED for each in violations},
+        warnings=tuple(dict.fromkeys((*warnings, *ran[0].phase.warnings))),
+        elapsed_seconds=sum(each.result.elapsed_seconds for each in ran),
+        interrupted=any(each.result.interrupted for each in ran if each.result is not guarantees),
+        coverage=main.coverage,
+        design_rules=main.design_rules,
+        waived=ran[0].phase.request.waive if ranking.of_kind(PhaseKind.SAFETY) else (),
+        guarantees=guarantees,
+        recovery=recovery,
+        unchecked_goals=tuple(goal for goal in goals if all(goal != report.goal for report in recovery)),
+        temporal=next((each.result.temporal for each in ranking.of_kind(PhaseKind.TEMPORAL)), None),
+    )
+    return _as_failure(result, ranking) if ranking.has_failed(lead) else _require_decided(result, ranking)
+
+
+def _as_failure(result: Result, ranking: Ranking) -> Result:
+    """Add what the other phases say about the reason and the extent of an unexpected violation."""
+    lead = ranking.lead
+    if result.guarantees is not None and result.guarantees.violation:
+        reason = f"the guarantee {result.guarantees.violation.name} is violated, and {result.reason}"
+        result = replace(result, reason=reason)
+    if lead.phase.kind is PhaseKind.TEMPORAL:
+        earlier = [ranking.main, *filter(ranking.is_open, ranking.of_kind(PhaseKind.RECOVERY))]
+        is_exhaustive = all(each.result.exhaustive or each.result.violations for each in earlier)
+        return replace(result, exhaustive=result.exhaustive and is_exhaustive)
+    for each in ranking.of_kind(PhaseKind.DEADLOCK):
+        if each.phase.searches is lead.phase.searches and not each.result.exhaustive:
+            return replace(result, exhaustive=False, stop_reason=each.result.stop_reason)
+    return result
+
+
+def _require_decided(result: Result, ranking: Ranking) -> Result:
+    """Make a result without an unexpected violation inconclusive, unless every phase was decided."""
+    goals = reversed(ranking.of_kind(PhaseKind.RECOVERY))  # an interrupt can only have ended the last one
+    main = [ranking.main] if ranking.main.phase.kind in _SAFETY else []
+    undecided = list(filter(ranking.is_open, (*main, *goals, *ranking.ran)))
+    if not (undecided or ranking.skipped):
+        return result
+    if undecided:
+        stop = _explain(undecided[0])
+    else:  # only an interrupt skips a phase after decided ones
+        stop = Stop(f"{INTERRUPTED} before the {ranking.skipped[0].kind.value} check began", INTERRUPTED.reason)
+    is_exhaustive = bool(undecided) and all(each.result.exhaustive for each in undecided) and not result.violations
+    # A search that stopped after the expected violation keeps it, so that `compare` does not take it for fixed.
+    is_own = bool(undecided) and undecided[0] is ranking.lead and ranking.lead.phase.kind in _SAFETY
+    return replace(
+        result,
+        verdict=Verdict.INCONCLUSIVE,
+        reason=str(stop),
+        stop_reason=stop.reason,
+        exhaustive=result.exhaustive and is_exhaustive,
+        violations=ranking.lead.result.violations if is_own else (),
+    )
+
+
+def _is_decided(each: PhaseResult) -> bool:
+    """Return whether a phase gave a verdict on all that it had to check, or found a violation that ends it."""
+    phase, result = each.phase, each.result
+    has_verdict = result.verdict is not Verdict.INCONCLUSIVE
+    if phase.goal is not None:  # a failed assertion ends the search without a verdict on the goal
+        return has_verdict and phase.goal.name in result.properties
+    if phase.searches is None:
+        return has_verdict and not (result.temporal and result.temporal.reason)
+    is_remainder = bool(phase.searches.ignored)
+    # A search that covers only part of the check cannot tell whether the whole is vacuous.
+    is_part = is_remainder or phase.search is not phase.searches.main
+    if is_part and result.exhaustive and Verdict.HOLDS not in result.properties.values():
+        return True
+    if is_remainder:
+        return has_verdict and result.exhaustive
+    return has_verdict or (phase.search.optional and not result.interrupted)
+
+
+def _was_aborted(result: Result) -> bool:
+    return result.interrupted or result.stop_reason is StopReason.WORKER_LOST
+
+
+def _explain(each: PhaseResult) -> Stop:
+    """Return the reason that a phase is undecided."""
+    phase, result = each.phase, each.result
+    if result.verdict is Verdict.INCONCLUSIVE:
+        return Stop(result.reason, result.stop_reason)
+    if result.temporal and result.temporal.reason:
+        return Stop(result.temporal.reason, result.stop_reason)
+    if result.interrupted:
+        return Stop(f"{INTERRUPTED} before the {phase.kind.value} check finished", INTERRUPTED.reason)
+    if phase.goal is not None:
+        advice = "fix that, or skip recovery with --no-recovery"
+        return Stop(f"{phase.goal.name} is undecided: an assertion fails first; {advice}", result.stop_reason)
+    return Stop(result.reason, result.stop_reason)
+
+
+def _violations(ranking: Ranking) -> tuple[Violation, ...]:
+    """Return one violation per property. Those of other phases than the lead carry their own command."""
+    by_name = {violation.name: violation for violation in ranking.lead.result.violations}
+    for each in ranking.ran:
+        for violation in each.result.violations:
+            by_name.setdefault(violation.name, replace(violation, follow_up=each.result.follow_up))
+    return tuple(by_name.values())
+
+
+def _verdicts(ranking: Ranking) -> Iterator[tuple[str, Verdict]]:
+    """Yield the verdicts on properties, of which a later one replaces an earlier."""
+    if ranking.of_kind(PhaseKind.REMAINDER):  # keep the order of declaration
+        yield from ranking.ran[0].result.properties.items()
+    for each in ranking.reported:
+        request = each.phase.request
+        # A goal that holds is listed only if its verdict applies to the result's bounds, or the user named properties.
+        is_listed = choose_bounds(request) is BoundsMode.FIXED or request.properties or request.expected
+        if each.phase.goal is None or is_listed or each is ranking.main or not each.result:
+            yield from each.result.properties.items()
+    yield from ((name, Verdict.INCONCLUSIVE) for phase in ranking.skipped for name in phase.temporal)

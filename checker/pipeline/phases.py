@@ -1,0 +1,145 @@
+"""The phases of a check: their order, their share of the time, and the results after which each one runs."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from enum import Enum
+
+from ...models.language import Protocol
+from ...models.language.recovery import RecoveryGoal
+from ..core import Result, Verdict
+from ..strategies.problem import CompiledProblem
+from .budget import RECOVERY_SHARE, TEMPORAL_SHARE, without_temporal_share
+from .plan import Plan, SearchPlan, choose_bounds, has_safety_search, plan_remainder, plan_searches
+from .recovery import select_goals
+from .request import BoundsMode, CheckRequest
+from .rules import request_guarantees
+from .temporal import select_temporal
+
+
+class PhaseKind(Enum):
+    """The question that a phase answers. The value names it in messages."""
+
+    SAFETY = "safety"
+    """Invariants and assertions, and deadlocks too if one search can cover them all."""
+    DEADLOCK = "deadlock"
+    """The previous phase again with bounded messages, which deadlocks and `NetworkMode.BOTH` need."""
+    REMAINDER = "remaining safety"
+    """The other safety properties, after a search stopped at the expected violation."""
+    GUARANTEES = "guarantee"
+    """The guarantees alone, after automatic bounds stopped at a broken design rule."""
+    RECOVERY = "recovery"
+    TEMPORAL = "temporal"
+
+
+@dataclass(frozen=True)
+class Phase:
+    """One part of a check."""
+
+    kind: PhaseKind
+    request: CheckRequest
+    """The user's request without the properties of later phases."""
+    share: float = 1.0
+    """The part of that request's time budget that the phase gets."""
+    searches: Plan | None = None
+    """The plan of a search for safety violations. `narrow` adds it if it depends on earlier results."""
+    goal: RecoveryGoal | None = None
+    temporal: tuple[str, ...] = ()
+    warnings: tuple[str, ...] = ()
+
+    @property
+    def search(self) -> SearchPlan:
+        """The one of `searches` that this phase runs."""
+        assert self.searches is not None
+        return self.searches.main if self.kind is PhaseKind.DEADLOCK else self.searches.safety or self.searches.main
+
+
+@dataclass(frozen=True)
+class PhaseResult:
+    """A phase that ran. `compiled` is the problem of a search for safety violations."""
+
+    phase: Phase
+    result: Result
+    compiled: CompiledProblem | None = None
+
+
+def plan(protocol: Protocol, request: CheckRequest) -> list[Phase]:
+    """Return the phases that can answer a request, in order. There is at least one.
+
+    Raises: `ModelError` for conflicting options or an invalid model.
+    """
+    request = replace(request, since=request.since or time.monotonic())
+    temporal, obstacle = select_temporal(protocol, request)
+    states = _without(request, temporal)
+    if temporal and choose_bounds(request) is BoundsMode.AUTOMATIC:
+        states = without_temporal_share(states)
+    goals = select_goals(protocol, states)
+    safety = _without(states, [goal.name for goal in goals])
+    names_only_goals = bool(goals) and safety.properties == () and not (safety.never or safety.deadlock)
+    recovery_share = 1.0 if names_only_goals else RECOVERY_SHARE if goals else 0.0
+    share = 1 - recovery_share
+    searches = None if names_only_goals else plan_searches(protocol, safety, share)
+
+    phases = []
+    # If no phase has a property, the safety search reports that as an error.
+    if searches and (not (goals or temporal or obstacle) or has_safety_search(searches)):
+        phases += [
+            Phase(PhaseKind.SAFETY, safety, share, searches),
+            Phase(PhaseKind.DEADLOCK, safety, share),
+            Phase(PhaseKind.REMAINDER, safety, share),
+            Phase(PhaseKind.DEADLOCK, safety, share),
+            Phase(PhaseKind.GUARANTEES, safety),
+        ]
+    phases += [Phase(PhaseKind.RECOVERY, states, recovery_share / len(goals), goal=goal) for goal in goals]
+    if temporal:
+        phases += [Phase(PhaseKind.TEMPORAL, request, TEMPORAL_SHARE if phases else 1.0, temporal=temporal)]
+
+    if obstacle and not phases:
+        raise obstacle
+    return [replace(phases[0], warnings=(obstacle.what,) if obstacle else ()), *phases[1:]]
+
+
+def _without(request: CheckRequest, names: Sequence[str]) -> CheckRequest:
+    others = request.properties and tuple(name for name in request.properties if name not in names)
+    return replace(request, properties=others, expected="" if request.expected in names else request.expected)
+
+
+def narrow(protocol: Protocol, phase: Phase, earlier: Sequence[PhaseResult], so_far: Result) -> Phase | None:
+    """Return the phase with the searches that the earlier ones left to it, or None if they left none."""
+    previous, request = earlier[-1], phase.request
+    match phase.kind:
+        case PhaseKind.DEADLOCK:
+            searches = previous.phase.searches
+            # After a violation the check has failed, or else the remainder includes the deadlocks.
+            if searches is None or (previous.result.violations and not searches.request.keep_going):
+                return None
+            searches = None if previous.phase.search is searches.main else searches
+        case PhaseKind.REMAINDER:
+            if {violation.name for each in earlier for violation in each.result.violations} != {request.expected}:
+                return None
+            searches = plan_remainder(protocol, request, previous.result.properties, phase.share)
+        case PhaseKind.GUARANTEES:
+            rest = request_guarantees(request, so_far)
+            searches = rest and plan_searches(protocol, rest)
+        case _:
+            return phase
+    return searches and replace(phase, searches=searches)
+
+
+def is_due(phase: Phase, so_far: Result) -> bool:
+    """Return whether a phase is worth its time after this result. Skipping one never leads to a pass."""
+    request = phase.request
+    if so_far.interrupted or (so_far.guarantees is not None and so_far.guarantees.interrupted):
+        return False
+    violated = {violation.name for violation in so_far.violations}
+    match phase.kind:
+        case PhaseKind.RECOVERY:
+            is_rule_only = so_far.guarantees is not None and violated <= {*so_far.design_rules}
+            follows_goal = bool(so_far.recovery and (request.keep_going or request.expected))
+            return so_far.verdict is Verdict.HOLDS or violated == {request.expected} or is_rule_only or follows_goal
+        case PhaseKind.TEMPORAL:
+            return violated <= {request.expected} or request.keep_going
+        case _:
+            return True
