@@ -9,6 +9,7 @@ from ...models.language import ModelError
 from ...models.semantics import Cut, Outcome, State, System
 from .options import Problem
 from .statistics import Statistics
+from .warning import TaggedWarning, WarningKind
 
 MAX_INCREASE = 8
 """The largest increase of a bound that is tried when suggesting a value that enables a step."""
@@ -16,14 +17,14 @@ MAX_INCREASE = 8
 ALL_VACUOUS = "every property is vacuous"
 
 
-def describe_idle(step: str) -> str:
+def describe_idle(step: str, finding: str = "was never taken") -> str:
     """Return the warning for a step that no reachable state enables."""
-    return f"{step} was never taken"
+    return TaggedWarning(f"{step} {finding}", WarningKind.IDLE_STEP, step)
 
 
-def describe_vacuous(name: str) -> str:
+def describe_vacuous(name: str, finding: str = "is vacuous: no reachable state exercises it") -> str:
     """Return the warning for a property whose witness no reachable state satisfies."""
-    return f"{name} is vacuous: no reachable state exercises it"
+    return TaggedWarning(f"{name} {finding}", WarningKind.VACUOUS_PROPERTY, name)
 
 
 def explain_no_transitions(system: System, depth: int) -> str:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Iterator
 
 from ...models.language import Fifo, Place, Protocol
@@ -13,16 +12,14 @@ from .. import ir
 from ..core import Result, symmetry_of
 from ..core.diagnosis import DisabledOptimisation
 from ..core.reduction import STUTTER
+from ..core.warning import WarningKind, select_warnings
 from ..ir.callgraph import walk_reachable
 from ..reduction.abstraction import abstract_network
 from ..reduction.network_reads import find_network_reads
-from ..strategies.exhaustive import FALLBACK_WARNING
 from ..strategies.problem import CompiledProblem
 from ..strategies.unbounded_network import has_messages
 from .plan import Plan
 from .request import BoundsMode
-
-_FALLBACK = re.compile(rf"{FALLBACK_WARNING}: (.*?)(?:, at (.*):(\d+):(\d+))?", re.DOTALL)
 
 
 def find_disabled(plan: Plan, compiled: CompiledProblem, result: Result) -> tuple[DisabledOptimisation, ...]:
@@ -92,6 +89,5 @@ def _locate_network(model: type[Protocol]) -> Place | None:
 def _native_engine(plan: Plan, result: Result) -> Iterator[DisabledOptimisation]:
     if plan.request.engine == "reference":
         yield DisabledOptimisation("native_engine", "not requested; remove --engine reference")
-    for found in filter(None, map(_FALLBACK.fullmatch, result.warnings)):
-        reason, file, line, column = found.groups()
-        yield DisabledOptimisation("native_engine", reason, Place(file, int(line), int(column)) if file else None)
+    for warning in select_warnings(result.warnings, WarningKind.ENGINE_FALLBACK):
+        yield DisabledOptimisation("native_engine", warning.subject, warning.place)

@@ -11,6 +11,7 @@ from ...models.semantics import System
 from ...models.semantics.temporal import TemporalSpecification, mentions_temporal
 from .. import ir
 from ..core import Limits, Options, Parameters, Progress, Result, TracePrefix, Verdict
+from ..core.warning import WarningKind, drop_warnings
 from ..frontend import compile_model
 from ..strategies.bounds import Bounds
 from ..strategies.problem import build_problem
@@ -53,8 +54,7 @@ def check_temporal_properties(
     program = compile_model(planned.protocol)
     result = _check(planned, program, names, share, progress)
     if not is_alone:  # the safety search reports unused actions for its own, wider bounds
-        idle = {f"{name} was never taken" for name in result.actions}
-        return replace(result, warnings=tuple(warning for warning in result.warnings if warning not in idle))
+        return replace(result, warnings=drop_warnings(result.warnings, WarningKind.IDLE_STEP, result.actions))
     if result.verdict is Verdict.HOLDS and Verdict.HOLDS not in result.properties.values():
         result = replace(result, verdict=Verdict.INCONCLUSIVE, reason="every property is vacuous")
     caveats = list_caveats(replace(planned, safety=None), program, result, result)

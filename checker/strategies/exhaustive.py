@@ -8,6 +8,7 @@ from typing import Literal
 
 from ...models.language import ModelError
 from ..core import INTERRUPTED, FinishedRun, LimitExceeded, Options, Problem, Result, Runner, Statistics, Stop
+from ..core.warning import TaggedWarning, WarningKind
 from ..engines.native.engine import NativeExplorer, NativeModel
 from ..engines.native.running import FALLBACK_CODES, run_natively
 from ..engines.reference import ReferenceExplorer, SubsumptionExplorer
@@ -18,7 +19,11 @@ from .problem import CompiledProblem
 Engine = Literal["auto", "native", "reference"]
 """`native` runs machine code and `reference` the model's Python. `auto` uses `native` if it supports the model."""
 
-FALLBACK_WARNING = "fell back to the slower reference engine"
+
+def describe_engine_fallback(error: ModelError) -> str:
+    """Return the warning that the native engine could not run a model."""
+    text = f"fell back to the slower reference engine: {error.what}" + (f", at {error.place}" if error.place else "")
+    return TaggedWarning(text, WarningKind.ENGINE_FALLBACK, error.what, error.place)
 
 
 def make_reference_explorer(problem: Problem, options: Options) -> ReferenceExplorer:
@@ -83,9 +88,7 @@ def _run_with_fallback(
                 raise error.__cause__ from None
             if engine == "native" or error.code not in FALLBACK_CODES:
                 raise
-            where = f", at {error.place}" if error.place else ""
-            warning = f"{FALLBACK_WARNING}: {error.what}{where}"
-            compiled = CompiledProblem(program, problem.fresh_copy(), (warning, *warnings))
+            compiled = CompiledProblem(program, problem.fresh_copy(), (describe_engine_fallback(error), *warnings))
     runner = reference(compiled.problem, options)
     return _collect_run("reference", compiled, options, runner, runner.run())
 

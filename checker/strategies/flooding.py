@@ -16,8 +16,6 @@ from ..core import FinishedRun, Options
 from ..ir import UnderWay, walk
 from .problem import CompiledProblem
 
-FLOOD_WARNING = "retransmissions can fill the network"
-
 SAMPLE_STATES = 2_000
 """The size of the searches that choose the bound."""
 
@@ -80,7 +78,7 @@ def limit_network(compiled: CompiledProblem, drops: bool) -> tuple[CompiledProbl
         limit *= 2
     scope = "copies of a message" if counts_copies else "messages" + " per channel" * isinstance(network, Fifo)
     warning = (
-        f"{FLOOD_WARNING}, so they were checked with at most {limit} {scope} in flight; "
+        f"retransmissions can fill the network, so they were checked with at most {limit} {scope} in flight; "
         f"to choose the bound, give the network {'copies or ' * isinstance(network, Bag)}a capacity"
     )
     bounded = _with_system(compiled, limited(limit))

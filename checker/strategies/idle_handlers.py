@@ -10,6 +10,7 @@ from ...models.semantics import Step, System
 from ...models.semantics.state import Locals
 from ..core import Options, Reduction, Result, StopReason, Verdict
 from ..core.vacuity import describe_idle
+from ..core.warning import WarningKind, drop_warnings
 from .probes import Targets, exhaustive_probes, pursue
 from .problem import CompiledProblem
 
@@ -36,11 +37,10 @@ def count_idle_handlers(result: Result, unbounded: CompiledProblem, options: Opt
     stop = pursue(targets, unbounded._replace(problem=problem), exhaustive_probes(result.engine), options, ())
     taken = {name: targets.taken[name] for name in masks if targets.taken[name]}
     unknown = [] if targets.is_exhausted else targets.steps
-    outdated = set(map(describe_idle, (*taken, *unknown)))
-    warnings = [text for text in result.warnings if text not in outdated]
-    warnings += [f"{name} never had an effect" for name in unknown]
+    warnings = drop_warnings(result.warnings, WarningKind.IDLE_STEP, (*taken, *unknown))
+    warnings += tuple(describe_idle(name, "never had an effect") for name in unknown)
     interrupted = stop.reason is StopReason.INTERRUPTED
-    return replace(result, actions={**result.actions, **taken}, warnings=tuple(warnings), interrupted=interrupted)
+    return replace(result, actions={**result.actions, **taken}, warnings=warnings, interrupted=interrupted)
 
 
 def _may_accept_dead(system: System, reduction: Reduction, mask: int) -> bool:

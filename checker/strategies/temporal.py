@@ -44,7 +44,7 @@ from ..engines.native.lower.errors import NotNative
 from ..engines.native.running import FALLBACK_CODES, SLOTS
 from ..engines.reference.graph import ReferenceGraph
 from ..runtime.resources import available_memory
-from .exhaustive import FALLBACK_WARNING, Engine, aborted_run
+from .exhaustive import Engine, aborted_run, describe_engine_fallback
 from .flooding import can_flood, limit_network
 from .formulas import FormulaJudge, Judgement
 from .problem import CompiledProblem
@@ -70,8 +70,7 @@ def check_temporal(
             except ModelError as error:
                 if engine == "native" or error.code not in FALLBACK_CODES:
                     raise
-                where = f", at {error.place}" if error.place else ""
-                search.warnings.insert(0, f"{FALLBACK_WARNING}: {error.what}{where}")
+                search.warnings.insert(0, describe_engine_fallback(error))
         return search.result("reference", search.explore(ReferenceGraph, None))
     except (LimitExceeded, KeyboardInterrupt) as cause:
         run = aborted_run(engine, compiled, cause)

@@ -112,8 +112,8 @@ def _without(result: Result, missed: Targets, *, is_certain: bool) -> Result:
         warnings = [*map(describe_idle, missed.steps), *map(describe_vacuous, missed.witnesses)]
     else:
         tail = "on the unbounded network, but in no execution that was found on the protocol's own network"
-        warnings = [f"{name} may never be taken: it was {tail}" for name in missed.steps]
-        warnings += [f"{name} may be vacuous: it was exercised {tail}" for name in missed.witnesses]
+        warnings = [describe_idle(name, f"may never be taken: it was {tail}") for name in missed.steps]
+        warnings += [describe_vacuous(name, f"may be vacuous: it was exercised {tail}") for name in missed.witnesses]
     result = replace(result, warnings=(*result.warnings, *warnings))
     if missed.witnesses and Verdict.HOLDS not in properties.values():
         return _undecided(result, ALL_VACUOUS if is_certain else "every property may be vacuous")

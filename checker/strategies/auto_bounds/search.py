@@ -15,10 +15,9 @@ from itertools import chain, cycle, repeat
 from random import Random
 
 from ...core import COMPLETED, Coverage, LimitExceeded, Parameters, Result, Stop, StopReason, Verdict
+from ...core.warning import WarningKind, drop_warnings, select_warnings
 from ...runtime.pool import WorkerPool
 from ..bounds import Bounds
-from ..exhaustive import FALLBACK_WARNING
-from ..flooding import FLOOD_WARNING
 from ..query import SearchQuery
 from ..unbounded_network import describe_fallback, has_messages
 from .coverage import CoverageTracker
@@ -252,7 +251,7 @@ class AutoBoundsSearch:
         result = outcome.result
         if result is not None and result.engine == "reference" and not self._fell_back:
             self._fell_back = True  # a slower job covers less, even if it does not give the verdict
-            self._warnings.update(dict.fromkeys(text for text in result.warnings if text.startswith(FALLBACK_WARNING)))
+            self._warnings.update(dict.fromkeys(select_warnings(result.warnings, WarningKind.ENGINE_FALLBACK)))
         if result is not None and any(each.name != self._query.ignored for each in result.violations):
             self._handle_violation(outcome.job, result)
         elif outcome.job.is_required:
@@ -349,9 +348,11 @@ def _merge_usage(result: Result, earlier: Result | None) -> Result:
     if earlier is None:
         return result
     held = {name: verdict for name, verdict in earlier.properties.items() if verdict is Verdict.HOLDS}
+    taken = [name for name, times in earlier.actions.items() if times]
+    warnings = drop_warnings(result.warnings, WarningKind.IDLE_STEP, taken)
     return replace(
         result,
         properties={**result.properties, **held},
         actions={name: times or earlier.actions.get(name, 0) for name, times in result.actions.items()},
-        warnings=tuple(text for text in result.warnings if text in earlier.warnings or text.startswith(FLOOD_WARNING)),
+        warnings=drop_warnings(warnings, WarningKind.VACUOUS_PROPERTY, held),
     )

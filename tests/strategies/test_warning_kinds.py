@@ -1,0 +1,28 @@
+"""Warnings are recognised by their kind, whatever their text."""
+
+import pickle
+from dataclasses import replace
+
+from quorate.checker import check
+from quorate.checker.core import Verdict
+from quorate.checker.core.vacuity import describe_idle, describe_vacuous
+from quorate.checker.core.warning import WarningKind, select_warnings
+from quorate.checker.runtime.serialisation import serialise
+from quorate.checker.strategies.auto_bounds.search import _merge_usage
+
+from ..pipeline.test_rules import Counter
+
+
+def test_kind_survives_the_return_from_a_worker():
+    warnings = pickle.loads(serialise(("add was never taken", describe_idle("add"))))
+    assert warnings[0] == warnings[1]
+    assert [each.subject for each in select_warnings(warnings, WarningKind.IDLE_STEP)] == ["add"]
+
+
+def test_earlier_search_withdraws_only_the_warnings_that_it_refutes():
+    result = check(Counter(most=1), engine="reference")
+    properties = {"exercised": Verdict.HOLDS, "vacuous": Verdict.INCONCLUSIVE}
+    earlier = replace(result, actions={"taken": 1, "idle": 0}, properties=properties, warnings=("at most 2 copies",))
+    kept = ("at most 4 copies", describe_idle("idle", "may never be taken"), describe_vacuous("vacuous"))
+    later = replace(result, warnings=(describe_idle("taken"), *kept, describe_vacuous("exercised")))
+    assert _merge_usage(later, earlier).warnings == kept
