@@ -7,6 +7,7 @@ import pytest
 from quorate.checker.cli import watchdog
 from quorate.checker.pipeline import budget, explosion, phases, recovery
 from quorate.checker.pipeline.recovery import is_checked_by_default
+from quorate.checker.runtime.deadline import Deadline
 from quorate.checker.strategies import shrinking
 from quorate.checker.strategies.auto_bounds import driver, minimum
 from quorate.checker.strategies.auto_bounds.search import AutoBoundsSearch
@@ -35,17 +36,30 @@ def no_watchdog(monkeypatch):
     monkeypatch.setattr(watchdog, "STARTUP_SECONDS", AMPLE)
 
 
+class BudgetClock:
+    """A clock on which each search with automatic bounds starts with ample time, until a test ends its budget."""
+
+    def __init__(self):
+        self._offset = 0.0
+
+    def __call__(self):
+        return time.monotonic() + self._offset
+
+    def start(self, seconds, since):
+        self._offset = since + seconds - AMPLE - time.monotonic()
+        return Deadline(seconds, since, self)
+
+    def end_budget(self):
+        self._offset += 10 * AMPLE
+
+
 @pytest.fixture
 def until_decided(monkeypatch):
-    """Run automatic bounds until they find a violation or have no bound left to raise, whatever the budget."""
-    start = AutoBoundsSearch.__init__
-
-    def start_with_ample_time(self, *arguments, **keywords):
-        start(self, *arguments, **keywords)
-        self._budget_end = time.monotonic() + AMPLE
-
-    monkeypatch.setattr(AutoBoundsSearch, "__init__", start_with_ample_time)
+    """Run automatic bounds until they find a violation or have no bound left to raise, and return their clock."""
+    clock = BudgetClock()
+    monkeypatch.setattr(driver, "Deadline", clock.start)
     monkeypatch.setattr(recovery, "is_checked_by_default", lambda request: False)
+    return clock
 
 
 @pytest.fixture
@@ -73,7 +87,7 @@ def stop_after(until_decided, monkeypatch):
             else:  # a violation lost its trace: wait for the second attempt
                 is_over = not outcome.job.walks
             if is_over and not self._queued:
-                self._budget_end = -AMPLE
+                until_decided.end_budget()
                 self._required.clear()
 
         monkeypatch.setattr(AutoBoundsSearch, "_handle_result", handle_and_count)

@@ -6,9 +6,10 @@ left. Without a budget from the user, nothing is divided: each part does a fixed
 
 from __future__ import annotations
 
+import time
 from dataclasses import replace
-from typing import NamedTuple
 
+from ..runtime.deadline import Clock, Deadline
 from ..strategies.auto_bounds import driver
 from .request import CheckRequest
 
@@ -28,13 +29,6 @@ REPORT_SECONDS = 20.0
 """Time after its budget in which an automatic search must shrink and report its counterexample."""
 
 
-class TemporalBudget(NamedTuple):
-    """The `seconds` for raising bounds, and the `deadline` of all temporal searches, counted from the check's start."""
-
-    seconds: float
-    deadline: float
-
-
 def explicit_seconds(request: CheckRequest) -> float | None:
     """Return the user's budget, or None for the default."""
     return request.time_limit if request.seconds is None else request.seconds
@@ -51,11 +45,15 @@ def share_seconds(request: CheckRequest, share: float) -> float | None:
     return seconds and share * seconds
 
 
-def guarantee_seconds(request: CheckRequest, now: float) -> float:
+def check_deadline(request: CheckRequest, clock: Clock = time.monotonic) -> Deadline:
+    """Return the user's or the default budget, counted from the start of the check."""
+    return Deadline.after(explicit_seconds(request) or driver.DEFAULT_BUDGET_SECONDS, request.since, clock)
+
+
+def guarantee_seconds(request: CheckRequest, clock: Clock = time.monotonic) -> float:
     """Return the time left to look for a broken guarantee after a broken design rule."""
-    seconds = explicit_seconds(request)
-    left = (request.since or now) + (seconds or driver.DEFAULT_BUDGET_SECONDS) - now
-    return left if seconds else max(left, MIN_GUARANTEE_SECONDS)
+    left = check_deadline(request, clock).remaining
+    return left if explicit_seconds(request) else max(left, MIN_GUARANTEE_SECONDS)
 
 
 def enumeration_seconds(seconds: float | None) -> float:
@@ -69,19 +67,20 @@ def without_temporal_share(request: CheckRequest) -> CheckRequest:
     return replace(request, seconds=seconds, time_limit=limit)
 
 
-def temporal_budget(request: CheckRequest, share: float, now: float) -> TemporalBudget:
-    """Return the time for temporal properties. They keep their `share` even if the other searches overran."""
-    seconds = explicit_seconds(request)
-    own = share * (seconds or driver.DEFAULT_BUDGET_SECONDS)
-    earliest = round(now - (request.since or 0) + own, 1)
-    return TemporalBudget(seconds or own, max(seconds or _default_limit(), earliest))
+def temporal_budget(request: CheckRequest, share: float, clock: Clock = time.monotonic) -> Deadline:
+    """Return the time from now in which the temporal check keeps raising bounds, unless it reaches its limit first."""
+    return Deadline.after(explicit_seconds(request) or share * driver.DEFAULT_BUDGET_SECONDS, clock=clock)
+
+
+def temporal_limit(request: CheckRequest, share: float, clock: Clock = time.monotonic) -> Deadline:
+    """Return the limit of all temporal searches. They keep their `share` even if the other searches overran."""
+    whole = check_deadline(request, clock)
+    limit = whole if explicit_seconds(request) else whole.extended(driver.OVERTIME_SECONDS)
+    return limit.with_at_least(whole.share(share).seconds)
 
 
 def watchdog_seconds(request: CheckRequest) -> float:
     """Return the time after which the whole check is aborted."""
     searches = 2 if request.deadlock and not request.time_limit else 1
-    return searches * (explicit_seconds(request) or _default_limit() + RECOVERY_SECONDS) + REPORT_SECONDS
-
-
-def _default_limit() -> float:
-    return driver.DEFAULT_BUDGET_SECONDS + driver.OVERTIME_SECONDS
+    default = driver.DEFAULT_BUDGET_SECONDS + driver.OVERTIME_SECONDS + RECOVERY_SECONDS
+    return searches * (explicit_seconds(request) or default) + REPORT_SECONDS

@@ -27,6 +27,7 @@ from ..core import (
 from ..engines.reference.coverage import CoverageTarget
 from ..engines.reference.sampling import Survey, survey
 from ..ir.roles import ParameterRole
+from ..runtime.deadline import Deadline
 from ..runtime.resources import available_memory
 from ..strategies.auto_bounds.search import AutoBoundsSearch
 from ..strategies.bounds import Bounds
@@ -243,7 +244,7 @@ class ViolationSearch:
                 replace(self._query, symmetry=symmetry, any_messages=any_messages, options=worker),
                 time.monotonic(),
             )
-            search = AutoBoundsSearch(query, self._bounds, self.seed, now, deadline - now)
+            search = AutoBoundsSearch(query, self._bounds, self.seed, Deadline(0.0, now), deadline - now)
             search.run(self.heartbeat)
             return search.found
 

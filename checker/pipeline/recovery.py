@@ -10,6 +10,7 @@ from ...models.language.recovery import RecoveryGoal, recovery_goals
 from ..core import Parameters
 from ..ir import Program
 from ..ir.roles import ParameterRole
+from ..runtime.deadline import Deadline
 from ..strategies.auto_bounds.minimum import is_small
 from ..strategies.bounds import Bounds
 from ..strategies.recovery.search import RecoveryBudget
@@ -66,7 +67,7 @@ def plan_budget(protocol: Protocol, program: Program, request: CheckRequest, sha
         return RecoveryBudget(None, None, request.seed)
     seconds = share_seconds(request, share)
     wider = {tuple(each.items()): type(protocol)(**each) for each in _widen(protocol, program, is_long=bool(seconds))}
-    return RecoveryBudget(list(wider.values()), seconds, request.seed)
+    return RecoveryBudget(list(wider.values()), None if seconds is None else Deadline.after(seconds), request.seed)
 
 
 def _widen(protocol: Protocol, program: Program, *, is_long: bool) -> Iterator[Parameters]:

@@ -42,7 +42,6 @@ def request_guarantees(request: CheckRequest, result: Result) -> CheckRequest | 
     is_only_rules = broken and broken <= set(result.design_rules) and broken != {request.expected}
     if not (is_only_rules and guarantees and result.coverage) or result.interrupted or request.walks or request.never:
         return None
-    now = time.monotonic()
-    seconds = guarantee_seconds(request, now)
+    seconds = guarantee_seconds(request)
     rest = replace(request, properties=guarantees, waive=(), expected="", deadlock=False)
-    return replace(rest, seconds=round(seconds, 1), time_limit=None, since=now) if seconds >= 1 else None
+    return replace(rest, seconds=round(seconds, 1), time_limit=None, since=time.monotonic()) if seconds >= 1 else None

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Sequence
 from dataclasses import replace
 
@@ -15,7 +14,7 @@ from ..core.warning import WarningKind, drop_warnings
 from ..frontend import compile_model
 from ..strategies.bounds import Bounds
 from ..strategies.problem import build_problem
-from .budget import temporal_budget
+from .budget import temporal_budget, temporal_limit
 from .caveats import list_caveats
 from .commands import follow_up_arguments
 from .plan import Plan
@@ -79,8 +78,8 @@ def _check(planned: Plan, program: ir.Program, names: Sequence[str], share: floa
     if planned.main.bounds is BoundsMode.FIXED:
         result = check(planned.protocol.parameters, names, limits)
     else:
-        seconds, deadline = temporal_budget(request, share, time.monotonic())
+        budget, limit = temporal_budget(request, share), temporal_limit(request, share)
         bounds = Bounds.of(program, planned.protocol, grows=begin is None)
-        limits = replace(limits, seconds=deadline)
-        result = check_with_increasing_bounds(check, bounds, names, limits, seconds, keep_going)
+        limits = replace(limits, seconds=round(limit.seconds, 1))
+        result = check_with_increasing_bounds(check, bounds, names, limits, budget, keep_going)
     return replace(result, follow_up=follow_up_arguments(planned, result))

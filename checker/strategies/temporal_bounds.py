@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 
 from ...models.language import ModelError
 from ..core import Coverage, Limits, ModelFailed, Parameters, Result, Verdict
 from ..ir.roles import ParameterRole
+from ..runtime.deadline import Deadline
 from .bounds import Bounds
 
 FIRST_ROUND_STATES = 500_000
@@ -22,13 +22,14 @@ TemporalCheck = Callable[[Parameters, Sequence[str], Limits], Result]
 
 
 def check_with_increasing_bounds(
-    check: TemporalCheck, bounds: Bounds, names: Sequence[str], limits: Limits, seconds: float, keep_going: bool
+    check: TemporalCheck, bounds: Bounds, names: Sequence[str], limits: Limits, budget: Deadline, keep_going: bool
 ) -> Result:
-    """Check the given bounds and raise each one once, within `limits`. Then keep raising them until `seconds` pass.
+    """Check the given bounds and raise each one once, within `limits`. Then keep raising them within `budget`.
 
     Return the first violation, or else the result at the highest bounds that decided the properties.
     """
-    started = time.monotonic()
+    deadline = Deadline.after(limits.seconds or 0, limits.since, budget.clock)
+    raising = replace(budget, seconds=min(budget.seconds, deadline.remaining))
     best = last = check(bounds.given, names, limits)
     raisable, round_limits = list(bounds.order), replace(limits, states=FIRST_ROUND_STATES)
     tried: set[str] = set()
@@ -39,7 +40,7 @@ def check_with_increasing_bounds(
     while last.exhaustive and (names_to_raise := [name for name in raisable if can_be_raised(name)]):
         for name in names_to_raise:
             remaining = [each for each in names if best.properties[each] is not Verdict.VIOLATED]
-            if not remaining or (best.violations and not keep_going) or _is_over(round_limits):
+            if not remaining or (best.violations and not keep_going) or deadline.is_over:
                 raisable.clear()
                 break
             tried.add(name)
@@ -54,7 +55,7 @@ def check_with_increasing_bounds(
                 last = result
             else:
                 raisable.remove(name)
-        round_limits = replace(limits, seconds=min(seconds, _remaining(limits, started)), since=started)
+        deadline, round_limits = raising, replace(limits, seconds=raising.seconds, since=raising.since)
     seen = best.parameters if best.exhaustive else None
     higher = {name: bounds.increase(last.parameters, name)[name] for name in bounds.order if can_be_raised(name)}
     untried = tuple(name for name in higher if name not in tried)
@@ -62,16 +63,7 @@ def check_with_increasing_bounds(
     coverage = replace(coverage, unraised=bounds.left_unraised(last.cut, higher))
     faults = [name for name in higher if bounds.roles[name] is ParameterRole.FAULTS and not best.parameters[name]]
     warnings = [f"temporal properties were checked only with {name}=0; add -p {name}=1" for name in faults if best]
-    elapsed = time.monotonic() - started
-    return replace(best, coverage=coverage, warnings=(*best.warnings, *warnings), elapsed_seconds=elapsed)
-
-
-def _remaining(limits: Limits, now: float) -> float:
-    return (limits.since or now) + (limits.seconds or 0) - now
-
-
-def _is_over(limits: Limits) -> bool:
-    return _remaining(limits, time.monotonic()) <= 0
+    return replace(best, coverage=coverage, warnings=(*best.warnings, *warnings), elapsed_seconds=budget.elapsed)
 
 
 def _replaces(result: Result, best: Result) -> bool:

@@ -8,6 +8,7 @@ from quorate.checker.pipeline import budget
 from quorate.checker.pipeline.phases import plan
 from quorate.checker.pipeline.plan import hard_limits
 from quorate.checker.pipeline.request import CheckRequest
+from quorate.checker.runtime.deadline import Deadline
 from quorate.checker.strategies.auto_bounds import driver
 
 from .staged import Staged
@@ -17,13 +18,22 @@ def seconds_by_phase(request):
     return {each.kind.name: budget.share_seconds(each.request, each.share) for each in plan(Staged(), request)}
 
 
+def test_deadline_follows_its_clock():
+    now = [100.0]
+    deadline = Deadline.after(60.0, clock=lambda: now[0])
+    now[0] = 130.0
+    assert (deadline.remaining, deadline.share(0.75).remaining, deadline.extended(5).remaining) == (30, 15, 35)
+    assert (deadline.with_at_least(10).remaining, deadline.with_at_least(40).remaining) == (30, 40)
+    assert (deadline.is_over, deadline.share(0.5).is_over) == (False, True)
+
+
 @pytest.mark.parametrize("option", ["seconds", "time_limit"])
 def test_shares_add_up_to_the_budget(option):
     request = CheckRequest(**{option: 60.0}, since=100.0)
     seconds = seconds_by_phase(request)
     assert [seconds[kind] for kind in ("SAFETY", "RECOVERY", "TEMPORAL")] == pytest.approx([30.0, 10.0 / 2, 20.0])
     assert plan(Staged(), request)[0].search.seconds == pytest.approx(30.0)
-    assert budget.temporal_budget(request, budget.TEMPORAL_SHARE, now=140.0).deadline == 60.0
+    assert budget.temporal_limit(request, budget.TEMPORAL_SHARE, lambda: 140.0).seconds == 60.0
 
 
 def test_default_budget_is_not_divided():
@@ -32,14 +42,14 @@ def test_default_budget_is_not_divided():
 
 def test_temporal_properties_keep_their_share_after_an_overrun():
     request = CheckRequest(seconds=60.0, since=100.0)
-    assert budget.temporal_budget(request, budget.TEMPORAL_SHARE, now=170.0).deadline == 90.0
+    assert budget.temporal_limit(request, budget.TEMPORAL_SHARE, lambda: 170.0).seconds == 90.0
 
 
 def test_only_a_default_check_is_extended_for_guarantees():
     request = CheckRequest(since=100.0)
-    assert budget.guarantee_seconds(request, now=101.0) == driver.DEFAULT_BUDGET_SECONDS - 1
-    assert budget.guarantee_seconds(request, now=159.0) == budget.MIN_GUARANTEE_SECONDS
-    assert budget.guarantee_seconds(replace(request, seconds=60.0), now=159.0) == 1.0
+    assert budget.guarantee_seconds(request, lambda: 101.0) == driver.DEFAULT_BUDGET_SECONDS - 1
+    assert budget.guarantee_seconds(request, lambda: 159.0) == budget.MIN_GUARANTEE_SECONDS
+    assert budget.guarantee_seconds(replace(request, seconds=60.0), lambda: 159.0) == 1.0
 
 
 @pytest.mark.parametrize(

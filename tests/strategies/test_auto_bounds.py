@@ -128,7 +128,7 @@ def test_killed_simulations_do_not_stop_the_exhaustive_search(monkeypatch: pytes
 @pytest.mark.parametrize(
     ("deaths", "verdict", "reason"), [(1, "violated", "violation"), (2, "inconclusive", "worker_lost")]
 )
-def test_killed_job_is_retried_once_and_never_passes(monkeypatch, tmp_path, number, deaths, verdict, reason):
+def test_killed_job_is_retried_once_and_never_passes(until_decided, monkeypatch, number, deaths, verdict, reason):
     original = search.run_job
 
     def killed(query, job, deadline):
@@ -145,7 +145,7 @@ def test_killed_job_is_retried_once_and_never_passes(monkeypatch, tmp_path, numb
     def end_budget_after_second_loss(self, job):
         retry(self, job)
         if job.is_retry:
-            self._budget_end = 0.0
+            until_decided.end_budget()
 
     monkeypatch.setattr(search.AutoBoundsSearch, "_retry", end_budget_after_second_loss)
     result = check_for(Forgetful(), AMPLE_SECONDS, threads=2)

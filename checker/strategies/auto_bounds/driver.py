@@ -6,6 +6,7 @@ import time
 from dataclasses import replace
 
 from ...core import FinishedRun, NotSymmetric, Options, Result, Statistics, Stop, StopReason, Verdict, run_until_stopped
+from ...runtime.deadline import Deadline
 from ...runtime.resources import available_memory
 from ..bounds import Bounds
 from ..problem import CompiledProblem
@@ -30,7 +31,8 @@ def search_with_automatic_bounds(
     budget, overtime = (DEFAULT_BUDGET_SECONDS, OVERTIME_SECONDS) if seconds is None else (seconds, 0.0)
     query = replace(query, options=_worker_options(query.options))
     bounds = Bounds.of(compiled.program, query.protocol, grows=query.begin is None)
-    search = AutoBoundsSearch(query, bounds, seed, since + budget, overtime)
+    deadline = Deadline(budget, since)
+    search = AutoBoundsSearch(query, bounds, seed, deadline, overtime)
     warnings: tuple[str, ...] = ()
 
     def run() -> None:
@@ -41,7 +43,7 @@ def search_with_automatic_bounds(
     except NotSymmetric as difference:
         # the user did not ask for symmetry, so an asymmetric model is no error
         warnings = (f"states were not merged under symmetry: {difference}",)
-        search = AutoBoundsSearch(replace(query, symmetry=False), bounds, seed, since + budget, overtime)
+        search = AutoBoundsSearch(replace(query, symmetry=False), bounds, seed, deadline, overtime)
         stop = run_until_stopped(run)
     stop = stop or search.lost or search.shortfall
     stop = stop or Stop(f"the time budget of {budget + overtime:g} s ran out", StopReason.TIME)

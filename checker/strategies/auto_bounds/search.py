@@ -16,6 +16,7 @@ from random import Random
 
 from ...core import COMPLETED, Coverage, LimitExceeded, Parameters, Result, Stop, StopReason, Verdict
 from ...core.warning import WarningKind, drop_warnings, select_warnings
+from ...runtime.deadline import Deadline
 from ...runtime.pool import WorkerPool
 from ..bounds import Bounds
 from ..query import SearchQuery
@@ -56,14 +57,14 @@ class AutoBoundsSearch:
 
     `best` is the result for the highest bounds explored exhaustively, or else the partial result for the initial
     bounds. `found` is a result with a violation. `bounded` is the reason for falling back to bounded messages, if any.
-    The search stops at the `time.monotonic` `deadline`, or up to `overtime` seconds later if the initial bounds or
+    The search stops when its `budget` is over, or up to `overtime` seconds later if the initial bounds or
     the rest of the minimum are unfinished.
     """
 
-    def __init__(self, query: SearchQuery, bounds: Bounds, seed: int, deadline: float, overtime: float) -> None:
+    def __init__(self, query: SearchQuery, bounds: Bounds, seed: int, budget: Deadline, overtime: float) -> None:
         self._query = query
         self._bounds = bounds
-        self._budget_end = deadline
+        self._budget = budget
         self._overtime = overtime
         self._workers = query.options.workers
         self._tracker = CoverageTracker(bounds)
@@ -144,8 +145,8 @@ class AutoBoundsSearch:
                 continue
             deadline = self._final_deadline if job.count or job.is_required else self._deadline
             self._started[job.walks, job.purpose, job.seed] = time.monotonic()
-            pool.submit(slot, partial(run_job, self._query, job, deadline), lost=JobResult(job, lost=True))
-        finished = pool.collect(self._final_deadline + GRACE_SECONDS, heartbeat)
+            pool.submit(slot, partial(run_job, self._query, job, deadline.end), lost=JobResult(job, lost=True))
+        finished = pool.collect(self._final_deadline.end + GRACE_SECONDS, heartbeat)
         for outcome in finished:
             # this search has sent no signal yet, so an interrupted job was terminated from outside
             is_terminated = outcome.result is not None and outcome.result.interrupted and not outcome.result.violations
@@ -162,7 +163,8 @@ class AutoBoundsSearch:
             self._handle_result(JobResult(job))
         else:
             self._queued.append(replace(job, is_retry=True))
-            self._budget_end += time.monotonic() - self._started[job.walks, job.purpose, job.seed] + MIN_JOB_SECONDS
+            lost = time.monotonic() - self._started[job.walks, job.purpose, job.seed]
+            self._budget = self._budget.extended(lost + MIN_JOB_SECONDS)
 
     @property
     def lost(self) -> Stop:
@@ -181,22 +183,19 @@ class AutoBoundsSearch:
         return self._schedule.is_complete and not self._required
 
     @property
-    def _final_deadline(self) -> float:
+    def _final_deadline(self) -> Deadline:
         """The deadline of the jobs that a pass requires."""
-        return self._budget_end + self._overtime if self._required or self._untraced is not None else self._deadline
+        is_needed = self._required or self._untraced is not None
+        return self._budget.extended(self._overtime) if is_needed else self._deadline
 
     @property
-    def _deadline(self) -> float:
-        return self._budget_end + (self._overtime if self._schedule.initial_pending else 0.0)
-
-    @property
-    def _remaining(self) -> float:
-        return self._deadline - time.monotonic()
+    def _deadline(self) -> Deadline:
+        return self._budget.extended(self._overtime if self._schedule.initial_pending else 0.0)
 
     def _next_job(self, slot: int) -> Job | None:
-        if self._final_deadline - time.monotonic() <= MIN_JOB_SECONDS:
+        if self._final_deadline.remaining <= MIN_JOB_SECONDS:
             return None
-        has_time = self._remaining > MIN_JOB_SECONDS + self._setup_seconds
+        has_time = self._deadline.remaining > MIN_JOB_SECONDS + self._setup_seconds
         for job in self._queued:
             # exhaustive jobs must not overlap
             if (job.walks or slot == 0) and (has_time or job.count or job.is_required):
@@ -209,7 +208,7 @@ class AutoBoundsSearch:
                 if not job.walks:  # it can move the schedule, so they must not overlap
                     self._current_bounds = job.parameters
                     return self._start_required(job)
-        iteration = self._schedule.next(self._remaining) if is_exhaustive_turn else None
+        iteration = self._schedule.next(self._deadline.remaining) if is_exhaustive_turn else None
         if iteration is None:
             return self._next_unscheduled(is_open=is_open)
         self._current_bounds, seconds = iteration
@@ -239,7 +238,7 @@ class AutoBoundsSearch:
         """Yield results from the cluster, which uses different seeds from the local simulations."""
         others = self._simulation_jobs(self._bounds.widenings(Random(Random(self._seed).getrandbits(64))))
         jobs = (replace(job, seed=UNLIMITED_WALKS + job.seed, on_cluster=True) for job in others)
-        return run_swarm(cluster, self._query, jobs, self._budget_end)
+        return run_swarm(cluster, self._query, jobs, self._budget.end)
 
     def _handle_result(self, outcome: JobResult) -> None:
         if outcome.error:
@@ -304,7 +303,7 @@ class AutoBoundsSearch:
         if (
             not outcome.job.any_messages
             or outcome.job.parameters != self._bounds.given
-            or self._remaining < MIN_JOB_SECONDS
+            or self._deadline.remaining < MIN_JOB_SECONDS
         ):
             return False
         if outcome.job.count:  # a lack of time or memory must not weaken the default check
@@ -340,7 +339,7 @@ class AutoBoundsSearch:
             # the violation counts even if the second attempt misses it
             self._queued.append(replace(job, seconds=TRACE_RECOVERY_SECONDS, max_generated=0))
             self._untraced = result
-            self._budget_end = max(self._budget_end, time.monotonic() + TRACE_RECOVERY_SECONDS + self._setup_seconds)
+            self._budget = self._budget.with_at_least(TRACE_RECOVERY_SECONDS + self._setup_seconds)
 
 
 def _merge_usage(result: Result, earlier: Result | None) -> Result:

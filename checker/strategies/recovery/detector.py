@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import time
 from dataclasses import dataclass
 
 from ....models.semantics import PropertyFailed, State
 from ....models.semantics.recovery import RecoveryChecker, Undecided
 from ...core import LimitExceeded, Stop, StopReason
+from ...runtime.deadline import Deadline
 
 SHORT_RUN = 20
 """The divisor of the minimum work for a time budget that is too short for it."""
@@ -18,16 +18,16 @@ MAX_UNDECIDED = 3
 
 @dataclass(frozen=True)
 class Effort:
-    """The `minimum` number of steps of a phase or, if the user gave a budget, the `time.monotonic` at which it ends."""
+    """The `minimum` number of steps of a phase or, if the user gave a budget, its deadline."""
 
     minimum: int
-    until: float | None
+    deadline: Deadline | None
 
     def is_spent(self, work: int) -> bool:
         """Return whether the phase may end after this many steps."""
-        if self.until is None:
+        if self.deadline is None:
             return work >= self.minimum
-        return work >= self.minimum // SHORT_RUN and time.monotonic() >= self.until
+        return work >= self.minimum // SHORT_RUN and self.deadline.is_over
 
 
 class StuckDetector:

@@ -28,6 +28,7 @@ from ...core import (
     verify_and_explain,
 )
 from ...core.recovery import RecoveryResult
+from ...runtime.deadline import Deadline
 from ...runtime.pool import WorkerPool
 from .detector import Effort, StuckDetector
 from .sampling import Sample, Sampler
@@ -50,12 +51,12 @@ Explore = Callable[[Options], Result]
 class RecoveryBudget:
     """The effort for one goal. Without `wider`, every reachable state is checked, however long that takes.
 
-    The enumeration and the sampling each do a fixed amount of work, or continue for `seconds` if that is set. With
-    one thread, they run in turn and get half of it each.
+    The enumeration and the sampling each do a fixed amount of work, or continue to the `deadline` if there is one.
+    With one thread, they run in turn and get half of the time each.
     """
 
     wider: Sequence[Protocol] | None
-    seconds: float | None
+    deadline: Deadline | None
     seed: int
 
 
@@ -75,8 +76,8 @@ class StuckSearch:
         self._is_spent = False
 
     def _plan_effort(self, minimum: int, share: float) -> Effort:
-        seconds = self._budget.seconds
-        return Effort(minimum, None if seconds is None else self._started + share * seconds)
+        deadline = self._budget.deadline
+        return Effort(minimum, deadline and deadline.share(share))
 
     def run(self, explore: Explore) -> Result:
         """Return the result of the enumeration, with the verdict on the goal. Raises: `ModelError`."""
