@@ -122,10 +122,10 @@ def narrow(protocol: Protocol, phase: Phase, earlier: Sequence[PhaseResult], so_
             searches = plan_remainder(protocol, request, previous.result.properties, phase.share)
         case PhaseKind.GUARANTEES:
             rest = request_guarantees(request, so_far)
-            searches = rest and plan_searches(protocol, rest)
+            searches = None if rest is None else plan_searches(protocol, rest)
         case _:
             return phase
-    return searches and replace(phase, searches=searches)
+    return None if searches is None else replace(phase, searches=searches)
 
 
 def is_due(phase: Phase, so_far: Result) -> bool:
