@@ -8,7 +8,7 @@ from enum import Enum
 
 from ...models.language import ModelError, Protocol
 from ...models.language.parameters import Derived
-from ...traces.show import format_parameter_value as format_parameter_value
+from ...traces.show import format_parameter_value
 from .suggestions import did_you_mean
 
 

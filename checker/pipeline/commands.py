@@ -7,8 +7,9 @@ from dataclasses import replace
 
 from ...models.language.never import NEVER_PREFIX
 from ...models.language.parameters import without_derived
+from ...traces.show import format_parameter_value
 from ..core import ANY, Result
-from ..loading.parameters import defaults, format_parameter_value
+from ..loading.parameters import defaults
 from .plan import Plan, message_parameters
 from .request import CheckRequest
 

@@ -14,6 +14,7 @@ from random import Random
 from ...models.language.errors import place_of
 from ...models.language.fields import StorageClass
 from ...models.semantics import Outcome, State, System
+from ...models.semantics.walks import swarm_weights
 from ..core.diagnosis import Diagnosis, ValueCount
 from ..ir import Program
 
@@ -41,8 +42,7 @@ def count_values(program: Program, system: System, transitions: int) -> Iterator
 def _walk_forever(system: System, random: Random) -> Iterator[State | None]:
     """Yield every successor along random walks, or None for work that gave no state."""
     while True:
-        # With equal weights, the action with the most arguments would use up the bounds in every walk.
-        weights: dict[str, int] = defaultdict(lambda: 2 ** random.randrange(6))
+        weights = swarm_weights(random, 6)
         state: State | None = None
         for _ in range(WALK_STEPS):
             successors: dict[str, list[State]] = defaultdict(list)

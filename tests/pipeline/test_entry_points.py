@@ -104,7 +104,7 @@ def python(model, change, parameters):
 @pytest.mark.parametrize("bug", BUGS)
 def test_every_entry_point_finds_the_bug_and_its_command_reproduces_it(bug, entry_point):
     output = entry_point(*BUGS[bug])
-    assert "violated" in output
+    assert "violated" in output.lower()
     commands = set(re.findall(r"^\w+:? +quorate (check .*)", output, re.MULTILINE))
     assert commands or entry_point in (assertion, python) or (BUGS[bug][2] and entry_point in (cli, deadlock))
     for command in commands:

@@ -84,7 +84,7 @@ def test_printed_command_builds_the_request_of_its_entry(parse, tmp_path, keys):
 def test_every_search_option_has_a_configuration_key():
     options = {option.opts[-1].removeprefix("--") for option in check.command.params}
     output = {"curves", "format", "output", "trace", "keep", "quiet", "progress", "report", "color", "traceback"}
-    assert options - output - {"allow-inconclusive", "strict"} - KEYS.keys() == {"parameter", "property"}
+    assert options - output - {"allow-inconclusive", "strict", "verbose"} - KEYS.keys() == {"parameter", "property"}
 
 
 @pytest.mark.parametrize(
