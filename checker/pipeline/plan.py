@@ -214,7 +214,11 @@ def _adds_retransmissions(protocol: Protocol, request: CheckRequest) -> bool:
 
 def _has_uncompiled_steps(protocol: Protocol) -> bool:
     model = type(protocol)
-    may_have = not is_bundled_protocol(model) and declared_retransmissions(model)
+    try:
+        may_have = not is_bundled_protocol(model) and declared_retransmissions(model)
+    except ModelError:
+        compile_model(protocol)  # the front end reports a wrong annotation at its line
+        raise
     return bool(may_have and compile_model(protocol).uncompiled)
 
 
