@@ -150,8 +150,8 @@ def measure_minimum(case: BoundsCase) -> Row:
     protocol = load(case.arguments[0], case.arguments[2:]).model()
     row: Row = {"verdict": "holds", "property": None, "length": None}
     for number, outcome in enumerate(run_minimum(protocol), 1):
-        if outcome.result is not None and (found := outcome.result.violation):
-            row = {"verdict": "violated", "property": found.name, "length": found.length, "job": number}
+        if outcome.result is not None and (violation := outcome.result.violation):
+            row = {"verdict": "violated", "property": violation.name, "length": violation.length, "job": number}
             row["parameters"] = dict(outcome.job.parameters)
             break
     return {"seconds": round(time.monotonic() - started, 2), "cpu": round(sum(os.times()[:4]) - cpu, 2)} | row
@@ -175,10 +175,10 @@ def parse_result(process: MeasuredProcess) -> Row:
     if not process.output:
         verdict = "inconclusive" if process.status == 3 else "failed"
         return {"verdict": verdict, "property": None, "length": None, "why": last_line(process.errors)}
-    found = json.loads(process.output)
-    violation = found["violation"] or {"property": None, "length": None}
+    result = json.loads(process.output)
+    violation = result["violation"] or {"property": None, "length": None}
     details = {name: violation[name] for name in ("property", "length")}
-    return {"verdict": found["verdict"], **details, "parameters": found["parameters"]}
+    return {"verdict": result["verdict"], **details, "parameters": result["parameters"]}
 
 
 def is_false_alarm(row: Row) -> bool:
@@ -232,11 +232,11 @@ def summary(table: list[Row]) -> Iterator[str]:
 
 def summary_cells(kind: str, rows: list[Row]) -> Iterator[object]:
     """Yield the summary cells for one kind of bug. Lengths and times are medians over the bugs found."""
-    found = [row for row in rows if row["verdict"] == "violated"]
-    yield from (kind, sum(row["bugs"] for row in rows), sum(row["bugs"] for row in found))
-    yield from (sum(row["bugs"] for row in found if row["seconds"] <= seconds) for seconds in THRESHOLD_SECONDS)
+    violated = [row for row in rows if row["verdict"] == "violated"]
+    yield from (kind, sum(row["bugs"] for row in rows), sum(row["bugs"] for row in violated))
+    yield from (sum(row["bugs"] for row in violated if row["seconds"] <= seconds) for seconds in THRESHOLD_SECONDS)
     for column in ("length", "shortest", "seconds", "cpu"):
-        yield round(statistics.median(row[column] for row in found), 2) if found else None
+        yield round(statistics.median(row[column] for row in violated), 2) if violated else None
 
 
 def load_rows(out: Path, budget: Budget) -> list[Row]:

@@ -42,13 +42,13 @@ def measure(name: str, seed: int, seconds: float) -> str:
     """Return the table row of a case."""
     protocol, invariant, unbounded = CASES[name]
     started = cpu_seconds()
-    found = infer_lemmas(protocol, [invariant], [], unbounded=unbounded, seconds=seconds, seed=seed)
+    lemmas = infer_lemmas(protocol, [invariant], [], unbounded=unbounded, seconds=seconds, seed=seed)
     inferred = cpu_seconds()
     start = f"| `{name}` | `{invariant}` | {seed} | {inferred - started:.1f} |"
-    if found is None:
+    if lemmas is None:
         return f"{start} none | | |"
-    proof = prove(found.protocol, [invariant], found.lemmas, unbounded=unbounded, seed=seed, jobs=1, infer=False)
-    return f"{start} {len(found.lemmas)} | {cpu_seconds() - inferred:.1f} | {'proved' if proof else 'not proved'} |"
+    proof = prove(lemmas.protocol, [invariant], lemmas.lemmas, unbounded=unbounded, seed=seed, jobs=1, infer=False)
+    return f"{start} {len(lemmas.lemmas)} | {cpu_seconds() - inferred:.1f} | {'proved' if proof else 'not proved'} |"
 
 
 def main() -> None:

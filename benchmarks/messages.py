@@ -79,8 +79,8 @@ def _describe(case: NetworkCase) -> Iterator[str]:
 def _measure_in_subprocess(case: NetworkCase, messages: int | None, seconds: float) -> Row:
     args = json.dumps([case, messages, seconds])
     done = subprocess.run([sys.executable, "-m", __spec__.name, "--row", args], stdout=subprocess.PIPE, check=True)
-    found: Row = json.loads(done.stdout)
-    return found
+    row: Row = json.loads(done.stdout)
+    return row
 
 
 def _table(rows: list[Row]) -> str:

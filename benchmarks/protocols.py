@@ -56,8 +56,8 @@ def _measure_in_subprocess(kind: str, name: str, size: str, symmetry: bool, *opt
     done = subprocess.run(
         [sys.executable, "-m", __spec__.name, "--row", *arguments], stdout=subprocess.PIPE, check=True
     )
-    found: Row = json.loads(done.stdout)
-    return found
+    row: Row = json.loads(done.stdout)
+    return row
 
 
 def measure(kind: str, name: str, size: str, symmetry: bool, seconds: float, threads: int) -> Row:

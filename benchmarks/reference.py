@@ -57,13 +57,13 @@ def measure(name: str) -> dict[str, Any]:
 
 def measure_all(names: list[str], runs: int) -> dict[str, list[dict[str, Any]]]:
     """Run the cases in round-robin order, each in a fresh process."""
-    found: dict[str, list[dict[str, Any]]] = {name: [] for name in names}
+    samples: dict[str, list[dict[str, Any]]] = {name: [] for name in names}
     context = multiprocessing.get_context("spawn")
     for _ in range(runs):
         for name in names:
             with context.Pool(1) as pool:
-                found[name].append(pool.apply(measure, (name,)))
-    return found
+                samples[name].append(pool.apply(measure, (name,)))
+    return samples
 
 
 def format_row(name: str, runs: list[dict[str, Any]]) -> str:
@@ -85,15 +85,15 @@ def main() -> None:
     parser.add_argument("--json", metavar="FILE")
     parser.add_argument("--only", choices=list(CASES), action="append")
     options = parser.parse_args()
-    found = measure_all(options.only or list(CASES), options.runs)
+    measurements = measure_all(options.only or list(CASES), options.runs)
     print(f"CPython {platform.python_version()}, {platform.machine()}; median [range] of {options.runs} runs\n")
     print("| model | distinct | generated | depth | verdict | distinct states/s | successors/s |")
     print("|---|---|---|---|---|---|---|")
-    for name, runs in found.items():
+    for name, runs in measurements.items():
         print(format_row(name, runs))
     if options.json:
         with open(options.json, "w", encoding="utf-8") as file:
-            json.dump(found, file, indent=2)
+            json.dump(measurements, file, indent=2)
 
 
 if __name__ == "__main__":

@@ -74,18 +74,20 @@ def _configurations(folder: Path, cluster: str) -> Iterator[tuple[str, dict[str,
 
 def measure(cluster: str) -> dict[str, Runs]:
     """Measure every case in every configuration."""
-    found: dict[str, Runs] = {}
+    measurements: dict[str, Runs] = {}
     with tempfile.TemporaryDirectory() as folder:
         for case, (protocol, symmetry) in CASES.items():
             for scale in (None, Scale()):  # fill the cache with optimised code
                 list(run_forked(partial(_warm, protocol, symmetry, scale)))
             configurations = _configurations(Path(folder, case), cluster)
-            found[case] = {
+            measurements[case] = {
                 label: measure_run(protocol, symmetry=symmetry, **options) for label, options in configurations
             }
         thin = {"in memory": None, "checkpoint": Scale(Path(folder, "thin"))}
         thin |= {f"Ray, {n}": Scale(cluster=cluster, shards=n) for n in (*SHARDS, 8)}
-        return found | {"thin": {label: measure_run(Thin(), scale=scale, threads=1) for label, scale in thin.items()}}
+        return measurements | {
+            "thin": {label: measure_run(Thin(), scale=scale, threads=1) for label, scale in thin.items()}
+        }
 
 
 def _warm(protocol: Protocol, symmetry: bool, scale: Scale | None) -> list[Result]:
@@ -133,10 +135,10 @@ def main() -> None:
     if args.invariance:
         check_invariance(args.cluster)
         return
-    found = json.loads(args.read.read_text()) if args.read else measure(args.cluster or "local")
+    measurements = json.loads(args.read.read_text()) if args.read else measure(args.cluster or "local")
     if args.out:
-        args.out.write_text(json.dumps(found, indent=1))
-    print(*tables(found), sep="\n")
+        args.out.write_text(json.dumps(measurements, indent=1))
+    print(*tables(measurements), sep="\n")
 
 
 if __name__ == "__main__":

@@ -33,8 +33,8 @@ def run_quorate(clients: int, folder: Path) -> Row:
     process = run([sys.executable, "-m", "quorate.checker", "check", str(MODEL), *options], folder)
     if not process.output:
         raise SystemExit(f"quorate failed: {last_line(process.errors)}")
-    found = json.loads(process.output)
-    return Row("quorate", found["verdict"] == "holds", found["distinct_states"], found["generated_states"], process)
+    result = json.loads(process.output)
+    return Row("quorate", result["verdict"] == "holds", result["distinct_states"], result["generated_states"], process)
 
 
 def run_tlc(jar: Path, heap: str | None, clients: int, folder: Path) -> Row:

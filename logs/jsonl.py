@@ -37,11 +37,11 @@ class JsonEventReader:
 
     def __call__(self, line: Json) -> list[Observation]:
         """Return the event on a line. Raises `TraceError` with a JSON pointer to the invalid member."""
-        found = as_object(line, "")
-        kinds = [kind for kind in self._decoders if kind in found]
+        entry = as_object(line, "")
+        kinds = [kind for kind in self._decoders if kind in entry]
         if len(kinds) != 1:
             raise make_mismatch_error("", f"an object with one of the members {', '.join(self._decoders)}", line)
-        return [self._decoders[kinds[0]](self._process(found, kinds[0]), found)]
+        return [self._decoders[kinds[0]](self._process(entry, kinds[0]), entry)]
 
     def _process(self, line: Members, member: str) -> Ref[Any]:
         name = _member(line, member)

@@ -112,7 +112,7 @@ def _assumed_state(system: System, start: GlobalState, moves: Sequence[LocalMove
     for who, fields in zip(system.refs, start.processes, strict=True):
         _check_bounds(system.shape.shapes[who.cluster].fields, fields)
     try:
-        network = system.carrier.send(initial.network, _sent_earlier(moves))
+        network = system.network_semantics.send(initial.network, _sent_earlier(moves))
     except NetworkFull as error:
         raise _BoundExceeded(error.bound) from error
     return initial._replace(processes=start.processes, network=network)

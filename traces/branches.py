@@ -104,25 +104,25 @@ def _find_branch_points(code: CodeType) -> BranchPoints:
         nodes = [node for node in ast.walk(find_function_node(code, source)) if isinstance(node, ast.If)]
     except Unexplained:
         return {}
-    found = {}
+    points = {}
     for node in nodes:
         last, body = node.test.end_lineno or node.lineno, node.body[0].lineno
         if body > last:
             true, false = (Arm(source.file, node.lineno, source.segment(node.test), holds) for holds in (True, False))
-            found[node.test.lineno] = BranchPoint(last, body, (true, false))
-    return found
+            points[node.test.lineno] = BranchPoint(last, body, (true, false))
+    return points
 
 
 def _find_reachable_functions(cls: type, names: list[str]) -> set[FunctionType]:
-    todo, found = [f for name in names for f in _find_method(cls.__mro__, name)], set[FunctionType]()
+    todo, reached = [f for name in names for f in _find_method(cls.__mro__, name)], set[FunctionType]()
     while todo:
         function = todo.pop()
-        if function not in found and not function.__module__.startswith(LANGUAGE_PACKAGE):
-            found.add(function)
+        if function not in reached and not function.__module__.startswith(LANGUAGE_PACKAGE):
+            reached.add(function)
             todo += [
                 called for name in _collect_names(function.__code__) for called in _resolve_name(cls, function, name)
             ]
-    return found
+    return reached
 
 
 def _resolve_name(cls: type, function: FunctionType, name: str) -> list[FunctionType]:
@@ -138,8 +138,8 @@ def _resolve_name(cls: type, function: FunctionType, name: str) -> list[Function
 
 
 def _find_method(classes: tuple[type, ...], name: str) -> list[FunctionType]:
-    found = next((vars(cls)[name] for cls in classes if name in vars(cls)), None)
-    return [found] if isinstance(found, FunctionType) else []
+    attribute = next((vars(cls)[name] for cls in classes if name in vars(cls)), None)
+    return [attribute] if isinstance(attribute, FunctionType) else []
 
 
 def _collect_names(code: CodeType) -> set[str]:

@@ -70,8 +70,12 @@ def embed_image(svg: str, alt: str) -> Element:
 def wrap_lines(text: str, characters: int, limit: int) -> Iterator[str]:
     """Wrap text with a hanging indent, truncating it with `…` after `limit` lines."""
     margin = " " * (len(text) - len(text.lstrip()))
-    found = wrap(printable(text), characters, subsequent_indent=f"{margin}  ", break_on_hyphens=False) or [""]
-    yield from found[:limit] if len(found) <= limit else [*found[: limit - 1], f"{found[limit - 1][: characters - 1]}…"]
+    wrapped = wrap(printable(text), characters, subsequent_indent=f"{margin}  ", break_on_hyphens=False) or [""]
+    yield from (
+        wrapped[:limit]
+        if len(wrapped) <= limit
+        else [*wrapped[: limit - 1], f"{wrapped[limit - 1][: characters - 1]}…"]
+    )
 
 
 def _format_attribute(value: object) -> str:

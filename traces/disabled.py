@@ -28,7 +28,9 @@ def explain_disabled(system: System, state: State | None, step: Step) -> StepDis
     held = "" if step.envelope is None else _explain_undeliverable(system, state, step.kind, step.envelope)
     if held:
         return StepDisabled(held)
-    has_copies = system.carrier.kept(state.network) is not None and not (step.envelope and system.stays(step.envelope))
+    has_copies = system.network_semantics.kept(state.network) is not None and not (
+        step.envelope and system.stays(step.envelope)
+    )
     if step.kind in (Kind.ACTION, Kind.RECEIVE) or (step.kind is Kind.DUPLICATE and has_copies):
         return _find_failed_guard(system, state, step)
     if step.process is not None and _may_crash(system, state, step):
@@ -48,9 +50,9 @@ def _describe_unavailable_fault(step: Step) -> str:
 
 def _explain_undeliverable(system: System, state: State, kind: Kind, envelope: Envelope) -> str:
     message = f"the message {format_envelope(encode_envelope(system, envelope))}"
-    if kind is not Kind.LOSE and envelope not in system.carrier.deliverable(state.network):
+    if kind is not Kind.LOSE and envelope not in system.network_semantics.deliverable(state.network):
         return f"{message} is behind another one in its queue"
-    faults = zip(system.breakages, state.faults, strict=True)
+    faults = zip(system.fault_semantics, state.faults, strict=True)
     if kind is not Kind.LOSE and any(b.blocks(fault_state, envelope) for b, fault_state in faults):
         return f"{message} waits for the partition to heal"
     return ""
@@ -66,7 +68,7 @@ def _find_failed_guard(system: System, state: State, step: Step) -> StepDisabled
 
 
 def _may_crash(system: System, state: State, step: Step) -> bool:
-    faults = zip(system.breakages, state.faults, strict=True)
+    faults = zip(system.fault_semantics, state.faults, strict=True)
     return any(step == possible for b, fault_state in faults for possible, _ in b.steps(fault_state))
 
 

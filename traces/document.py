@@ -105,15 +105,15 @@ def _validate(data: Json) -> dict[str, Any]:
 
 
 def _require_version(data: dict[str, Any]) -> None:
-    found = data.get("schema")
-    if found == SCHEMA:
+    schema = data.get("schema")
+    if schema == SCHEMA:
         return
     if "states" in data and "vars" in data:
         raise TraceError("this is a trace in ITF, which cannot be read back", instead="export it with --format json")
-    if not isinstance(found, str) or not found.startswith("quorate.trace/"):
-        raise TraceError(f'not a quorate trace: expected "{SCHEMA}", found {abbreviate_json(found)}', at="/schema")
+    if not isinstance(schema, str) or not schema.startswith("quorate.trace/"):
+        raise TraceError(f'not a quorate trace: expected "{SCHEMA}", found {abbreviate_json(schema)}', at="/schema")
     raise TraceError(
-        f"this tool reads {SCHEMA}, the file has {abbreviate_json(found)}", at="/schema", instead="update quorate"
+        f"this tool reads {SCHEMA}, the file has {abbreviate_json(schema)}", at="/schema", instead="update quorate"
     )
 
 
@@ -126,14 +126,14 @@ def _build_pointer(path: Iterable[str | int]) -> str:
 
 def _describe_error(error: ValidationError) -> str:
     instance, wanted = cast(Any, error.instance), cast(Any, error.validator_value)
-    found = abbreviate_json(instance)
+    actual = abbreviate_json(instance)
     match error.validator:
         case "type":
-            return f"expected {wanted if isinstance(wanted, str) else ' or '.join(wanted)}, found {found}"
+            return f"expected {wanted if isinstance(wanted, str) else ' or '.join(wanted)}, found {actual}"
         case "enum":
-            return f"expected one of {', '.join(wanted)}, found {found}"
+            return f"expected one of {', '.join(wanted)}, found {actual}"
         case "minimum":
-            return f"expected at least {wanted}, found {found}"
+            return f"expected at least {wanted}, found {actual}"
         case "minItems":
             return "expected an initial state, found nothing"
         case "required":
@@ -141,7 +141,7 @@ def _describe_error(error: ValidationError) -> str:
         case "additionalProperties":
             known = cast(Any, error.schema).get("properties", {})
             return "unexpected member " + next(abbreviate_json(name) for name in instance if name not in known)
-    return f"schema violation ({error.validator}), found {found}"
+    return f"schema violation ({error.validator}), found {actual}"
 
 
 def _require_numbers(data: dict[str, Any]) -> None:

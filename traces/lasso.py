@@ -86,10 +86,10 @@ class Lasso:
 
     def explain(self) -> tuple[Reason, ...]:
         """Return the reasons for the violation, followed by the steps that more fairness would force."""
-        found = self._find_violation()
-        if found is None:
+        violation = self._find_violation()
+        if violation is None:
             return ()
-        formula, since, missed = found
+        formula, since, missed = violation
         goal = formula.goal
         protocol = self._trace.system.filled_view(self._states[missed]).protocol
         method = getattr(type(protocol), goal.method)

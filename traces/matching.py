@@ -77,8 +77,8 @@ def describe_ambiguity(system: System, state: State | None, recorded: dict[str, 
 def _match_initial(system: System, recorded: dict[str, Any]) -> Step:
     steps = [step for step, tried in system.initial() if isinstance(tried, Outcome)]
     for step in steps:
-        found = encode_step(system, step)
-        if (found["action"], found["arguments"]) == (recorded["action"], recorded["arguments"]):
+        encoded = encode_step(system, step)
+        if (encoded["action"], encoded["arguments"]) == (recorded["action"], recorded["arguments"]):
             return step
     if len(steps) == 1:
         return steps[0]
@@ -115,12 +115,12 @@ def _decode_argument(parameter: NamedDomain, given: dict[str, Json]) -> Any:
 def _match_message(system: System, state: State, recorded: Any) -> Envelope:
     if recorded is None:
         raise TraceError("a step of this kind requires a message")
-    found = _find_matching_messages(system, state, recorded)
-    if found:
-        return next(iter(found))
+    envelopes = _find_matching_messages(system, state, recorded)
+    if envelopes:
+        return next(iter(envelopes))
     _require_known(system, recorded)
     instead = find_closest_message(
-        recorded, (encode_envelope(system, e) for e in system.carrier.contents(state.network))
+        recorded, (encode_envelope(system, e) for e in system.network_semantics.contents(state.network))
     )
     shown = f"; instead there is {_describe_alternative(recorded, instead)}" if instead else ""
     raise StepDisabled(f"the message {format_envelope(recorded)} is not in the network{shown}")
@@ -128,9 +128,9 @@ def _match_message(system: System, state: State, recorded: Any) -> Envelope:
 
 def _find_matching_messages(system: System, state: State, recorded: Any) -> dict[Envelope, dict[str, Any]]:
     """Return the exact match if it is in flight, otherwise all messages that agree on the common fields."""
-    under_way = {e: encode_envelope(system, e) for e in system.carrier.contents(state.network)}
-    same = {e: found for e, found in under_way.items() if found == recorded}
-    return same or {e: found for e, found in under_way.items() if agree(recorded, found)}
+    under_way = {e: encode_envelope(system, e) for e in system.network_semantics.contents(state.network)}
+    same = {e: encoded for e, encoded in under_way.items() if encoded == recorded}
+    return same or {e: encoded for e, encoded in under_way.items() if agree(recorded, encoded)}
 
 
 def _describe_alternative(recorded: dict[str, Any], found: dict[str, Any]) -> str:

@@ -35,7 +35,7 @@ def track_messages(trace: Execution) -> list[TrackedMessage]:
     tracker = _InFlightMessages(trace.system)
     first = trace.moments[0].state
     if trace.from_anywhere and first is not None:
-        tracker.begin(trace.system.carrier.contents(first.network))
+        tracker.begin(trace.system.network_semantics.contents(first.network))
     for number, moment in enumerate(trace.moments):
         tracker.step(number, moment)
     return tracker.all
@@ -76,7 +76,7 @@ class _InFlightMessages:
 
         Queues never merge. Outside a loss step, only a disconnection empties them, and it precedes the step's sends.
         """
-        held = Counter(self._system.carrier.contents(state.network))
+        held = Counter(self._system.network_semantics.contents(state.network))
         disconnected = self._queues and kind is not Kind.LOSE
         for flight in _find_surplus(reversed(self._in_flight) if disconnected else self._in_flight, held):
             if disconnected or kind is Kind.LOSE:

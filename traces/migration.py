@@ -50,7 +50,7 @@ def retrace(recording: Recording, system: System) -> Trace | None:
             nearest.setdefault(run.moments[-1].state, run)
         runs = list(nearest.values())[:BEAM_WIDTH]
     ends = sorted((one for run in runs for one in _extend(system, run, last, violations[0])), key=lambda run: run.cost)
-    return next((found for run in ends for found in _build_counterexamples(system, run, violations)), None)
+    return next((trace for run in ends for trace in _build_counterexamples(system, run, violations)), None)
 
 
 def _extend(

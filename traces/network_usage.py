@@ -16,7 +16,7 @@ def needs(trace: Trace) -> str:
     Return "" if the network is not a `Bag` or the trace has no messages.
     """
     states = [moment.state for moment in trace.moments if moment.state is not None]
-    peak = max((len(list(trace.system.carrier.contents(state.network))) for state in states), default=0)
+    peak = max((len(list(trace.system.network_semantics.contents(state.network))) for state in states), default=0)
     if not peak or not isinstance(type(trace.system.protocol).network, Bag):
         return ""
     times = Counter(len(flight.received) for flight in track_messages(trace))

@@ -24,9 +24,9 @@ def get_declared_phase(system: System, step: Step) -> Phase | None:
 
 def assign_phases(trace: Execution) -> tuple[Phase | None, ...]:
     """Return each step's phase. An undecorated handler inherits the phase of the step that sent its message."""
-    found = [get_declared_phase(trace.system, moment.step) for moment in trace.moments]
+    declared = [get_declared_phase(trace.system, moment.step) for moment in trace.moments]
     for received, sent in sorted(
         (number, flight.sent) for flight in track_messages(trace) for number in flight.received
     ):
-        found[received] = found[received] or found[sent]
-    return tuple(found)
+        declared[received] = declared[received] or declared[sent]
+    return tuple(declared)

@@ -30,14 +30,14 @@ def encode_state(system: System, state: State) -> dict[str, Json]:
 
 def decode_state(system: System, data: Json, at: str) -> State:
     """Decode a state. Raises: `TraceError`."""
-    found = as_object(data, at)
-    require_names(("shared", "processes", "network", "faults", "ever_sent"), found, at)
-    sent = decode_envelopes(system, found["ever_sent"], join_pointer(at, "ever_sent"))
+    members = as_object(data, at)
+    require_names(("shared", "processes", "network", "faults", "ever_sent"), members, at)
+    sent = decode_envelopes(system, members["ever_sent"], join_pointer(at, "ever_sent"))
     return State(
-        decode_fields(system.shape.fields, found["shared"], join_pointer(at, "shared")),
-        _decode_processes(system, found["processes"], join_pointer(at, "processes")),
-        _decode_network(system, found["network"], join_pointer(at, "network")),
-        _decode_faults(system, found["faults"], join_pointer(at, "faults")),
+        decode_fields(system.shape.fields, members["shared"], join_pointer(at, "shared")),
+        _decode_processes(system, members["processes"], join_pointer(at, "processes")),
+        _decode_network(system, members["network"], join_pointer(at, "network")),
+        _decode_faults(system, members["faults"], join_pointer(at, "faults")),
         frozenset(sent),
     )
 
@@ -48,11 +48,11 @@ def get_process_fields(system: System, ref: Ref[Any]) -> tuple[NamedDomain, ...]
 
 
 def _decode_processes(system: System, data: Json, at: str) -> tuple[tuple[Any, ...], ...]:
-    found = as_object(data, at)
-    require_names(map(repr, system.refs), found, at)
+    members = as_object(data, at)
+    require_names(map(repr, system.refs), members, at)
     return tuple(
         decode_fields(
-            get_process_fields(system, r), found[repr(r)], join_pointer(at, repr(r)), system.shape.classes[r.cluster]
+            get_process_fields(system, r), members[repr(r)], join_pointer(at, repr(r)), system.shape.classes[r.cluster]
         )
         for r in system.refs
     )
@@ -71,11 +71,13 @@ def encode_envelope(system: System, envelope: Envelope) -> dict[str, Any]:
 
 def decode_envelope(system: System, data: Json, at: str) -> Envelope:
     """Decode a message. Raises: `TraceError` if it is invalid or its receiver has no handler for it."""
-    found = as_object(data, at)
-    require_names(("src", "dst", "type", "fields"), found, at)
-    source, target = (decode(IdentityDomain(system.refs), found[end], join_pointer(at, end)) for end in ("src", "dst"))
-    domain = _find_message_domain(system, target, found["type"], join_pointer(at, "type"))
-    return Envelope(source, target, decode(domain, found["fields"], join_pointer(at, "fields")))
+    members = as_object(data, at)
+    require_names(("src", "dst", "type", "fields"), members, at)
+    source, target = (
+        decode(IdentityDomain(system.refs), members[end], join_pointer(at, end)) for end in ("src", "dst")
+    )
+    domain = _find_message_domain(system, target, members["type"], join_pointer(at, "type"))
+    return Envelope(source, target, decode(domain, members["fields"], join_pointer(at, "fields")))
 
 
 def _find_message_domain(system: System, target: Ref[Any], name: Json, at: str) -> RecordDomain:
@@ -103,30 +105,30 @@ def decode_envelopes(system: System, data: Json, at: str) -> tuple[Envelope, ...
 def _encode_network(system: System, held: Any) -> dict[str, Json]:
     network = type(system.protocol).network
     budget = {"duplicates_left": held[0]} if isinstance(network, Bag) else {}
-    messages = [encode_envelope(system, e) for e in system.carrier.contents(held)]
+    messages = [encode_envelope(system, e) for e in system.network_semantics.contents(held)]
     return {"kind": NETWORK_NAMES[type(network)], **budget, "messages": messages}
 
 
 def _decode_network(system: System, data: Json, at: str) -> Any:
     network = type(system.protocol).network
-    found = as_object(data, at)
+    members = as_object(data, at)
     budget = ("duplicates_left",) if isinstance(network, Bag) else ()
-    require_names(("kind", *budget, "messages"), found, at)
-    if found["kind"] != NETWORK_NAMES[type(network)]:
-        raise make_mismatch_error(join_pointer(at, "kind"), f'"{NETWORK_NAMES[type(network)]}"', found["kind"])
-    held = _fill_network(system, decode_envelopes(system, found["messages"], join_pointer(at, "messages")), at)
+    require_names(("kind", *budget, "messages"), members, at)
+    if members["kind"] != NETWORK_NAMES[type(network)]:
+        raise make_mismatch_error(join_pointer(at, "kind"), f'"{NETWORK_NAMES[type(network)]}"', members["kind"])
+    held = _fill_network(system, decode_envelopes(system, members["messages"], join_pointer(at, "messages")), at)
     if not isinstance(network, Bag):
         return held
     limit = IntDomain(0, held[0], None)
-    return (decode(limit, found["duplicates_left"], join_pointer(at, "duplicates_left")), held[1])
+    return (decode(limit, members["duplicates_left"], join_pointer(at, "duplicates_left")), held[1])
 
 
 def _fill_network(system: System, envelopes: tuple[Envelope, ...], at: str) -> Any:
     try:
-        held = system.carrier.send(system.carrier.empty(), envelopes)
+        held = system.network_semantics.send(system.network_semantics.empty(), envelopes)
     except NetworkFull as full:
         raise TraceError(f"more messages than {full.bound} allows", at=at) from full
-    if Counter(system.carrier.contents(held)) != Counter(envelopes):
+    if Counter(system.network_semantics.contents(held)) != Counter(envelopes):
         raise TraceError("more copies of a message than this network keeps", at=at)
     return held
 
@@ -156,21 +158,21 @@ def _decode_faults(system: System, data: Json, at: str) -> tuple[Any, ...]:
     items, faults = as_array(data, at), _faults(system)
     if len(items) != len(faults):
         raise make_mismatch_error(at, f"{len(faults)} elements, one for each fault of the model", data)
-    fresh = [b.fresh()[0] for b in system.breakages]
+    fresh = [b.fresh()[0] for b in system.fault_semantics]
     parts = enumerate(zip(faults, fresh, items, strict=True))
     return tuple(_decode_fault(system, fault, limit, d, join_pointer(at, i)) for i, (fault, limit, d) in parts)
 
 
 def _decode_fault(system: System, fault: Any, limit: int, data: Json, at: str) -> Any:
     kind, field = fault.title, _get_affected_field(system, fault)
-    found = as_object(data, at)
-    if found.get("kind") != kind:
-        raise make_mismatch_error(join_pointer(at, "kind"), f'"{kind}"', found.get("kind"))
-    rest = {name: value for name, value in found.items() if name != "kind"}
+    members = as_object(data, at)
+    if members.get("kind") != kind:
+        raise make_mismatch_error(join_pointer(at, "kind"), f'"{kind}"', members.get("kind"))
+    rest = {name: value for name, value in members.items() if name != "kind"}
     left, affected = decode_fields((NamedDomain("left", IntDomain(0, limit, None)), field), rest, at)
     if not _is_valid_fault_state(system, fault, affected):
         raise make_mismatch_error(
-            join_pointer(at, field.name), "a value that this fault can produce", found[field.name]
+            join_pointer(at, field.name), "a value that this fault can produce", members[field.name]
         )
     return left, affected
 

@@ -33,20 +33,20 @@ def encode_step(system: System, step: Step) -> dict[str, Json]:
 
 def decode_step(system: System, data: Json, at: str) -> Step:
     """Decode a step. Raises: `TraceError` if the model has no such step."""
-    found = as_object(data, at)
-    kind = Kind(found["kind"])
+    members = as_object(data, at)
+    kind = Kind(members["kind"])
     process = None
-    if found["process"] is not None:
-        process = decode(IdentityDomain(system.refs), found["process"], join_pointer(at, "process"))
+    if members["process"] is not None:
+        process = decode(IdentityDomain(system.refs), members["process"], join_pointer(at, "process"))
     if kind in MESSAGE_KINDS:
-        return _decode_message_step(system, kind, found, at)
-    if found["message"] is not None:
+        return _decode_message_step(system, kind, members, at)
+    if members["message"] is not None:
         raise make_mismatch_error(
             join_pointer(at, "message"), f"null, because a step of kind {kind.value} has no message", "a message"
         )
-    step = Step(kind, str(found["action"]), process)
+    step = Step(kind, str(members["action"]), process)
     _require_known(system, step, at)
-    arguments = decode_fields(get_step_parameters(system, step), found["arguments"], join_pointer(at, "arguments"))
+    arguments = decode_fields(get_step_parameters(system, step), members["arguments"], join_pointer(at, "arguments"))
     return step._replace(arguments=arguments)
 
 

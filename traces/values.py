@@ -158,12 +158,12 @@ def _(domain: UnionDomain, value: Any) -> Json:
 
 @decode.register
 def _(domain: UnionDomain, data: Json, at: str) -> Any:
-    found = as_object(data, at)
-    require_names(("type", "fields"), found, at)
+    members = as_object(data, at)
+    require_names(("type", "fields"), members, at)
     for item in domain.items:
-        if item.cls.__name__ == found["type"]:
-            return decode(item, found["fields"], join_pointer(at, "fields"))
-    raise make_mismatch_error(join_pointer(at, "type"), str(domain), found["type"])
+        if item.cls.__name__ == members["type"]:
+            return decode(item, members["fields"], join_pointer(at, "fields"))
+    raise make_mismatch_error(join_pointer(at, "type"), str(domain), members["type"])
 
 
 def get_record_fields(domain: RecordDomain) -> tuple[NamedDomain, ...]:
@@ -201,12 +201,12 @@ def encode_fields(fields: Iterable[NamedDomain], values: Iterable[Any]) -> dict[
 def decode_fields(fields: Iterable[NamedDomain], data: Json, at: str, owner: type = object) -> tuple[Any, ...]:
     """Decode exactly these fields, which may have the deprecated names that `owner` knows. Raises `TraceError`."""
     fields = tuple(fields)
-    found = as_object(data, at)
-    for name in found.keys() - {f.name for f in fields}:
-        if (current := field_name(owner, name)) not in found:
-            found = {current if key == name else key: value for key, value in found.items()}
-    require_names([f.name for f in fields], found, at)
-    return tuple(decode(f.domain, found[f.name], join_pointer(at, f.name)) for f in fields)
+    members = as_object(data, at)
+    for name in members.keys() - {f.name for f in fields}:
+        if (current := field_name(owner, name)) not in members:
+            members = {current if key == name else key: value for key, value in members.items()}
+    require_names([f.name for f in fields], members, at)
+    return tuple(decode(f.domain, members[f.name], join_pointer(at, f.name)) for f in fields)
 
 
 def require_names(names: Iterable[str], found: dict[str, Json], at: str) -> None:
@@ -273,10 +273,10 @@ def _(domain: DictDomain, value: Any) -> Json:
 @decode.register
 def _(domain: DictDomain, data: Json, at: str) -> Any:
     if isinstance(domain.index, _KEY_DOMAINS):
-        found, keys = as_object(data, at), {_encode_key(domain.index, k): k for k in domain.keys}
-        if not found.keys() <= keys.keys():
+        entries, keys = as_object(data, at), {_encode_key(domain.index, k): k for k in domain.keys}
+        if not entries.keys() <= keys.keys():
             raise make_mismatch_error(at, str(domain), data)
-        pairs = [(keys[name], decode(domain.value, item, join_pointer(at, name))) for name, item in found.items()]
+        pairs = [(keys[name], decode(domain.value, item, join_pointer(at, name))) for name, item in entries.items()]
     else:
         pair = TupleDomain((domain.index, domain.value))
         pairs = [decode(pair, p, join_pointer(at, i)) for i, p in enumerate(as_array(data, at))]

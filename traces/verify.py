@@ -140,5 +140,5 @@ def retake(system: System, before: State | None, step: Step, wanted: Callable[[S
         return tried
     if not isinstance(tried, Outcome) or wanted(tried.state):
         return tried
-    others = (other for found, other in system.successors(before) if found == step)
+    others = (other for candidate, other in system.successors(before) if candidate == step)
     return next((other for other in others if isinstance(other, Outcome) and wanted(other.state)), tried)

@@ -24,13 +24,13 @@ Run = Sequence[tuple[Step, State]]
 
 def find_property(system: System, name: str) -> Property:
     """Look up a property by name. Raises: `ModelError` if the model lacks it."""
-    found = {p.name: p for p in properties(system.shape)}
-    if name not in found:
+    by_name = {p.name: p for p in properties(system.shape)}
+    if name not in by_name:
         model = type(system.protocol).__name__
         raise ModelError(
-            "unknown-property", f"{model} has no property {name}", instead=suggest_names(name, list(found))
+            "unknown-property", f"{model} has no property {name}", instead=suggest_names(name, list(by_name))
         )
-    return found[name]
+    return by_name[name]
 
 
 class InductionHypothesis:

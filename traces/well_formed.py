@@ -16,9 +16,9 @@ def find_state_defect(system: System, state: State) -> str:
 
     The check covers field and message domains, network capacity and fault budgets, but not reachability.
     """
-    found = next(_check_domains(system, state), "")
-    if found:
-        return found
+    defect = next(_check_domains(system, state), "")
+    if defect:
+        return defect
     try:
         # A state that survives the round trip is in canonical form.
         again = decode_state(system, encode_state(system, state), "")
@@ -33,7 +33,7 @@ def _check_domains(system: System, state: State) -> Iterator[str]:
     for ref, values in zip(system.refs, state.processes, strict=True):
         for field, value in zip(get_process_fields(system, ref), values, strict=True):
             yield from _check_value(f"{ref!r}.{field.name}", field.domain, value)
-    for envelope in (*system.carrier.contents(state.network), *sorted(state.sent, key=repr)):
+    for envelope in (*system.network_semantics.contents(state.network), *sorted(state.sent, key=repr)):
         yield from _check_message(system, envelope)
 
 

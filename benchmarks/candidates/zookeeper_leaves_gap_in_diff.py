@@ -14,6 +14,6 @@ class LeavesGapInDiff(ZabSync):
     """Zab whose leader sends its in-memory transactions instead of a snapshot."""
 
     def difference(self, i: Peer, last: Zxid) -> Syncs:
-        found = super().difference(i, last)
-        gap = len(found) > 0 and found[0].mode is Mode.SNAP
-        return (Sync(Mode.DIFF, last, self.log[i][self.forgotten(i) :]),) if gap else found
+        difference = super().difference(i, last)
+        gap = len(difference) > 0 and difference[0].mode is Mode.SNAP
+        return (Sync(Mode.DIFF, last, self.log[i][self.forgotten(i) :]),) if gap else difference

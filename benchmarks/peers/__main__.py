@@ -89,10 +89,10 @@ def main() -> int:
     args = parse_arguments()
     with tempfile.TemporaryDirectory() as temporary:
         table = measure(args, args.build or Path(temporary))
-    found = records(table)
-    print(markdown(found), end="")
+    entries = records(table)
+    print(markdown(entries), end="")
     if args.out:
-        write(args.out, found, args.runs)
+        write(args.out, entries, args.runs)
     return int(any(row.differs or row.failed for row in table))
 
 

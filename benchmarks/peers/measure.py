@@ -33,9 +33,9 @@ class PeerRow:
     @property
     def differs(self) -> str | None:
         """A description of any wrong verdict or state count, or None."""
-        if any(not found.report.holds for found in self.runs):
+        if any(not run.report.holds for run in self.runs):
             return "a property is violated"
-        counts = {found.report.distinct for found in self.runs}
+        counts = {run.report.distinct for run in self.runs}
         expected = {self.size.distinct} if self.size.distinct is not None else set()
         return f"distinct states {sorted(counts | expected)}" if self.runs and len(counts | expected) > 1 else None
 

@@ -31,11 +31,11 @@ class Quorate:
         return [sys.executable, "-m", "quorate.checker", "check", case.model, *parameters, *options]
 
     def read(self, output: str) -> PeerReport:
-        found = json.loads(output)
+        result = json.loads(output)
         return PeerReport(
-            found["verdict"] == "holds",
-            found["distinct_states"],
-            found["generated_states"],
-            found["elapsed_seconds"],
-            found.get("memory_bytes", {}),
+            result["verdict"] == "holds",
+            result["distinct_states"],
+            result["generated_states"],
+            result["elapsed_seconds"],
+            result.get("memory_bytes", {}),
         )

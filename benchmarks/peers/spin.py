@@ -45,8 +45,8 @@ class Spin:
         return ["./pan", "-m1000000", "-w24", *cores]
 
     def read(self, output: str) -> PeerReport:
-        found = [pattern.search(output) for pattern in (ERRORS, STORED, TRANSITIONS, TIME)]
-        errors, stored, transitions, time = (match[1] if match else "" for match in found)
+        matches = [pattern.search(output) for pattern in (ERRORS, STORED, TRANSITIONS, TIME)]
+        errors, stored, transitions, time = (match[1] if match else "" for match in matches)
         if not (errors and stored and transitions and time):
             raise ValueError("SPIN did not finish")
         return PeerReport(errors == "0", int(stored), int(transitions), float(time))

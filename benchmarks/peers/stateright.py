@@ -42,5 +42,5 @@ class Stateright:
         return [str(self.folder / "release" / "quorate-peers"), case.model, str(threads), *numbers]
 
     def read(self, output: str) -> PeerReport:
-        found = json.loads(output)
-        return PeerReport(found["holds"], found["distinct"], found["generated"], found["seconds"])
+        result = json.loads(output)
+        return PeerReport(result["holds"], result["distinct"], result["generated"], result["seconds"])

@@ -71,8 +71,8 @@ def _statistics(row: PeerRow) -> Record:
 
 
 def _median(row: PeerRow, of: Callable[[PeerRun], float | None]) -> float | None:
-    found = [value for value in map(of, row.runs) if value is not None]
-    return statistics.median(found) if found else None
+    values = [value for value in map(of, row.runs) if value is not None]
+    return statistics.median(values) if values else None
 
 
 def _rate(row: PeerRow) -> float:

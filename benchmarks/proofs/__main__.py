@@ -40,11 +40,11 @@ def select(args: argparse.Namespace) -> list[ProofTool]:
 def write(table: Sequence[ProofRow], out: Path | None) -> None:
     """Write the table as JSON and Markdown."""
     if out is not None:
-        found = [record(row) for row in table]
+        entries = [record(row) for row in table]
         out.with_suffix(".json").write_text(
-            json.dumps(describe_machine() | {"rows": found}, indent=2) + "\n", encoding="utf-8"
+            json.dumps(describe_machine() | {"rows": entries}, indent=2) + "\n", encoding="utf-8"
         )
-        out.with_suffix(".md").write_text(markdown(found), encoding="utf-8")
+        out.with_suffix(".md").write_text(markdown(entries), encoding="utf-8")
 
 
 def main() -> int:

@@ -66,25 +66,25 @@ def _other_entry_points(program: ir.Program, lemmas: list[str]) -> Iterator[str]
 
 def _reachable(names: Iterable[str], program: ir.Program) -> set[str]:
     """Return the named functions and their transitive callees."""
-    found: set[str] = set()
+    reached: set[str] = set()
     waiting = list(names)
     while waiting:
         name = waiting.pop()
-        if name not in found:
-            found.add(name)
+        if name not in reached:
+            reached.add(name)
             nodes = ir.walk(*program.functions[name].body)
             waiting += [each for node in nodes for each in getattr(node, "functions", ())]
-    return found
+    return reached
 
 
 def count_lines(source: str, line: int) -> int:
     """Count the lines of code of the function defined at `line`."""
     functions = (node for node in ast.walk(ast.parse(source)) if isinstance(node, ast.FunctionDef))
-    found = next(node for node in functions if line in range(_first_line(node), node.body[0].lineno))
-    docstring = found.body[0] if ast.get_docstring(found) is not None else None
+    definition = next(node for node in functions if line in range(_first_line(node), node.body[0].lineno))
+    docstring = definition.body[0] if ast.get_docstring(definition) is not None else None
     docstring_lines = range(docstring.lineno, (docstring.end_lineno or 0) + 1) if docstring else ()
-    text = source.splitlines()[_first_line(found) - 1 : found.end_lineno]
-    return len({number + _first_line(found) - 1 for number in _code_lines("\n".join(text))} - set(docstring_lines))
+    text = source.splitlines()[_first_line(definition) - 1 : definition.end_lineno]
+    return len({number + _first_line(definition) - 1 for number in _code_lines("\n".join(text))} - set(docstring_lines))
 
 
 def _first_line(function: ast.FunctionDef) -> int:

@@ -69,9 +69,9 @@ class QuorateProof:
         return [*QUORATE, "prove", *target, *options, "--format", "json", "--progress", "off"]
 
     def read(self, output: str) -> ProverReport:
-        found = json.loads(output)
-        seconds = [obligation["seconds"] for obligation in found["obligations"]]
-        return ProverReport(found["verdict"], len(seconds), sum(seconds))
+        result = json.loads(output)
+        seconds = [obligation["seconds"] for obligation in result["obligations"]]
+        return ProverReport(result["verdict"], len(seconds), sum(seconds))
 
     def lemmas(self) -> LemmaSize:
         return measure_lemmas(self.proof)
@@ -94,9 +94,9 @@ class BugSearch:
         return [*QUORATE, self.engine, *target, *options, "--format", "json", "--progress", "off"]
 
     def read(self, output: str) -> ProverReport:
-        found = json.loads(output)
-        steps = f" in {found['violation']['length']} steps" if found["violation"] else ""
-        return ProverReport(found["verdict"] + steps, None, found["elapsed_seconds"])
+        result = json.loads(output)
+        steps = f" in {result['violation']['length']} steps" if result["violation"] else ""
+        return ProverReport(result["verdict"] + steps, None, result["elapsed_seconds"])
 
     def lemmas(self) -> None:
         return None
@@ -117,11 +117,11 @@ class Mypyvy:
         return [sys.executable, str(script), "verify", "--seed", str(seed), str(example)]
 
     def read(self, output: str) -> ProverReport:
-        found = QUERY.findall(output)
-        if not found:
+        queries = QUERY.findall(output)
+        if not queries:
             raise ValueError("mypyvy proved nothing")
-        seconds = sum(int(h) * 3600 + int(m) * 60 + float(s) for h, m, s in found)
-        return ProverReport("proved" if "all ok!" in output.splitlines() else "not proved", len(found), seconds)
+        seconds = sum(int(h) * 3600 + int(m) * 60 + float(s) for h, m, s in queries)
+        return ProverReport("proved" if "all ok!" in output.splitlines() else "not proved", len(queries), seconds)
 
     def lemmas(self) -> None:
         return None

@@ -74,8 +74,8 @@ def _run_checks(entries: Sequence[ConfiguredCheck], cases: list[ReportCase], kee
             progress.show_line(lambda: f"checking {', '.join(names)}; {len(cases)} done")
 
         # Closing the generator cancels the checks that are still running.
-        with closing(run_configured_checks(entries, look, keep_going, only_kept)) as found:
-            for case in found:
+        with closing(run_configured_checks(entries, look, keep_going, only_kept)) as outcomes:
+            for case in outcomes:
                 cases.append(case)
 
 

@@ -182,7 +182,7 @@ def _coverage(comparison: Comparison) -> Iterator[tuple[str, str]]:
         takes = violation.takes if violation.found else {}
         bounds = " ".join(f"-p {parameter}={format_parameter_value(value)}" for parameter, value in takes.items())
         selection = [] if name == "assertion" else [f"--property {name}"]
-        violated = {each.name for found in comparison.candidate_results for each in found.violations}
+        violated = {each.name for checked in comparison.candidate_results for each in checked.violations}
         if violated > {"assertion"}:  # assertions cannot be selected or deselected
             selection.append("--all")
         yield "see", coverage_text.command(result, *selection, bounds or "--exactly")

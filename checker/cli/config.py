@@ -25,8 +25,8 @@ def command() -> None:
     Reads quorate.toml, or [tool.quorate] in pyproject.toml, from the current folder or its nearest parent within the
     repository.
     """
-    found = load_configuration(Path())
-    print_stdout("\n\n".join("\n".join(_lines(entry)) for entry in found.entries))
+    configuration = load_configuration(Path())
+    print_stdout("\n\n".join("\n".join(_lines(entry)) for entry in configuration.entries))
 
 
 def _lines(entry: ConfiguredCheck) -> Iterator[str]:

@@ -69,12 +69,12 @@ def command(
     require_writable(output, plot)
     require_folder(traces)
     spec = [ModelSpec(with_processes(model), candidates, None, parameters) for model in models]
-    found = [each for model in spec for each in _measure_sizes(model, sizes, states)]
+    costs = [each for model in spec for each in _measure_sizes(model, sizes, states)]
     if traces:
-        _save_traces(traces, found)
+        _save_traces(traces, costs)
     if plot:
-        write(plot, plot_costs(found))
-    write_output(format_cost_json(found) if style == "json" else format_cost_table(found), output)
+        write(plot, plot_costs(costs))
+    write_output(format_cost_json(costs) if style == "json" else format_cost_table(costs), output)
 
 
 def _measure_sizes(spec: ModelSpec, sizes: Sequence[int], states: int | None) -> Iterable[Cost]:

@@ -40,11 +40,11 @@ LEGEND = "\n".join(
 
 
 def _format_crash_coverage(cost: Cost) -> str:
-    found = cost.tolerance
-    states = f"all {found.states:,} states" if found.is_exhaustive else f"{found.states:,} states, not all,"
-    bounds = "".join(f" {name}={value}" for name, value in found.bounds.items())
+    tolerance = cost.tolerance
+    states = f"all {tolerance.states:,} states" if tolerance.is_exhaustive else f"{tolerance.states:,} states, not all,"
+    bounds = "".join(f" {name}={value}" for name, value in tolerance.bounds.items())
     tried = f"{cost.model}: crashes tried in {states} with n={cost.processes}{bounds}"
-    return f"{tried}\n  {_format_blocked(found.blocked)}" if found.blocked else tried
+    return f"{tried}\n  {_format_blocked(tolerance.blocked)}" if tolerance.blocked else tried
 
 
 def _format_blocked(blocked: BlockedRun) -> str:

@@ -47,8 +47,8 @@ def command(
     require_writable(output)
     if form != "json":  # no other format can be read back
         require_not_input([trace], output)
-    found = _load(read_saved_trace(trace), ModelResolver(model, candidates, {}))
-    write_output(EXPORTERS[form](replace(found, watched=watched)), output)
+    counterexample = _load(read_saved_trace(trace), ModelResolver(model, candidates, {}))
+    write_output(EXPORTERS[form](replace(counterexample, watched=watched)), output)
 
 
 def _load(recording: Recording, models: ModelResolver) -> Trace:

@@ -65,8 +65,8 @@ def _message(failure: BaseException) -> str:
 
 
 def _format_errors(failure: ModelErrors) -> str:
-    found = [failure, *map(relativize_error, failure.others)]
-    return "\n\n".join([*map(str, found), *([f"{len(found)} errors"] if failure.others else [])])
+    errors = [failure, *map(relativize_error, failure.others)]
+    return "\n\n".join([*map(str, errors), *([f"{len(errors)} errors"] if failure.others else [])])
 
 
 def _format_trace(failure: ModelFailed) -> str:

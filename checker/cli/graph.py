@@ -54,7 +54,7 @@ def command(
     form = _format_of(output)
     # Deadlock checking makes a protocol without properties acceptable; it still has a graph.
     problem = compile_problem(spec.protocol(), properties or None, without=without, deadlock=not without).problem
-    names = [p.name for p in problem.judge.properties]
+    names = [p.name for p in problem.evaluator.properties]
     graph = state_graph(problem.system.protocol, without, max_states, names)
     write_output((graph.merged(*by, count=count) if by or count else graph).export(form), output)
 

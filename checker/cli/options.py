@@ -132,13 +132,13 @@ limits = compose(
 
 
 def _parse_names(context: click.Context, option: click.Parameter, given: tuple[str, ...]) -> tuple[str, ...]:
-    found = [name.strip() for text in given for name in text.split(",")]
-    for name in found:
+    names = [name.strip() for text in given for name in text.split(",")]
+    for name in names:
         if not name:
             raise click.BadParameter("empty name in a comma-separated list", context, option)
-        if found.count(name) > 1:
+        if names.count(name) > 1:
             raise click.BadParameter(f"{name} is given twice", context, option)
-    return tuple(found)
+    return tuple(names)
 
 
 def names(option: str, help_text: str, argument: str = "") -> Callable[[F], F]:

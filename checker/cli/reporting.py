@@ -43,12 +43,12 @@ def parse_report_targets(
 ) -> tuple[ReportTarget, ...]:
     """Parse `FORMAT[=FILE]` values. Raises: `click.BadParameter` for an unknown format or an unwritable file."""
     try:
-        found = tuple(map(_parse_target, given))
-        require_writable(*(each.path for each in found))
+        targets = tuple(map(_parse_target, given))
+        require_writable(*(each.path for each in targets))
     except ModelError as error:
         message = "; ".join(filter(None, (error.what, error.because, error.instead)))
         raise click.BadParameter(message, context, option) from error
-    return found
+    return targets
 
 
 def _parse_target(text: str) -> ReportTarget:
@@ -93,8 +93,8 @@ def report_error(model: str, failure: BaseException, reports: Sequence[ReportTar
 
 def reproduction_command(result: Result) -> str:
     """Return the reproduction command, with automatic bounds replaced by those of the violation."""
-    found = result.violation and result.violation.found
-    if not (found and result.coverage and click.get_current_context().info_name == "check"):
+    trace = result.violation and result.violation.found
+    if not (trace and result.coverage and click.get_current_context().info_name == "check"):
         return current_command_line(_PRESENTATION_OPTIONS)
     from ..reporting import coverage_text  # imports the engines, which `quorate list` does not need
 
@@ -129,9 +129,9 @@ def _write_to_runner(cases: Sequence[ReportCase], summary: str) -> None:
     """Print annotations for the GitHub runner, and append the summary to `GITHUB_STEP_SUMMARY`."""
     from ..reporting.formats import annotate
 
-    found = annotate(cases)
-    if found:
-        print_stdout(found, commands=True)
+    annotations = annotate(cases)
+    if annotations:
+        print_stdout(annotations, commands=True)
     path = os.environ.get("GITHUB_STEP_SUMMARY")
     if path:
         append(Path(path), summary, _MAX_SUMMARY_BYTES)

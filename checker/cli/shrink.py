@@ -76,13 +76,13 @@ def command(
     with enforce_limits(limits):
         result = _shrink_file(trace, ModelResolver(model, candidates, parameters), limits, threads, not no_cache)
     print_stdout(_as_json(result) if style == "json" else fit_terminal(_as_text(result)))
-    found = [(s.name, s.trace) for s in (result.shrunk,) if s]
-    for line in trace_files.save_counterexamples(found, output) if output else ():
+    shrunk_traces = [(s.name, s.trace) for s in (result.shrunk,) if s]
+    for line in trace_files.save_counterexamples(shrunk_traces, output) if output else ():
         if style == "text":
             print_stdout(fit_terminal(f"\n{line}"))
     if result.replayed.outcome is Replay.STALE:
         raise click.exceptions.Exit(ExitStatus.ERROR)
-    raise click.exceptions.Exit(ExitStatus.VIOLATED if found else ExitStatus.HOLDS)
+    raise click.exceptions.Exit(ExitStatus.VIOLATED if shrunk_traces else ExitStatus.HOLDS)
 
 
 def _shrink_file(file: Path, models: ModelResolver, limits: Limits, threads: int | None, cached: bool) -> ShrinkOutcome:
@@ -92,9 +92,9 @@ def _shrink_file(file: Path, models: ModelResolver, limits: Limits, threads: int
     if not replayed.shows_violation or replayed.trace is None:
         return ShrinkOutcome(file, replayed)
     with in_progress("auto", loaded.name) as progress:
-        found = replace(replayed.trace, model=loaded.name)
+        trace = replace(replayed.trace, model=loaded.name)
         return ShrinkOutcome(
-            file, replayed, shrink(found, limits=limits, threads=threads, cached=cached, progress=progress)
+            file, replayed, shrink(trace, limits=limits, threads=threads, cached=cached, progress=progress)
         )
 
 

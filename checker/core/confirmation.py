@@ -42,10 +42,10 @@ def confirm_violation(system: System, evaluator: PropertyEvaluator, before: Stat
 
 def first_violation(problem: Problem, before: State | None, step: Step | None, after: State) -> Finding | None:
     """Return the model error or else the first violation on a random walk's step or in its initial state, if any."""
-    findings = list(check_transition(problem.system, problem.judge, before, step, after))
+    findings = list(check_transition(problem.system, problem.evaluator, before, step, after))
     if not findings:
         return None
-    return findings[-1] if findings[-1].sort == "error" else findings[0]
+    return findings[-1] if findings[-1].kind == "error" else findings[0]
 
 
 def confirm_failure(system: System, before: State | None) -> Finding:

@@ -22,7 +22,7 @@ def reconstruct_trace(finding: Finding, problem: Problem) -> Trace:
     Raises: `SelfCheckFailed` if the trace does not replay or does not show the finding.
     """
     moments = tuple(_TraceReconstructor(problem).moments(finding))
-    trace = Trace(problem.system, moments, finding.sort, finding.name)
+    trace = Trace(problem.system, moments, finding.kind, finding.name)
     if problem.beginning:
         trace = problem.beginning.whole(trace)
     return verify_and_explain(trace if problem.reduction is None else without_idle_sends(trace))
@@ -44,7 +44,7 @@ class _TraceReconstructor:
 
     def __init__(self, problem: Problem) -> None:
         self._system = problem.system
-        self._evaluator = problem.judge
+        self._evaluator = problem.evaluator
         self._is_reduced = problem.reduction is not None
         self._canonical = problem.representative  # Random walks report states that are not canonical.
 
@@ -53,10 +53,10 @@ class _TraceReconstructor:
         moments: list[Moment] = []
         for state in finding.path or ():
             moments += self._steps_to(moments, state)
-        return moments if finding.sort in ("deadlock", "run") else [*moments, *self._last(moments, finding)]
+        return moments if finding.kind in ("deadlock", "run") else [*moments, *self._last(moments, finding)]
 
     def _last(self, moments: list[Moment], finding: Finding) -> list[Moment]:
-        if finding.sort == "invariant" and finding.after is not None:
+        if finding.kind == "invariant" and finding.after is not None:
             return self._steps_to(moments, finding.after)
         sending = self._sending(moments)
         moments = [*moments, *sending]
@@ -87,13 +87,13 @@ class _TraceReconstructor:
 
     def _shows(self, finding: Finding, before: State | None, step: Step, after: State) -> bool:
         findings = check_transition(self._system, self._evaluator, before, step, after)
-        return any((each.sort, each.name) == (finding.sort, finding.name) for each in findings)
+        return any((each.kind, each.name) == (finding.kind, finding.name) for each in findings)
 
     def _failing(self, moments: list[Moment], finding: Finding) -> Moment:
         for step, failed in self._attempts(moments):
             if isinstance(failed, StepFailed):
                 again = failed_step(failed, finding.before)
-                if (again.sort, again.name) == (finding.sort, finding.name):
+                if (again.kind, again.name) == (finding.kind, finding.name):
                     return Moment(step, (), None)
         raise SelfCheckFailed("the failing step succeeds on replay")
 

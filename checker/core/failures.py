@@ -90,5 +90,5 @@ def _assignment(trace: Trace | None, cause: Exception | None) -> Place | None:
     if trace is None or not isinstance(cause, OutOfDomainError):
         return None
     before, step = trace.moments[-2].state if trace.length else None, trace.moments[-1].step
-    found = before and locate_assignment(trace.system, before, step, cause.field)
-    return found or locate_method(trace.system, step, cause.field)
+    place = before and locate_assignment(trace.system, before, step, cause.field)
+    return place or locate_method(trace.system, step, cause.field)

@@ -17,7 +17,7 @@ FindingKind = Literal["invariant", "step invariant", "assertion", "deadlock", "e
 class Finding:
     """A violation or model error, with the canonical states around its last step."""
 
-    sort: FindingKind
+    kind: FindingKind
     name: str
     before: State | None
     """The source state of the last step, or None for a finding in an initial state."""
@@ -55,7 +55,7 @@ class Findings:
         """Record a finding. `path` computes the states up to `finding.before`. Raises: `StopSearch` to stop."""
         if all(known.name != finding.name for known in self.found):
             self.found.append(replace(finding, path=tuple(path())))
-        if not self._keep_going or finding.sort == "error":
+        if not self._keep_going or finding.kind == "error":
             raise StopSearch
 
 

@@ -144,20 +144,20 @@ class LabelledGraph(Edges):
 
     def _successors(self, node: int) -> list[tuple[Step, int]]:
         """Expand a node, or -1 for the initial states, on the reference engine. Return its steps and their targets."""
-        before, found = None if node < 0 else self.state(node), []
+        before, successors = None if node < 0 else self.state(node), []
         for step, tried in self.system.attempts(before):
             if isinstance(tried, Outcome):
                 self.statistics.generated += 1
                 self.statistics.actions.update([step.title] if before else ())
                 if tried.state != before:
-                    found.append((step, self._add_node(tried.state, node)))
+                    successors.append((step, self._add_node(tried.state, node)))
                 continue
             if isinstance(tried, Cut):
                 self.statistics.cut[tried.bound] += 1
             else:
                 self._report(tried, node, before)
-            found.append((step, PRUNED))
-        return found
+            successors.append((step, PRUNED))
+        return successors
 
     def _report(self, failed: StepFailed, node: int, before: State | None) -> None:
         finding: Finding = failed_step(failed, before)

@@ -20,7 +20,7 @@ class Problem:
     """A transition system, the properties to check, and the reductions to apply."""
 
     system: System
-    judge: PropertyEvaluator
+    evaluator: PropertyEvaluator
     symmetry: Symmetry
     reduction: Reduction | None = None
     """If set, dead messages are pruned, and a state subsumes those with fewer messages."""
@@ -34,8 +34,8 @@ class Problem:
     def fresh_copy(self) -> Problem:
         """Return a copy without the state accumulated by earlier searches."""
         system = System(self.system.protocol, self.system.without, self.system.first)
-        evaluator = PropertyEvaluator(system, [p.name for p in self.judge.properties])
-        return replace(self, system=system, judge=evaluator)
+        evaluator = PropertyEvaluator(system, [p.name for p in self.evaluator.properties])
+        return replace(self, system=system, evaluator=evaluator)
 
 
 @dataclass(frozen=True)

@@ -102,17 +102,17 @@ class Orbit:
 
     def signatures(self, state: State) -> list[Any]:
         """Return the signature of each member."""
-        found: list[Sequence[Any]] = []
+        signatures: list[Sequence[Any]] = []
         if isinstance(self.name, str):
-            found.append(
+            signatures.append(
                 [self._own_signature(fields) for fields in state.processes[self._first :][: len(self.members)]]
             )
         for position, known in zip(self.shared, self._shared_cache, strict=True):
             value = state.shared[position]
             if value not in known:
                 known[value] = self._shared_signatures(self._system.shape.fields[position].domain, value)
-            found.append(known[value])
-        return list(zip(*found, strict=True)) or [()] * len(self.members)
+            signatures.append(known[value])
+        return list(zip(*signatures, strict=True)) or [()] * len(self.members)
 
     def _own_signature(self, fields: Locals) -> Any:
         if fields not in self._own_cache:
@@ -164,14 +164,14 @@ def _mentioned(domain: d.Domain, value: Any, name: Name) -> Any:
 def orbits_of(system: System, fixed: Iterable[str]) -> tuple[tuple[Orbit, ...], tuple[str, ...], tuple[str, ...]]:
     """Return the orbits in canonicalisation order, their names, and the names of those dropped as too large."""
     excluded = set(fixed)
-    found = {name: o for name, o in _members(system).items() if _title(name) not in excluded and len(o) > 1}
-    names = tuple(map(_title, found))
-    orbits = _orbits(system, found)
+    included = {name: o for name, o in _members(system).items() if _title(name) not in excluded and len(o) > 1}
+    names = tuple(map(_title, included))
+    orbits = _orbits(system, included)
     while too_many := _unaffordable(orbits):
         # Fixing this orbit may extend the signatures of the others.
-        found.pop(too_many.name)
-        orbits = _orbits(system, found)
-    kept = tuple(map(_title, found))
+        included.pop(too_many.name)
+        orbits = _orbits(system, included)
+    kept = tuple(map(_title, included))
     return orbits, kept, tuple(name for name in names if name not in kept)
 
 
@@ -197,12 +197,12 @@ def _unaffordable(orbits: Sequence[Orbit]) -> Orbit | None:
 
 def _members(system: System) -> dict[Name, tuple[Any, ...]]:
     """Return the members of each cluster, and of each symbol class that occurs in a state or step."""
-    found: dict[Name, tuple[Any, ...]] = {}
+    members: dict[Name, tuple[Any, ...]] = {}
     for name in system.shape.classes:
-        found[name] = tuple(r for r in system.refs if r.cluster == name)
+        members[name] = tuple(r for r in system.refs if r.cluster == name)
     for cls in symbols_of(system):
-        found[cls] = tuple(system.shape.resolver.domain(cls).values())
-    return found
+        members[cls] = tuple(system.shape.resolver.domain(cls).values())
+    return members
 
 
 def symbols_of(system: System) -> list[type[Symbol]]:
@@ -211,5 +211,5 @@ def symbols_of(system: System) -> list[type[Symbol]]:
     methods = [*shape.actions, *shape.initials, *(a for s in shape.shapes.values() for a in s.actions)]
     fields = [*shape.fields, *(f for s in shape.shapes.values() for f in s.fields)]
     domains = [n.domain for n in (*fields, *(p for m in methods for p in m.parameters))]
-    found = {name for domain in (*domains, *shape.messages) for name in domain.names if isinstance(name, type)}
-    return sorted(found, key=lambda cls: cls.__name__)
+    symbols = {name for domain in (*domains, *shape.messages) for name in domain.names if isinstance(name, type)}
+    return sorted(symbols, key=lambda cls: cls.__name__)

@@ -26,11 +26,11 @@ class StatePermutation:
 
     def of(self, state: State) -> State:
         """Return the permuted state."""
-        faults = zip(self._system.breakages, state.faults, strict=True)
+        faults = zip(self._system.fault_semantics, state.faults, strict=True)
         return State(
             tuple([self._shared(number, value) for number, value in enumerate(state.shared)]),
             tuple([self.process(i, state.processes[s]) for i, s in enumerate(self._sources)]),
-            self._system.carrier.renamed(state.network, self.envelope),
+            self._system.network_semantics.renamed(state.network, self.envelope),
             tuple([b.renamed(fault_state, self._ref) for b, fault_state in faults]),
             frozenset(map(self.envelope, state.sent)),
         )
@@ -93,7 +93,7 @@ class ImageOrder:
         ]
 
     def _rest(self, state: State) -> Any:
-        network = list(map(self._envelope, self._system.carrier.contents(state.network)))
+        network = list(map(self._envelope, self._system.network_semantics.contents(state.network)))
         if not self._in_queues:
             network.sort()
         return network, self._flat(state.faults), sorted(map(self._envelope, state.sent))

@@ -44,27 +44,27 @@ class Reduction:
 
     def mask(self, envelopes: Iterable[Envelope]) -> int:
         """Return the mask of these messages. Raises: `UnsoundReduction` for an unexpected message."""
-        found = 0
+        bits = 0
         for envelope in envelopes:
             if envelope not in self._bits:
                 raise UnsoundReduction(f"{envelope} was sent, which no process was expected to send")
-            found |= self._bits[envelope]
-        return found
+            bits |= self._bits[envelope]
+        return bits
 
     def messages(self, mask: int) -> tuple[Envelope, ...]:
         """Return the messages of a mask, in the state representation of `MessageSet`."""
-        found = []
+        envelopes = []
         while mask:
-            found.append(self.envelopes[(mask & -mask).bit_length() - 1])
+            envelopes.append(self.envelopes[(mask & -mask).bit_length() - 1])
             mask &= mask - 1
-        return tuple(found)
+        return tuple(envelopes)
 
     def ignored(self, processes: tuple[Locals, ...]) -> int:
         """Return the mask of messages that are dead in these local states."""
-        found = 0
+        bits = 0
         for dead, fields in zip(self.dead, processes, strict=True):
-            found |= dead.get(fields, 0)
-        return found
+            bits |= dead.get(fields, 0)
+        return bits
 
     def without_dead_messages(self, state: State) -> State:
         """Return the state without its dead messages."""
@@ -77,7 +77,7 @@ class Reduction:
         Raises: `UnsoundReduction` otherwise; `StepFailed` for a model error.
         """
         dead = self.ignored(state.processes)
-        more = state._replace(network=system.carrier.send(state.network, self.messages(dead)))
+        more = state._replace(network=system.network_semantics.send(state.network, self.messages(dead)))
         few, many = list(system.successors(state)), list(system.successors(more))
         effects, others = (Counter((step, _effect(tried)) for step, tried in each) for each in (few, many))
         for step, end in (effects - others) + (others - effects):

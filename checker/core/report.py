@@ -90,7 +90,7 @@ class FinishedRun:
             cut=dict(sorted(self.statistics.cut.items())),
             elapsed_seconds=self.statistics.elapsed,
             properties=self._properties(),
-            design_rules=tuple(p.name for p in self.problem.judge.properties if p.is_rule),
+            design_rules=tuple(p.name for p in self.problem.evaluator.properties if p.is_rule),
             violations=violations,
             actions=self._actions(),
             warnings=(
@@ -114,11 +114,11 @@ class FinishedRun:
 
     def _violation(self, finding: Finding) -> Violation:
         trace = self._trace(finding)
-        if finding.sort == "error":
+        if finding.kind == "error":
             raise ModelFailed(trace, finding.cause, finding.name)
         # Send-only steps do not count towards depth, so another path may need fewer of them.
         is_shortest = finding.shortest and not (self.problem.reduction and trace and send_only_steps(trace))
-        return Violation(finding.name, finding.sort, trace, is_shortest)
+        return Violation(finding.name, finding.kind, trace, is_shortest)
 
     def _trace(self, finding: Finding) -> Trace | None:
         """Reconstruct a finding's trace. Return None if a limit or an interrupt prevents it."""
@@ -158,8 +158,8 @@ class FinishedRun:
 
     def _start_state_advice(self, violations: Sequence[Violation]) -> str:
         """Return advice if the start state itself violates the property."""
-        start, found = self.problem.beginning, violations[0].found
-        is_first = start and found and found.length == start.run.length
+        start, trace = self.problem.beginning, violations[0].found
+        is_first = start and trace and trace.length == start.run.length
         return f" at {start} already; start from an earlier step" if is_first else ""
 
     def _describe_coverage(self) -> str:
@@ -178,8 +178,8 @@ class FinishedRun:
         """Return the verdict that each property would get on its own, as far as this search determines it."""
         broken = {finding.name: Verdict.VIOLATED for finding in self.findings}
         others = Verdict.HOLDS if self._is_exhaustive() and not self._vacuity_reason else Verdict.INCONCLUSIVE
-        vacuous = dict.fromkeys(self.problem.judge.vacuous(), Verdict.INCONCLUSIVE)
-        return {p.name: others for p in self.problem.judge.properties} | vacuous | broken
+        vacuous = dict.fromkeys(self.problem.evaluator.vacuous(), Verdict.INCONCLUSIVE)
+        return {p.name: others for p in self.problem.evaluator.properties} | vacuous | broken
 
     def _constraints(self) -> tuple[str, ...]:
         """Return the constraints that pruned states."""
@@ -198,7 +198,7 @@ class FinishedRun:
             return []
         # With a start state, an action may have been needed only in the trace prefix.
         idle = [name for name, times in self._actions().items() if not times and not self.problem.beginning]
-        return [*map(describe_idle, idle), *map(describe_vacuous, self.problem.judge.vacuous())]
+        return [*map(describe_idle, idle), *map(describe_vacuous, self.problem.evaluator.vacuous())]
 
 
 def _disk_loss_warnings(system: System, violations: Sequence[Violation]) -> Iterator[str]:

@@ -20,7 +20,7 @@ def saturating_steps(system: System, state: State) -> list[Moment]:
         before = state
         for step, outcome in system.attempts(before):
             if isinstance(outcome, Outcome) and is_send_only(before, outcome.state):
-                after = state._replace(network=system.carrier.send(state.network, outcome.sent))
+                after = state._replace(network=system.network_semantics.send(state.network, outcome.sent))
                 if after != state:
                     moments.append(Moment(step, outcome.sent, after))
                 state = after
@@ -57,9 +57,9 @@ def without_idle_sends(trace: Trace) -> Trace:
 
 def _restrict(trace: Trace, numbers: Collection[int]) -> Trace:
     """Restrict a trace to the given steps and the steps that send the messages they receive."""
-    network, carrier, moments = trace.system.carrier.empty(), trace.system.carrier, []
+    network, network_semantics, moments = trace.system.network_semantics.empty(), trace.system.network_semantics, []
     for moment in (trace.moments[number] for number in sorted(_with_senders(trace.moments, numbers))):
-        network = carrier.send(network, moment.sent)
+        network = network_semantics.send(network, moment.sent)
         moments.append(replace(moment, state=moment.state and moment.state._replace(network=network)))
     return replace(trace, moments=tuple(moments))
 

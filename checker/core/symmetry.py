@@ -80,13 +80,13 @@ class Symmetry:
 
     def _behaviour(self, state: State, evaluator: PropertyEvaluator) -> Counter[tuple[object, str]]:
         """Count (canonical successor, violated property) pairs. An empty name counts the transition itself."""
-        found: Counter[tuple[object, str]] = Counter((None, name) for name in _names(evaluator.broken(state)))
+        counts: Counter[tuple[object, str]] = Counter((None, name) for name in _names(evaluator.broken(state)))
         for step, tried in self._system.successors(state):
             end = tried if isinstance(tried, Cut) else self.canonical(tried.state)
-            found[end, ""] += 1
+            counts[end, ""] += 1
             if isinstance(tried, Outcome):
-                found.update((end, name) for name in _names(evaluator.of_step(state, step, tried.state)))
-        return found
+                counts.update((end, name) for name in _names(evaluator.of_step(state, step, tried.state)))
+        return counts
 
 
 def _names(broken: Iterator[Property]) -> Iterator[str]:

@@ -56,7 +56,7 @@ def no_initial_state(system: System) -> ModelError:
 
 def explain_vacuity(problem: Problem, statistics: Statistics) -> str:
     """Return an explanation if every property is vacuous after an exhaustive search, else an empty string."""
-    if not problem.judge.properties or len(problem.judge.vacuous()) < len(problem.judge.properties):
+    if not problem.evaluator.properties or len(problem.evaluator.vacuous()) < len(problem.evaluator.properties):
         return ""
     known = problem.system.protocol.parameters
     larger = " or ".join(f"-p {name}={known[name] + 1}" for name, _ in statistics.cut.most_common() if name in known)
@@ -65,18 +65,18 @@ def explain_vacuity(problem: Problem, statistics: Statistics) -> str:
 
 def _blockers(system: System) -> list[str] | None:
     """Return the bounds, constraints and assumptions that block the first step, or None if a step is possible."""
-    found: dict[str, None] = {}
+    blockers: dict[str, None] = {}
     for state in filter(system.within, _successors(system, None)):
         for _, tried in system.attempts(state):
             if isinstance(tried, Cut):
-                found[tried.bound] = None
+                blockers[tried.bound] = None
             elif isinstance(tried, Outcome) and tried.state != state:
                 left_out = system.left_out(tried.state)
                 if left_out is None:
                     return None
-                found[left_out] = None
-        found |= dict.fromkeys(system.ruled_out(state))
-    return list(found)
+                blockers[left_out] = None
+        blockers |= dict.fromkeys(system.ruled_out(state))
+    return list(blockers)
 
 
 def _successors(system: System, state: State | None) -> Iterator[State]:

@@ -121,8 +121,8 @@ def build_loop_state(
     by_key: dict[Key, list[LoopWrite]] = {}
     for write in writes:
         by_key.setdefault(target_key(write.target), []).append(write)
-    plain = frozenset(key for key, found in by_key.items() if _is_one_constant([w.value for w in found]))
-    keyed = {key: slot for key, found in by_key.items() if (slot := _find_common_slot(found)) is not None}
+    plain = frozenset(key for key, group in by_key.items() if _is_one_constant([w.value for w in group]))
+    keyed = {key: slot for key, group in by_key.items() if (slot := _find_common_slot(group)) is not None}
     carried = LoopState(frozenset(by_key), plain, keyed, unique, selves, has_effects)
     mixed = frozenset(
         key
@@ -143,14 +143,14 @@ def _update_operators(writes: Sequence[LoopWrite], carried: LoopState) -> set[ob
 
 def _find_starts(write: LoopWrite) -> frozenset[tuple[int, object]]:
     """Return the values that a write assumes for its target or an entry if that is missing, by depth of nesting."""
-    found = set()
+    starts = set()
     for cell, start in (split_start(node) for node in ir.walk(write.value) if isinstance(node, ir.Conditional)):
         depth = 0
         while isinstance(cell, ir.MapItem):
             cell, depth = split_start(cell.value)[0], depth + 1
         if start is not None and _key(cell) == target_key(write.target):
-            found.add((depth, shape(start)))
-    return frozenset(found)
+            starts.add((depth, shape(start)))
+    return frozenset(starts)
 
 
 def _is_field(write: LoopWrite) -> bool:

@@ -154,11 +154,11 @@ class AliasAnalysis:
     def _attempt(self, check: Callable[..., Any], *arguments: object) -> Value:
         """Run a check or an operation, and record its error instead of raising it."""
         try:
-            found: Value = check(*arguments)
+            lowered: Value = check(*arguments)
         except ModelError as error:
             self._state.errors.append(error)
             return NOTHING
-        return found
+        return lowered
 
     def _augment(self, frame: Frame, node: ir.Expr, holder: Holder) -> Value:
         """Interpret the value of `x += y`, which changes `x` itself if it is a list, set or dict."""

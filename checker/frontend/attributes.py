@@ -118,10 +118,10 @@ def call_value_method(
     calls: list[tuple[type, ir.Expr]] = []
     for type_ in ir.variants(owner.type) or (owner.type,):
         (cls,) = value_classes(type_)
-        found = find_method(cls, name)
-        assert found is not None
-        arguments = (owner if type_ == owner.type else ir.Recast(owner.place, type_, owner), *bind(found[0]))
-        lowered = scope.compiler.function(found[0], None, tuple(each.type for each in arguments), scope.place(node))
+        method = find_method(cls, name)
+        assert method is not None
+        arguments = (owner if type_ == owner.type else ir.Recast(owner.place, type_, owner), *bind(method[0]))
+        lowered = scope.compiler.function(method[0], None, tuple(each.type for each in arguments), scope.place(node))
         calls.append((cls, ir.Call(scope.place(node), lowered.returns, (lowered.name,), None, arguments)))
     joined = ir.unite(*(call.type for _, call in calls))
     if joined is None:
@@ -157,9 +157,9 @@ def _lower_parameter(
     scope: LocalScope, node: ast.Attribute, owner: ir.Expr, classes: tuple[type, ...], name: str
 ) -> ir.Expr:
     """Translate a read of a protocol parameter through a process."""
-    found = dict.fromkeys(scope.compiler.symbols.bindings[cls].get(name) for cls in classes)
-    given = next(iter(found))
-    if given is None or len(found) > 1:
+    bindings = dict.fromkeys(scope.compiler.symbols.bindings[cls].get(name) for cls in classes)
+    given = next(iter(bindings))
+    if given is None or len(bindings) > 1:
         owners = " and ".join(cls.__name__ for cls in classes)
         raise scope.error("mixed-parameter", node, name=name, owners=owners)
     # Keep the receiver only if evaluating it can fail.
@@ -212,8 +212,12 @@ def _lower_field(
 
 def _is_class_constant(cls: type, name: str) -> bool:
     """Return whether the model's class has a plain attribute, which its instances cannot hide with a field."""
-    found = inspect.getattr_static(cls, name, MISSING)
-    is_plain = found is not MISSING and not hasattr(type(found), "__get__") and not isinstance(found, FieldDeclaration)
+    attribute = inspect.getattr_static(cls, name, MISSING)
+    is_plain = (
+        attribute is not MISSING
+        and not hasattr(type(attribute), "__get__")
+        and not isinstance(attribute, FieldDeclaration)
+    )
     return is_plain and not any(hasattr(base, name) for base in (Process, Protocol))
 
 
@@ -248,14 +252,14 @@ def call_methods(
     """Build a call that dispatches to the method `name` of each class."""
     place, lowered = scope.place(node), []
     for cls in classes:
-        found = find_method(cls, name)
-        if found is None:
+        method = find_method(cls, name)
+        if method is None:
             known = suggest_name(name, scope.compiler.symbols.names(cls))
             raise scope.error("unknown-attribute", node, owner=cls.__name__, name=name, near=known)
         one: ir.Type = ir.ProtocolT(scope.compiler.symbols.protocol)
         if isinstance(owner.type, ir.ProcessT):
             one = ir.ProcessT(tuple(c for c in owner.type.classes if c is cls))
-        lowered.append(_compile_method(scope, node, found[0], one, tuple(a.type for a in arguments)))
+        lowered.append(_compile_method(scope, node, method[0], one, tuple(a.type for a in arguments)))
     joined = ir.join_all([function.returns for function in lowered])
     if joined is None:
         details = {"left": ir.describe(lowered[0].returns), "right": ir.describe(lowered[-1].returns)}

@@ -219,8 +219,8 @@ def _method_call(scope: LocalScope, node: ast.Call, func: ast.Attribute) -> ir.E
                 return _lower_process_builtin(scope, node, owner, func.attr)
             return _lower_helper_call(scope, node, owner, classes, func.attr)
         case ir.ProtocolT(members=()):
-            found = find_method(scope.compiler.symbols.protocol, func.attr)
-            if found is not None and found[1] is Protocol:
+            method = find_method(scope.compiler.symbols.protocol, func.attr)
+            if method is not None and method[1] is Protocol:
                 return _lower_protocol_builtin(scope, node, owner, func.attr)
             return _lower_helper_call(scope, node, owner, (scope.compiler.symbols.protocol,), func.attr)
     return lower_collection_method(scope, node, owner, func.attr)
@@ -243,12 +243,12 @@ def _lower_value_method(scope: LocalScope, node: ast.Call, func: ast.Attribute, 
         return bind_arguments(scope, node, scope.compiler.signature(function, True))
 
     for cls in value_classes(owner.type):
-        found = find_method(cls, func.attr)
+        method = find_method(cls, func.attr)
         if is_named_tuple(cls) and func.attr == "_replace" and not node.args:
             return lower_replace(scope, build.at(ast.Call(func, [func.value], node.keywords), node))
-        if found is None and is_named_tuple(cls) and hasattr(tuple, func.attr):
+        if method is None and is_named_tuple(cls) and hasattr(tuple, func.attr):
             return lower_collection_method(scope, node, as_tuple(owner), func.attr)
-        if found is None or not _is_model_function(found[0]):
+        if method is None or not _is_model_function(method[0]):
             known = suggest_name(func.attr, [name for name in dir(cls) if not name.startswith("_")])
             raise scope.error("unknown-attribute", func, owner=cls.__name__, name=f"method {func.attr}", near=known)
     return call_value_method(scope, node, owner, func.attr, bind)
@@ -257,14 +257,14 @@ def _lower_value_method(scope: LocalScope, node: ast.Call, func: ast.Attribute, 
 def _lower_helper_call(
     scope: LocalScope, node: ast.Call, owner: ir.Expr, classes: tuple[type, ...], name: str
 ) -> ir.Expr:
-    found = find_method(classes[0], name)
-    if found is None:
+    method = find_method(classes[0], name)
+    if method is None:
         if name in scope.compiler.symbols.fields[classes[0]]:
             raise scope.error("unknown-call", node, name=f"the field {name}", advice="remove the parentheses")
         known = suggest_name(name, scope.compiler.symbols.names(classes[0]))
         raise scope.error("unknown-attribute", node.func, owner=classes[0].__name__, name=name, near=known)
-    arguments = bind_arguments(scope, node, scope.compiler.signature(found[0], True))
-    overrides = [(cls, other[0]) for cls in classes if (other := find_method(cls, name)) and other[0] is not found[0]]
+    arguments = bind_arguments(scope, node, scope.compiler.signature(method[0], True))
+    overrides = [(cls, other[0]) for cls in classes if (other := find_method(cls, name)) and other[0] is not method[0]]
     for cls, override in overrides:
         others = bind_arguments(scope, node, scope.compiler.signature(override, True))
         if list(map(show_expr, others)) != list(map(show_expr, arguments)):
@@ -348,9 +348,9 @@ def class_argument(scope: LocalScope, node: ast.Call, of: type) -> type:
     Raises:
         ModelError: `wrong-arguments`.
     """
-    found = resolve_static(scope, node.args[0]) if len(node.args) == 1 and not node.keywords else MISSING
-    if isinstance(found, type) and issubclass(found, of):
-        return found
+    resolved = resolve_static(scope, node.args[0]) if len(node.args) == 1 and not node.keywords else MISSING
+    if isinstance(resolved, type) and issubclass(resolved, of):
+        return resolved
     raise scope.error(
         "wrong-arguments", node, function=ast.unparse(node.func), wanted="one class", actual=_format_arguments(node)
     )

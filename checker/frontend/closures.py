@@ -57,8 +57,8 @@ def closure_signature(scope: LocalScope, definition: ast.FunctionDef) -> Signatu
 
 
 def _annotated_type(scope: LocalScope, node: ast.expr | None) -> ir.Type | None:
-    found = None if node is None else scope.compiler.annotations.find(evaluate_annotation(scope, node))
-    return None if ir.owner_classes(found) else found
+    annotated = None if node is None else scope.compiler.annotations.find(evaluate_annotation(scope, node))
+    return None if ir.owner_classes(annotated) else annotated
 
 
 def call_closure(
@@ -101,16 +101,16 @@ def _captured(
     """Return the outer variables that a function uses, directly or through other nested functions."""
     if definition in active:
         raise scope.error("recursion", node, function=definition.name, through="")
-    found: dict[str, ir.Type] = {}
+    captured: dict[str, ir.Type] = {}
     for name in sorted(_outer_names(definition) - {scope.self_name}):
         if name in scope.locals:
-            found[name] = type_ = scope.locals[name]
-            found |= (
+            captured[name] = type_ = scope.locals[name]
+            captured |= (
                 _captured(scope, node, type_.definition, (*active, definition)) if isinstance(type_, Closure) else {}
             )
         elif name in bound_names(scope.unit.definition):
             raise scope.error("unknown-name", node, name=name, near=f"assign it before {definition.name} is called")
-    return found
+    return captured
 
 
 def _outer_names(definition: ast.FunctionDef) -> frozenset[str]:
@@ -118,26 +118,26 @@ def _outer_names(definition: ast.FunctionDef) -> frozenset[str]:
 
 
 def _free_names(nodes: list[ast.stmt] | list[ast.AST]) -> set[str]:
-    found: set[str] = set()
+    free: set[str] = set()
     for node in nodes:
         inner = _free_names(list(ast.iter_child_nodes(node)))
         if clauses := getattr(node, "generators", ()):
             inner = (inner - _free_names([each.target for each in clauses])) | _free_names([clauses[0].iter])
         elif isinstance(node, ast.Lambda | ast.FunctionDef):
             inner -= bound_names(node)
-        found |= {node.id} if isinstance(node, ast.Name) else inner
-    return found
+        free |= {node.id} if isinstance(node, ast.Name) else inner
+    return free
 
 
 def _comprehension_variables(function: ast.FunctionDef, call: ast.Call) -> set[str]:
     """Return the variables of the comprehensions and lambdas around a call."""
-    found: set[str] = set()
+    variables: set[str] = set()
     position = call.lineno, call.col_offset
     for node in (each for each in ast.walk(function) if isinstance(each, ast.expr)):
         if (node.lineno, node.col_offset) <= position < (node.end_lineno or 0, node.end_col_offset or 0):
-            found |= _free_names([each.target for each in getattr(node, "generators", ())])
-            found |= bound_names(node) if isinstance(node, ast.Lambda) else set()
-    return found
+            variables |= _free_names([each.target for each in getattr(node, "generators", ())])
+            variables |= bound_names(node) if isinstance(node, ast.Lambda) else set()
+    return variables
 
 
 def lower_next(scope: LocalScope, node: ast.Call) -> ir.Expr:

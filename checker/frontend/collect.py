@@ -100,7 +100,7 @@ class DeclarationCollector:
 
     def _fields(self, cls: type) -> dict[str, FieldInfo]:
         hints = self._hints(cls)
-        found = {}
+        fields = {}
         for name, declared in declared_fields(cls).items():
             owner = defining_class(cls, name)
             if name not in hints:
@@ -108,12 +108,12 @@ class DeclarationCollector:
                 continue
             try:
                 type_ = self.annotations.finite(hints[name], self.sources.attribute(owner, name))
-                found[name] = FieldInfo(type_, declared.keeping, hints[name])
+                fields[name] = FieldInfo(type_, declared.keeping, hints[name])
             except ModelError as error:
                 self.errors.append(error)
         self._check_bare(cls, hints)
         self._check_redeclared(cls)
-        return found
+        return fields
 
     def _bind_parameters(self, cls: type, known: Mapping[str, ir.Type]) -> Iterator[tuple[str, ParameterBinding]]:
         """Yield a process's parameter attributes, validated against the protocol's `known` parameters."""
@@ -283,8 +283,8 @@ def declared_fields(cls: type) -> Mapping[str, FieldDeclaration]:
 def declared_parameters(cls: type) -> Mapping[str, ParameterDescriptor]:
     """Return the parameter attributes of a process class, inherited ones first."""
     names = dict.fromkeys(name for base in reversed(cls.__mro__) for name in vars(base))
-    found = {name: vars(defining_class(cls, name))[name] for name in names}
-    return {name: value for name, value in found.items() if isinstance(value, ParameterDescriptor)}
+    declared = {name: vars(defining_class(cls, name))[name] for name in names}
+    return {name: value for name, value in declared.items() if isinstance(value, ParameterDescriptor)}
 
 
 def _drop_bounds(type_: ir.Type) -> ir.Type:

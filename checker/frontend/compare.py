@@ -22,10 +22,10 @@ def lower_compare(scope: LocalScope, node: ast.Compare, hint: ir.Type | None) ->
     """Translate `a == b`, `a < b <= c` or `a in b`."""
     sides = [node.left, *node.comparators]
     pairs = zip(sides, node.ops, sides[1:], strict=False)
-    found = tuple(_lower_pair(scope, node, left, op, right) for left, op, right in pairs)
-    if len(found) == 1:
-        return found[0]
-    return ir.Logic(scope.place(node), ir.Bool(), ir.LogicOp.AND, found)
+    comparisons = tuple(_lower_pair(scope, node, left, op, right) for left, op, right in pairs)
+    if len(comparisons) == 1:
+        return comparisons[0]
+    return ir.Logic(scope.place(node), ir.Bool(), ir.LogicOp.AND, comparisons)
 
 
 def _lower_pair(scope: LocalScope, node: ast.Compare, left: ast.expr, op: ast.cmpop, right: ast.expr) -> ir.Expr:

@@ -204,17 +204,17 @@ class ProgramBuilder:
         return self.sources.attribute(defining_class(cls, name), name)
 
     def _fields(self, cls: type) -> tuple[ir.Field, ...]:
-        found = []
+        fields = []
         for name, declared in self.symbols.fields[cls].items():
             try:
                 place, wanted = self._locate(cls, name), declared.type
                 value = declared_fields(cls)[name].default
                 translator = DefaultTranslator(place, name, self.symbols, self.compiler.annotations)
                 first = translator.lower(value, wanted, declared_value(declared.hint, False))
-                found.append(ir.Field(place, name, wanted, declared.keeping, first))
+                fields.append(ir.Field(place, name, wanted, declared.keeping, first))
             except ModelError as error:
                 self.compiler.errors.append(error)
-        return tuple(found)
+        return tuple(fields)
 
     def _process(self, cls: type[Any]) -> ir.ProcessClass:
         owner = ir.ProcessT((cls,))
@@ -253,13 +253,13 @@ class ProgramBuilder:
         return tuple(function.name for function in lowered if function is not None)
 
     def _method(self, cls: type, name: str, owner: ir.Type, chooses: bool = False) -> ir.Function | None:
-        found = find_method(cls, name)
-        if found is None:
+        method = find_method(cls, name)
+        if method is None:
             return None
-        function = self._function(found[0], owner, ())
+        function = self._function(method[0], owner, ())
         if function is not None and chooses:
-            self._check_finite(found[0], function)
-        if function is not None and found[0].__name__ != name:  # steps are known by their attribute names
+            self._check_finite(method[0], function)
+        if function is not None and method[0].__name__ != name:  # steps are known by their attribute names
             return self.compiler.add_generated(function.replaced(name=f"{cls.__name__}.{name}"))
         return function
 
@@ -295,12 +295,12 @@ class ProgramBuilder:
         return tuple(ir.Property(each.place, name, each.name, None, False) for name, each in compiled.items() if each)
 
     def _marked_properties(self, mark: MethodRole) -> tuple[ir.Property, ...]:
-        found = {
+        marked = {
             name: each[0]
             for name in methods_with_role(self.symbols.protocol, mark)
             if (each := find_method(self.owner.cls, name))
         }
-        lowered = {n: self._property(f, self._function(f, self.owner, ()), mark, self.owner) for n, f in found.items()}
+        lowered = {n: self._property(f, self._function(f, self.owner, ()), mark, self.owner) for n, f in marked.items()}
         return tuple(each.replaced(name=name) for name, each in lowered.items() if each is not None)
 
     def _properties(self, functions: tuple[Callable[..., bool], ...], mark: MethodRole) -> tuple[ir.Property, ...]:

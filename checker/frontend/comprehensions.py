@@ -78,7 +78,7 @@ def lower_clauses(
 ) -> tuple[LocalScope, tuple[ir.Generator, ...]]:
     """Translate the clauses of a comprehension. Return the scope of its body, and the generators."""
     inner = scope.inner()
-    found, clauses = [], [each for clause in clauses for each in _split_at_assignments(scope, clause)]
+    generators, clauses = [], [each for clause in clauses for each in _split_at_assignments(scope, clause)]
     for number, clause in enumerate(clauses):
         if clause.is_async:
             raise unsupported_error(scope, clause.iter, "await")
@@ -91,13 +91,13 @@ def lower_clauses(
         for test in clause.ifs:
             tests.append(lower_condition(inner, test))
             inner = inner.narrow(infer_narrowing(inner, test, True), tests[-1])
-        found.append(ir.Generator(scope.place(clause.target), target, source, tuple(tests)))
-    return inner, tuple(found)
+        generators.append(ir.Generator(scope.place(clause.target), target, source, tuple(tests)))
+    return inner, tuple(generators)
 
 
 def _split_at_assignments(scope: LocalScope, clause: ast.comprehension) -> list[ast.comprehension]:
     """Rewrite `if (y := f(x)) > 0` as `for y in (f(x),) if y > 0`. The variable is then unknown afterwards."""
-    found = [ast.comprehension(clause.target, clause.iter, [], clause.is_async)]
+    pieces = [ast.comprehension(clause.target, clause.iter, [], clause.is_async)]
     tests = list(clause.ifs)
     while tests:
         test = first = tests.pop(0)
@@ -111,10 +111,10 @@ def _split_at_assignments(scope: LocalScope, clause: ast.comprehension) -> list[
         while isinstance(first, ast.Compare | ast.BinOp | ast.UnaryOp | ast.Attribute):
             first = next(each for each in ast.iter_child_nodes(first) if isinstance(each, ast.expr))
         if isinstance(first, ast.NamedExpr) and _is_bound_once(scope, first.target.id):
-            found.append(ast.comprehension(first.target, build.at(ast.Tuple([first.value], ast.Load()), first), [], 0))
+            pieces.append(ast.comprehension(first.target, build.at(ast.Tuple([first.value], ast.Load()), first), [], 0))
             test = copy.deepcopy(test, {id(first): build.name(first.target.id, first)})
-        found[-1].ifs.append(test)
-    return found
+        pieces[-1].ifs.append(test)
+    return pieces
 
 
 def _is_bound_once(scope: LocalScope, name: str) -> bool:

@@ -97,9 +97,11 @@ class DefaultTranslator:
             kind = type(value)
             advice = f"declare it as a {kind.__name__}, or write {_IMMUTABLE_ALTERNATIVES[kind]}"
             raise make_error("mutable-default", self._place, field=self._name, type=kind.__name__, advice=advice)
-        found = self._collection(value, inner, form) if isinstance(value, MapDefault) or _is_mutable(value) else None
-        type_ = found.type if found else constant_type(value, self._annotations, self._clusters)
-        lowered = None if type_ is None else convert(found or literal(self._place, type_, value), wanted)
+        translated = (
+            self._collection(value, inner, form) if isinstance(value, MapDefault) or _is_mutable(value) else None
+        )
+        type_ = translated.type if translated else constant_type(value, self._annotations, self._clusters)
+        lowered = None if type_ is None else convert(translated or literal(self._place, type_, value), wanted)
         if lowered is None or isinstance(lowered, ir.Unwrap):
             raise _mismatch(value, type_, wanted, self._place, self._name)
         return lowered

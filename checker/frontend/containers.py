@@ -25,8 +25,8 @@ _SAME_METHODS: Mapping[type, tuple[str, ...]] = {
 
 def container_class(scope: LocalScope, call: ast.Call) -> type | None:
     """Return `Counter` or `deque` if a call creates one."""
-    found = resolve_static(scope, call.func)
-    return Counter if found is Counter else deque if found is deque else None
+    callee = resolve_static(scope, call.func)
+    return Counter if callee is Counter else deque if callee is deque else None
 
 
 def container_edits(scope: LocalScope, call: ast.Call, parents: Parents) -> Edits:
@@ -52,24 +52,24 @@ def container_edits(scope: LocalScope, call: ast.Call, parents: Parents) -> Edit
         case _:
             uses = [call]
     for use in uses:
-        found = _use_edits(scope, use, cls, parents)
-        if found is None:
+        use_edits = _use_edits(scope, use, cls, parents)
+        if use_edits is None:
             raise unsupported_error(scope, use, f"this use of a {cls.__name__}")
-        edits |= found
+        edits |= use_edits
     return edits
 
 
 def _uses(scope: LocalScope, name: str, cls: type, parents: Parents) -> list[ast.expr]:
     """Return the occurrences of a variable, except where it receives a new `cls`."""
-    found: list[ast.expr] = []
+    uses: list[ast.expr] = []
     for node, parent in parents.items():
         if isinstance(node, ast.Name) and node.id == name:
             is_target = isinstance(parent, ast.Assign | ast.AnnAssign) and isinstance(node.ctx, ast.Store)
             value = getattr(parent, "value", None) if is_target else None
-            found += [] if isinstance(value, ast.Call) and container_class(scope, value) is cls else [node]
+            uses += [] if isinstance(value, ast.Call) and container_class(scope, value) is cls else [node]
         elif name in (getattr(node, "name", None), getattr(node, "arg", None)) and not isinstance(node, ast.keyword):
             raise unsupported_error(scope, build.name(name, node), f"this use of a {cls.__name__}")
-    return found
+    return uses
 
 
 def _annotation(scope: LocalScope, node: ast.expr, cls: type) -> ast.expr:

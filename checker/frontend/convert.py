@@ -143,9 +143,9 @@ def present_items(place: ir.Place, value: ir.Expr) -> tuple[ir.Generator, ir.Exp
     clause, (key, item) = build.each_item(place, pairs, "key$", "item$")
     if not isinstance(type_, ir.DictT):
         return clause.replaced(place=place), key, item
-    found = ir.Unwrap(item.place, type_.stored, item)
+    stored = ir.Unwrap(item.place, type_.stored, item)
     clause = clause.replaced(place=place, conditions=(build.is_present(item),))
-    return clause, key, ir.TupleItem(item.place, type_.item, found, 0) if type_.boxed else found
+    return clause, key, ir.TupleItem(item.place, type_.item, stored, 0) if type_.boxed else stored
 
 
 def dict_entries(value: ir.Expr, wanted: ir.MapT) -> ir.Expr:

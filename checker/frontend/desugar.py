@@ -64,8 +64,8 @@ def _container_edits(scope: LocalScope, definition: ast.FunctionDef) -> Edits:
 
 def _occurrences(name: str, *nodes: ast.AST) -> int:
     """Count the reads and bindings of a name."""
-    found = (each for node in nodes for each in ast.walk(node) if not isinstance(each, ast.keyword))
-    return sum(name in (getattr(each, part, None) for part in ("id", "arg", "name")) for each in found)
+    nested = (each for node in nodes for each in ast.walk(node) if not isinstance(each, ast.keyword))
+    return sum(name in (getattr(each, part, None) for part in ("id", "arg", "name")) for each in nested)
 
 
 def _leading(node: ast.AST | None) -> Iterator[ast.AST]:
@@ -129,14 +129,14 @@ def _as_search(scope: LocalScope, node: ast.If, definition: ast.FunctionDef) -> 
             function = resolve_static(scope, func) if names else None
         case _:
             return None
-    found, missing = (node.body, node.orelse) if (function is any) != is_negated else (node.orelse, node.body)
-    if function not in (any, all) or not any(_occurrences(name, *found) for name in names):
+    hit, missing = (node.body, node.orelse) if (function is any) != is_negated else (node.orelse, node.body)
+    if function not in (any, all) or not any(_occurrences(name, *hit) for name in names):
         return None
-    jumps = any(isinstance(each, ast.Break | ast.Continue) for part in found for each in ast.walk(part))
-    if jumps or any(_occurrences(name, definition) > _occurrences(name, generator, *found) for name in names):
+    jumps = any(isinstance(each, ast.Break | ast.Continue) for part in hit for each in ast.walk(part))
+    if jumps or any(_occurrences(name, definition) > _occurrences(name, generator, *hit) for name in names):
         return None
     renamed = rename_variables(generator)
-    (clause,), stop = renamed.generators, [*found, build.at(ast.Break(), node)]
+    (clause,), stop = renamed.generators, [*hit, build.at(ast.Break(), node)]
     body = ast.If(renamed.elt, stop, []) if function is any else ast.If(renamed.elt, [], stop)
     for test in reversed(clause.ifs):
         body = ast.If(test, [body], [])

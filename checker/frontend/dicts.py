@@ -21,8 +21,8 @@ def _stored(value: ir.Expr, key: ir.Expr) -> ir.Expr:
 
 
 def _unbox(type_: ir.DictT, stored: ir.Expr) -> ir.Expr:
-    found = ir.Unwrap(build.fresh(stored.place), type_.stored, stored)
-    return ir.TupleItem(found.place, type_.item, found, 0) if type_.boxed else found
+    unwrapped = ir.Unwrap(build.fresh(stored.place), type_.stored, stored)
+    return ir.TupleItem(unwrapped.place, type_.item, unwrapped, 0) if type_.boxed else unwrapped
 
 
 def _has(value: ir.Expr, key: ir.Expr) -> ir.Expr:
@@ -30,8 +30,8 @@ def _has(value: ir.Expr, key: ir.Expr) -> ir.Expr:
     if isinstance(key.type, ir.OptionalT) and not ir.fits(key.type, type_.key):
         # This is false, but evaluates the map, which may fail even if the key is None.
         never = ir.Order(place, ir.Bool(), ir.OrderOp.LESS, build.length(value), build.integer(place, 0))
-        found = _has(value, ir.Unwrap(place, key.type.item, key))
-        return ir.Conditional(place, ir.Bool(), build.is_present(key), found, never)
+        is_present = _has(value, ir.Unwrap(place, key.type.item, key))
+        return ir.Conditional(place, ir.Bool(), build.is_present(key), is_present, never)
     is_key = ir.Contains(place, ir.Bool(), key, value)
     if not isinstance(type_, ir.DictT):
         return is_key
@@ -53,9 +53,9 @@ def contains(scope: LocalScope, value: ir.Expr, key: ir.Expr) -> ir.Expr:
 
 def get(scope: LocalScope, place: ir.Place, value: ir.Expr, key: ir.Expr, default: ir.Expr, type_: ir.Type) -> ir.Expr:
     """Return `value.get(key, default)` as a value of a type that admits both."""
-    found = lookup(scope, build.fresh(place), value, convert(key, map_type(value).key) or key)
+    stored = lookup(scope, build.fresh(place), value, convert(key, map_type(value).key) or key)
     result: ir.Expr = ir.Conditional(
-        place, type_, _has(value, key), convert(found, type_) or found, convert(default, type_) or default
+        place, type_, _has(value, key), convert(stored, type_) or stored, convert(default, type_) or default
     )
     if may_fail(with_callees(scope.compiler.functions, default)) or scope.has_effects(default):
         result = ir.TupleItem(place, type_, build.make_tuple(place, result, default), 0)  # Python always evaluates it
@@ -65,11 +65,11 @@ def get(scope: LocalScope, place: ir.Place, value: ir.Expr, key: ir.Expr, defaul
 def view(scope: LocalScope, place: ir.Place, value: ir.Expr, name: str) -> ir.Expr:
     """Return the "keys", "values" or "items" of a dict, or the keys that its "iteration" yields."""
     clause, key, item = present_items(build.fresh(place), value)
-    found: ir.Expr = ir.SetOf(place, ir.SetT(key.type), key, (clause,))
+    keys: ir.Expr = ir.SetOf(place, ir.SetT(key.type), key, (clause,))
     if name in ("values", "items"):
         body = item if name == "values" else build.make_tuple(place, key, item)
-        found = ir.SeqOf(place, ir.BagT(body.type), body, (clause,))
-    return scope.explain(found, Operation(name, (value,)))
+        keys = ir.SeqOf(place, ir.BagT(body.type), body, (clause,))
+    return scope.explain(keys, Operation(name, (value,)))
 
 
 def size(scope: LocalScope, place: ir.Place, value: ir.Expr) -> ir.Expr:

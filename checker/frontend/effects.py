@@ -61,9 +61,9 @@ def _check_pure(program: ir.Program, title: str, *names: str) -> Iterator[ModelE
 def _own_effects(program: ir.Program, name: str) -> Iterator[Effect]:
     """Yield the effects of a protocol method, except changes to processes, which are reported separately."""
     for function in reachable_functions(program, name):
-        found = (node for node in ir.walk(*function.body) if isinstance(node, Effect))
+        effects = (node for node in ir.walk(*function.body) if isinstance(node, Effect))
         of_process = isinstance(function.owner, ir.ProcessT)
-        yield from (effect for effect in found if not of_process or isinstance(effect, ir.Require))
+        yield from (effect for effect in effects if not of_process or isinstance(effect, ir.Require))
 
 
 def _check_comprehensions(program: ir.Program) -> Iterator[ModelError]:
@@ -123,10 +123,10 @@ def _check_process_calls(program: ir.Program) -> Iterator[ModelError]:
 
 
 def _check_process_call(program: ir.Program, function: ir.Function, call: ir.Call) -> Iterator[ModelError]:
-    found = [e for e in find_effects(program, *call.functions) if not isinstance(e, ir.Require)]
-    if found and not isinstance(function.owner, ir.ProcessT):
+    effects = [e for e in find_effects(program, *call.functions) if not isinstance(e, ir.Require)]
+    if effects and not isinstance(function.owner, ir.ProcessT):
         helper = call.functions[0].rpartition(".")[2]
-        details = {"function": function.name.rpartition(".")[2], "helper": helper, "does": describe_effect(found[0])}
+        details = {"function": function.name.rpartition(".")[2], "helper": helper, "does": describe_effect(effects[0])}
         yield make_error("foreign-effect", call.place, **details)
 
 

@@ -75,8 +75,8 @@ class FunctionCompiler:
         """Return the error for an undefined name in an annotation."""
         file, definition = function.__code__.co_filename, self.sources.function(function)
         named = (a for a in ast.walk(definition.args) if isinstance(a, ast.arg) and a.annotation)
-        found = [a for a in named if any(isinstance(n, ast.Name) and n.id == name for n in ast.walk(a))]
-        place = place_of(file, found[0]) if found else name_place(file, definition)
+        candidates = [a for a in named if any(isinstance(n, ast.Name) and n.id == name for n in ast.walk(a))]
+        place = place_of(file, candidates[0]) if candidates else name_place(file, definition)
         known = suggest_name(name, [each for each in function.__globals__ if not each.startswith("_")])
         return make_error("unknown-name", place, name=name, near=known)
 
@@ -111,11 +111,15 @@ class FunctionCompiler:
             return ir.ProtocolT(
                 self.symbols.protocol, self.symbols.clusters_providing(interface(required))
             )  # see check_members
-        found = None if hint is None else self.annotations.find(hint)
-        if isinstance(found, ir.ProtocolT):
+        annotated = None if hint is None else self.annotations.find(hint)
+        if isinstance(annotated, ir.ProtocolT):
             return given if isinstance(given, ir.ProtocolT) else ir.ProtocolT(self.symbols.protocol)
-        is_open = found is None or isinstance(found, ir.ProcessT) or (given is not None and ir.derives(given, found))
-        return given if is_open or (isinstance(given, ir.DictT) and isinstance(found, ir.DictT)) else found
+        is_open = (
+            annotated is None
+            or isinstance(annotated, ir.ProcessT)
+            or (given is not None and ir.derives(given, annotated))
+        )
+        return given if is_open or (isinstance(given, ir.DictT) and isinstance(annotated, ir.DictT)) else annotated
 
     def function(
         self, function: FunctionType, owner: ir.Type | None, arguments: tuple[ir.Type, ...], place: Place
@@ -235,8 +239,8 @@ class FunctionCompiler:
             example = f"def {function.__name__}(...) -> bool, or -> None"
             name = f"the result of {function.__name__}"
             raise make_error("missing-annotation", name_place(file, definition), name=name, example=example)
-        found = self.annotations.find(hints["return"])
-        result = None if isinstance(found, ir.ProcessT | ir.ProtocolT) else found
+        annotated = self.annotations.find(hints["return"])
+        result = None if isinstance(annotated, ir.ProcessT | ir.ProtocolT) else annotated
         names = {**function.__globals__, **inspect.getclosurevars(function).nonlocals}
         if receiver := getattr(function, "__self__", None):
             names[function.__code__.co_varnames[0]] = receiver
@@ -258,9 +262,9 @@ class FunctionCompiler:
     def _reserve_name(self, name: str, module: str) -> str:
         """Reserve a unique name. Functions that are still being compiled count too."""
         longer = (f"{module}.{number}.{name}" for number in itertools.count(2))
-        found = next(n for n in itertools.chain((name, f"{module}.{name}"), longer) if n not in self._taken)
-        self._taken.add(found)
-        return found
+        unused = next(n for n in itertools.chain((name, f"{module}.{name}"), longer) if n not in self._taken)
+        self._taken.add(unused)
+        return unused
 
     def _parameters(self, unit: CompilationUnit, extra: tuple[ir.Type | None, ...]) -> tuple[ir.Variable, ...]:
         cls = self.symbols.class_of(unit.owner)[0] if isinstance(unit.owner, ir.ProcessT | ir.ProtocolT) else None
@@ -346,8 +350,8 @@ def _annotations(function: FunctionType) -> dict[str, Hint]:
 def _is_receiver(unit: CompilationUnit, node: ast.arg, given: ir.Type) -> bool:
     """Return whether a parameter is the `self` of a method of a record or enum."""
     first = next(iter((*unit.definition.args.posonlyargs, *unit.definition.args.args)), None)
-    found = find_method(given.cls, unit.function.__name__) if isinstance(given, ir.RecordT | ir.EnumT) else None
-    return node is first and found is not None and found[0] is unit.function
+    method = find_method(given.cls, unit.function.__name__) if isinstance(given, ir.RecordT | ir.EnumT) else None
+    return node is first and method is not None and method[0] is unit.function
 
 
 def _lookup(cls: type, name: str) -> object:

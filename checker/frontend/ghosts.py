@@ -28,11 +28,11 @@ def check_ghosts(program: ir.Program) -> Iterator[ModelError]:
 
 
 def _find_ghosts(program: ir.Program) -> Ghosts:
-    found: set[tuple[type, str]] = {(program.cls, f.name) for f in program.shared if f.keeping is StorageClass.GHOST}
+    ghosts: set[tuple[type, str]] = {(program.cls, f.name) for f in program.shared if f.keeping is StorageClass.GHOST}
     for process in program.processes:
         (cls,) = process.type.classes
-        found |= {(cls, f.name) for f in process.fields if f.keeping is StorageClass.GHOST}
-    return frozenset(found)
+        ghosts |= {(cls, f.name) for f in process.fields if f.keeping is StorageClass.GHOST}
+    return frozenset(ghosts)
 
 
 def _check_read(program: ir.Program, function: ir.Function, node: ir.Node, ghosts: Ghosts) -> Iterator[ModelError]:

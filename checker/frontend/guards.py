@@ -114,8 +114,10 @@ class _PartialEvaluator:
                 return _ORDERS[op](*numbers) if len(numbers) == 2 else None
             case ir.Contains(item=item, collection=collection):
                 return True if self._contains(self._substitute(collection), self._substitute(item)) else None
-        found = self._substitute(e)
-        return found.value if isinstance(found, ir.Literal) and isinstance(found.value, bool) else None
+        substituted = self._substitute(e)
+        return (
+            substituted.value if isinstance(substituted, ir.Literal) and isinstance(substituted.value, bool) else None
+        )
 
     def _substitute(self, e: ir.Expr) -> ir.Expr:
         """Replace a field by its assigned expression. Reads inside that expression are not substituted."""

@@ -144,11 +144,11 @@ class Hoister:
     def _after(self, target: ast.expr, operands: Sequence[ast.expr], save: bool = False) -> list[ast.expr]:
         """Rewrite the operands that Python evaluates after it has found the target."""
         start = len(self.prelude)
-        found = self._in_order(operands, save or self._force)
+        evaluated = self._in_order(operands, save or self._force)
         if len(self.prelude) > start:
             self.prelude.insert(start, build.at(build.Evaluate(target), target))
             self.kept.append((target, start, len(self.prelude)))
-        return found
+        return evaluated
 
     def _mutator(self, node: ast.Call, save: bool = False) -> ast.Call:
         assert isinstance(node.func, ast.Attribute)

@@ -33,35 +33,35 @@ def symmetric_names(program: ir.Program, type_: ir.Type) -> frozenset[str]:
 
 def possible_names(program: ir.Program, function: ir.Function, value: ir.Expr) -> frozenset[str]:
     """Return the clusters and symbol classes whose members may occur in a value, even if annotations are wrong."""
-    found = symmetric_names(program, value.type) | unexpected_senders(program, function, value)
+    names = symmetric_names(program, value.type) | unexpected_senders(program, function, value)
     for _, source, wanted in _trace(program, function, value):
         narrower = _ref_classes(wanted) if source.type != wanted else ()
         for cls in _ref_classes(source.type):
             if any(each is not cls and issubclass(each, cls) for each in narrower):
-                found |= symmetric_names(program, ir.RefT(cls))
-    return found
+                names |= symmetric_names(program, ir.RefT(cls))
+    return names
 
 
 def unexpected_senders(program: ir.Program, function: ir.Function, value: ir.Expr) -> frozenset[str]:
     """Return the clusters that may reach a value as the sender of a message whose handler names another class."""
-    found: set[str] = set()
+    unexpected: set[str] = set()
     for owner, source, _ in _trace(program, function, value):
         if isinstance(source, ir.Local) and [source.name] == [each.name for each in owner.parameters[1:]]:
             for process in program.processes:
                 for handler in (each for each in process.handlers if each.function == owner.name):
-                    found |= _senders(program, handler, process) - symmetric_names(program, source.type)
-    return frozenset(found)
+                    unexpected |= _senders(program, handler, process) - symmetric_names(program, source.type)
+    return frozenset(unexpected)
 
 
 def _senders(program: ir.Program, handler: ir.Handler, receiver: ir.ProcessClass) -> set[str]:
-    found: set[str] = set()
+    senders: set[str] = set()
     for process in program.processes:
         steps = (program.functions[name] for name in process.steps)
         for node in walk_reachable(program, *steps):
             if isinstance(node, ir.Send | ir.Broadcast) and handler.message in ir.variants(node.message.type):
                 reaches = process is receiver or not isinstance(node.to, ir.Peers)
-                found |= symmetric_names(program, process.type) if reaches else set()
-    return found
+                senders |= symmetric_names(program, process.type) if reaches else set()
+    return senders
 
 
 def _trace(program: ir.Program, function: ir.Function, value: ir.Expr) -> Iterator[Flow]:

@@ -28,13 +28,13 @@ def resolve_super(scope: LocalScope, node: ast.expr, access: ast.Attribute) -> t
             "advice": "write super() directly in a method, or super(Class, self)",
         }
         raise scope.error("outside-subset", node, construct=f"this {ast.unparse(access.value)}", **details)
-    found = find_method(classes[0], access.attr, start)
-    if found is None:
+    method = find_method(classes[0], access.attr, start)
+    if method is None:
         known = suggest_name(
             access.attr, [n for base in start.__mro__[1:-1] for n in vars(base) if not n.startswith("_")]
         )
         raise scope.error("unknown-attribute", node, owner="super()", name=access.attr, near=known)
-    return ir.Self(scope.place(access.value), owner), *found
+    return ir.Self(scope.place(access.value), owner), *method
 
 
 def _start_class(scope: LocalScope, call: ast.expr) -> object:

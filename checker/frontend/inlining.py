@@ -35,10 +35,10 @@ def inline_helper(scope: LocalScope, node: ast.stmt, lowered: Sequence[ir.Stmt])
         case _:
             return None
     changed = _changed_parameters(scope, translated)
-    found = _find_definition(scope, call) if changed and not scope.has_effects(*translated.arguments) else None
-    if found is None:
+    helper = _find_definition(scope, call) if changed and not scope.has_effects(*translated.arguments) else None
+    if helper is None:
         return None
-    definition, names = found
+    definition, names = helper
     keywords = {each.arg or "": each.value for each in call.keywords}
     arguments = dict(zip(names, call.args, strict=False)) | keywords
     if arguments.keys() != set(names) or any(isinstance(each, ast.Starred) for each in call.args):

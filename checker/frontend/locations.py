@@ -53,12 +53,12 @@ class Location:
 
 def locate(scope: LocalScope, node: ast.expr) -> Location:
     """Resolve the collection that a statement changes. It is never None."""
-    found = _locate(scope, node)
-    type_ = found.value.type
+    location = _locate(scope, node)
+    type_ = location.value.type
     if not isinstance(type_, ir.OptionalT):
-        return found
-    present = ir.Unwrap(build.fresh(found.value.place), type_.item, found.value)
-    return found.inside(present, lambda new: convert(new, type_) or new, ir.OptionalT)
+        return location
+    present = ir.Unwrap(build.fresh(location.value.place), type_.item, location.value)
+    return location.inside(present, lambda new: convert(new, type_) or new, ir.OptionalT)
 
 
 def _locate(scope: LocalScope, node: ast.expr) -> Location:

@@ -69,7 +69,9 @@ def find_order_hazards(
     carried = build_loop_state(writes, unique, selves, partial(_has_effects, program))
     places = [*_find_leaked_targets([loop, *nodes], known), *_find_conflicts(nodes, carried)]
     places += _find_unsafe_exits([*nodes, *(node for _, inside in helpers for node in inside[0])], loop.body, carried)
-    places += (place for place, (found, own) in helpers if any(_find_conflicts(found, carried.for_callee(own))))
+    places += (
+        place for place, (expressions, own) in helpers if any(_find_conflicts(expressions, carried.for_callee(own)))
+    )
     yield from ((place, "collect into a set, or use all, any, sum, max, min") for place in places)
     if isinstance(program.network, Fifo):
         queued = [
@@ -98,13 +100,13 @@ def _nodes(program: ir.Program, body: Sequence[ir.Stmt]) -> list[ir.Node]:
 
 def assigned_locals(nodes: Iterable[ir.Node]) -> frozenset[str]:
     """Return the local variables that these nodes assign or bind."""
-    found: set[str] = set()
+    assigned: set[str] = set()
     for node in nodes:
         if isinstance(node, ir.Assign):
-            found |= {target.name for target in node.targets if isinstance(target, ir.ToLocal)}
+            assigned |= {target.name for target in node.targets if isinstance(target, ir.ToLocal)}
         if isinstance(node, ir.For | ir.Generator):
-            found.update(pattern_names(node.target))
-    return frozenset(found)
+            assigned.update(pattern_names(node.target))
+    return frozenset(assigned)
 
 
 def _writes(nodes: Iterable[ir.Node], unique: frozenset[str]) -> Iterator[LoopWrite]:
@@ -153,8 +155,8 @@ def _find_conflicts(nodes: Iterable[ir.Node], carried: LoopState) -> Iterator[ir
                 if not all(_assigns_safely(target, value, carried) for target, value in _pairs(node)):
                     yield node.place
             case ir.Stmt():
-                found = (child for child in ir.children(node) if isinstance(child, ir.Expr))
-                yield from (child.place for child in found if reads_loop_state(child, carried))
+                operands = (child for child in ir.children(node) if isinstance(child, ir.Expr))
+                yield from (child.place for child in operands if reads_loop_state(child, carried))
 
 
 def _assigns_safely(target: ir.Target, value: ir.Expr, carried: LoopState) -> bool:
@@ -183,10 +185,10 @@ def _find_unsafe_exits(done: Iterable[ir.Node], body: Sequence[ir.Stmt], carried
 
     Exits are safe if all have the same outcome and each follows every assignment to loop-carried state.
     """
-    found = list(find_exits(body))
+    exits = list(find_exits(body))
     has_effects = carried.keys != carried.plain or any(isinstance(node, _OBSERVABLE) for node in done)
-    outcomes = {summarise_exit(end.node) for end in found}
-    for end in found:
+    outcomes = {summarise_exit(end.node) for end in exits}
+    for end in exits:
         if has_effects or len(outcomes) > 1 or None in outcomes or not carried.keys <= end.assigned:
             yield end.node.place
 
@@ -226,14 +228,14 @@ def find_exits(
 
 
 def _definitely_assigned(body: Sequence[ir.Stmt]) -> frozenset[Key]:
-    found: set[Key] = set()
+    assigned: set[Key] = set()
     for stmt in body:
         match stmt:
             case ir.Assign(targets=targets):
-                found.update(map(target_key, targets))
+                assigned.update(map(target_key, targets))
             case ir.If(then=then, other=other):
-                found |= _definitely_assigned(then) & _definitely_assigned(other)
-    return frozenset(found)
+                assigned |= _definitely_assigned(then) & _definitely_assigned(other)
+    return frozenset(assigned)
 
 
 def summarise_exit(node: ir.Return | ir.Break) -> object:

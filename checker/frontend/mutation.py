@@ -313,9 +313,11 @@ def _pop_key(call: _MethodCall) -> Block:
         # With a default, the removal may not happen.
         source, receiver = call.statement, _receiver(call)
         removal = build.at(ast.Call(call.node.func, [node], []), call.node)
-        found = build.assign(call.result, removal, source) if call.result else build.at(ast.Expr(removal), source)
+        when_present = (
+            build.assign(call.result, removal, source) if call.result else build.at(ast.Expr(removal), source)
+        )
         other = [build.assign(call.result, rest[0], source)] if call.result else []
-        branches = build.at(ast.If(build.compare(node, ast.In(), receiver, call.node), [found], other), source)
+        branches = build.at(ast.If(build.compare(node, ast.In(), receiver, call.node), [when_present], other), source)
         return (*_evaluated(scope, rest[0]), *scope.block([branches]))
     return (*_evaluated(scope, rest[0]), *call.commit(new, Change((), _DICT, (key,))))
 

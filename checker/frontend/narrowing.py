@@ -14,12 +14,12 @@ from .symbols import SymbolTable, is_builtin, is_property
 
 def reads_local(text: str, name: str, variables: Mapping[str, ir.Type] = MappingProxyType({})) -> bool:
     """Return whether an expression reads a local variable, itself or through the nested functions in `variables`."""
-    found: set[str] = set()
+    read: set[str] = set()
     new = {node.id for node in _nodes(text) if isinstance(node, ast.Name)}
     while new:
-        found |= new
-        new = {used for each in new for used in getattr(variables.get(each), "uses", ())} - found
-    return name in found
+        read |= new
+        new = {used for each in new for used in getattr(variables.get(each), "uses", ())} - read
+    return name in read
 
 
 def reads_fields(text: str, fields: Set[str], symbols: SymbolTable) -> bool:

@@ -34,10 +34,10 @@ class OrderDependence:
 
 def check_order_free(program: ir.Program) -> Iterator[ModelError]:
     """Report results that depend on the iteration order of a set or map."""
-    for found in find_dependences(program):
-        if found.unordered:
-            text = source_text(found.collection)
-            yield make_error("order-dependent", found.place, iterable=text, advice=found.advice)
+    for dependence in find_dependences(program):
+        if dependence.unordered:
+            text = source_text(dependence.collection)
+            yield make_error("order-dependent", dependence.place, iterable=text, advice=dependence.advice)
 
 
 def source_text(node: ir.Node) -> str:

@@ -57,11 +57,11 @@ def order_key(value: ir.Expr) -> ir.Expr:
 def member_with_value(number: ir.Expr, type_: ir.EnumT) -> ir.Expr:
     """Return `Phase(number)`, which fails if there is no such member."""
     place = build.fresh(number.place)
-    found = build.failure(place, type_)
+    chosen = build.failure(place, type_)
     for member in reversed(type_.cls):
         test = ir.Equal(place, ir.Bool(), number, build.integer(place, int(member.value)))
-        found = ir.Conditional(place, type_, test, ir.Literal(place, type_, member), found)
-    return found
+        chosen = ir.Conditional(place, type_, test, ir.Literal(place, type_, member), chosen)
+    return chosen
 
 
 def _from_key(key: ir.Expr, type_: ir.Type) -> ir.Expr:
@@ -103,5 +103,5 @@ def sort_by_key(place: ir.Place, items: ir.Expr, variable: str, key: ir.Expr, de
     tie = ir.Arithmetic(index.place, ir.Int(), ir.ArithmeticOp.SUBTRACT, zero, index) if descending else index
     pairs = _sort(place, _mapped(place, build.make_tuple(place, order_key(key), tie), clause), descending)
     clause, (_, position) = build.each_item(place, pairs, "order$", "index$")
-    found = ir.SeqItem(build.fresh(place), item, items, ir.Absolute(position.place, ir.Int(), position))
-    return _mapped(place, found, clause)
+    element = ir.SeqItem(build.fresh(place), item, items, ir.Absolute(position.place, ir.Int(), position))
+    return _mapped(place, element, clause)

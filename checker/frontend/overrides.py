@@ -17,8 +17,8 @@ from ..ir.callgraph import direct_callees, reachable_functions
 def specification_warnings(program: ir.Program) -> tuple[str, ...]:
     """Return a warning for dropped properties, and for each override of a property or of a helper of one."""
     bases = baselines(program.cls)
-    found = (each for warn in (_warn_dropped, _warn_overridden, _warn_goals) for each in warn(program, bases))
-    return tuple(dict.fromkeys(found)) if bases else ()
+    warnings = (each for warn in (_warn_dropped, _warn_overridden, _warn_goals) for each in warn(program, bases))
+    return tuple(dict.fromkeys(warnings)) if bases else ()
 
 
 def _warn_goals(program: ir.Program, bases: list[type[Protocol]]) -> Iterator[str]:

@@ -78,16 +78,16 @@ def rewrite_cases(scope: LocalScope, subject: ast.expr, cases: Sequence[ast.matc
     remaining = _possible_values(scope.expr(subject).type)
     tried: list[tuple[_Match, ast.match_case]] = []
     for pattern, case in alternatives:
-        tried.append((found := _Match(), case))
-        _match(scope, pattern, subject, found)
+        tried.append((translation := _Match(), case))
+        _match(scope, pattern, subject, translation)
         if remaining is not None and case.guard is None:
             remaining = {each for each in remaining if not _covers(scope, pattern, each)}
             if not remaining:
-                found.tests.clear()
+                translation.tests.clear()
                 break
     rest: list[ast.stmt] = []
-    for found, case in reversed(tried):
-        rest = _try_case(scope, found, case, rest)
+    for translation, case in reversed(tried):
+        rest = _try_case(scope, translation, case, rest)
     return rest
 
 

@@ -35,8 +35,8 @@ def combinations(place: ir.Place, source: ir.Expr, size: int) -> ir.Expr:
 def permutations(place: ir.Place, source: ir.Expr, size: int) -> ir.Expr:
     """Return `permutations(source, size)`."""
     if _has_distinct_items(source):
-        found = [build.each_item(place, source, f"chosen{number}$") for number in range(size)]
-        clauses, items = [clause for clause, _ in found], [item for _, (item,) in found]
+        generators = [build.each_item(place, source, f"chosen{number}$") for number in range(size)]
+        clauses, items = [clause for clause, _ in generators], [item for _, (item,) in generators]
         keys = list(map(_identity, items))
     else:
         clauses, keys, items = _clauses(place, _keyed(source) or _numbered(source), size, "identity{}$")
@@ -50,8 +50,8 @@ def _clauses(
     place: ir.Place, pairs: ir.Expr, size: int, key: str
 ) -> tuple[list[ir.Generator], list[ir.Expr], list[ir.Expr]]:
     """Return nested clauses over pairs of a key and an item, with the keys and the items."""
-    found = [build.each_item(place, pairs, key.format(number), f"chosen{number}$") for number in range(size)]
-    return [clause for clause, _ in found], [names[0] for _, names in found], [names[1] for _, names in found]
+    clauses = [build.each_item(place, pairs, key.format(number), f"chosen{number}$") for number in range(size)]
+    return [clause for clause, _ in clauses], [names[0] for _, names in clauses], [names[1] for _, names in clauses]
 
 
 def _tuples(place: ir.Place, items: Sequence[ir.Expr], clauses: Sequence[ir.Generator]) -> ir.Expr:
@@ -114,11 +114,11 @@ def free_clauses(
     scope: LocalScope, body: ir.Expr, clauses: tuple[ir.Generator, ...]
 ) -> tuple[tuple[ir.Generator, ...], int]:
     """Free a comprehension from the order within its combinations, and return how often it then yields each item."""
-    found = [
+    remaining = [
         _in_any_order(scope, each, (ir.Logic(each.place, ir.Bool(), ir.LogicOp.AND, each.conditions), *later, body))
         for each, later in ((each, clauses[number + 1 :]) for number, each in enumerate(clauses))
     ]
-    return tuple(clause for clause, _ in found), math.prod(times for _, times in found)
+    return tuple(clause for clause, _ in remaining), math.prod(times for _, times in remaining)
 
 
 def free_loop(scope: LocalScope, loop: ir.For) -> ir.For:

@@ -48,14 +48,14 @@ class SourceIndex:
         if (rewritten := rewritten_definition(function)) is not None:
             return rewritten
         code = function.__code__
-        found = _index_functions(self.tree(code.co_filename)).get((code.co_name, code.co_firstlineno))
-        if found is None and code.co_flags & (CO_COROUTINE | CO_ASYNC_GENERATOR):
+        definitions = _index_functions(self.tree(code.co_filename)).get((code.co_name, code.co_firstlineno))
+        if definitions is None and code.co_flags & (CO_COROUTINE | CO_ASYNC_GENERATOR):
             details = {"reason": "a step is atomic", "advice": "use def, and continue in another action or handler"}
             place = Place(code.co_filename, code.co_firstlineno)
             raise make_error("outside-subset", place, construct="an async method", **details)
-        if found is None or not self._is_current(function):
+        if definitions is None or not self._is_current(function):
             raise _no_source(function.__qualname__)
-        return found
+        return definitions
 
     def _is_current(self, function: FunctionType) -> bool:
         """Return whether the loaded function matches the current contents of its file."""
@@ -75,10 +75,10 @@ class SourceIndex:
 
     def cls(self, cls: type) -> ast.ClassDef:
         """Return the definition of a class."""
-        found = _index_classes(self.tree(self.file(cls))).get(cls.__qualname__)
-        if found is None:
+        definitions = _index_classes(self.tree(self.file(cls))).get(cls.__qualname__)
+        if definitions is None:
             raise _no_source(cls.__qualname__)
-        return found
+        return definitions
 
     def class_place(self, cls: type) -> Place:
         """Return the location of the name in a class definition."""
@@ -149,15 +149,15 @@ def _first_line(node: ast.FunctionDef) -> int:
 
 
 def _classes_in(node: ast.AST, prefix: str) -> list[tuple[str, ast.ClassDef]]:
-    found: list[tuple[str, ast.ClassDef]] = []
+    classes: list[tuple[str, ast.ClassDef]] = []
     for child in ast.iter_child_nodes(node):
         if isinstance(child, ast.ClassDef):
-            found += [(prefix + child.name, child), *_classes_in(child, f"{prefix}{child.name}.")]
+            classes += [(prefix + child.name, child), *_classes_in(child, f"{prefix}{child.name}.")]
         elif isinstance(child, ast.FunctionDef):
-            found += _classes_in(child, f"{prefix}{child.name}.<locals>.")
+            classes += _classes_in(child, f"{prefix}{child.name}.<locals>.")
         elif isinstance(child, ast.If | ast.Try | ast.With):
-            found += _classes_in(child, prefix)
-    return found
+            classes += _classes_in(child, prefix)
+    return classes
 
 
 def _no_source(name: str) -> ModelError:

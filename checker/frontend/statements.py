@@ -328,16 +328,16 @@ def _loop_with_else(scope: LocalScope, node: ast.For | ast.While) -> Block:
     flag, loop = build.temporary(node, "completed"), copy.copy(node)
 
     def note_breaks(body: list[ast.stmt]) -> list[ast.stmt]:
-        found = []
+        statements = []
         for each in map(copy.copy, body):
-            found += [build.assign(flag, ast.Constant(False), each)] if isinstance(each, ast.Break) else []
+            statements += [build.assign(flag, ast.Constant(False), each)] if isinstance(each, ast.Break) else []
             if isinstance(each, ast.If | ast.For | ast.While):
                 each.orelse = note_breaks(each.orelse)
                 each.body = note_breaks(each.body) if isinstance(each, ast.If) else each.body
             if isinstance(each, ast.Match):
                 each.cases = [ast.match_case(case.pattern, case.guard, note_breaks(case.body)) for case in each.cases]
-            found.append(each)
-        return found
+            statements.append(each)
+        return statements
 
     loop.body, loop.orelse = note_breaks(node.body), []
     results = _declare_results(scope, loop) if isinstance(loop, ast.For) else ()

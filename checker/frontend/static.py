@@ -59,10 +59,10 @@ def evaluate_type(scope: LocalScope, node: ast.expr) -> ir.Type | None:
 
 def evaluate_annotation(scope: LocalScope, annotation: ast.expr) -> object:
     """Evaluate an annotation in the body of a function."""
-    carrier = SimpleNamespace(__annotations__={"local": ast.unparse(annotation)})
+    holder = SimpleNamespace(__annotations__={"local": ast.unparse(annotation)})
     names = dict(scope.unit.names)
     try:
-        return typing.get_type_hints(carrier, globalns=names, localns=names, include_extras=True)["local"]
+        return typing.get_type_hints(holder, globalns=names, localns=names, include_extras=True)["local"]
     except NameError as error:
         near = suggest_name(str(error.name), list(names))
         raise scope.error("unknown-name", annotation, name=str(error.name), near=near) from error
@@ -85,19 +85,19 @@ def _is_receiver(scope: LocalScope, name: str) -> bool:
 @lru_cache(maxsize=256)
 def bound_names(function: ast.FunctionDef | ast.Lambda) -> frozenset[str]:
     """Return the names that a function binds. They hide outer names throughout it, even before assignment."""
-    found = {node.arg for node in ast.walk(function.args) if isinstance(node, ast.arg)}
+    bound = {node.arg for node in ast.walk(function.args) if isinstance(node, ast.arg)}
     todo: list[ast.AST] = [*function.body] if isinstance(function, ast.FunctionDef) else [function.body]
     while todo:
         match node := todo.pop():
             case ast.Name(id=name, ctx=ast.Store()):
-                found.add(name)
+                bound.add(name)
             case ast.FunctionDef(name=name) | ast.MatchAs(name=str(name)) | ast.MatchStar(name=str(name)):
-                found.add(name)
+                bound.add(name)
         if isinstance(node, ast.comprehension):
             todo += (node.iter, *node.ifs)
         elif not isinstance(node, ast.FunctionDef | ast.Lambda):
             todo += ast.iter_child_nodes(node)
-    return frozenset(found)
+    return frozenset(bound)
 
 
 def bound_to_dict(scope: LocalScope, name: str) -> bool:

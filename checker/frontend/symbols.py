@@ -73,9 +73,9 @@ def find_method(cls: type, name: str, after: type | None = None) -> tuple[Functi
     """Return a method or property getter and its defining class. With `after`, search as `super()` does there."""
     order = cls.__mro__ if after is None else cls.__mro__[cls.__mro__.index(after) + 1 :]
     base = next((base for base in order if name in vars(base)), object)
-    found = vars(base).get(name)
-    found = found.fget if type(found) is property else found
-    return (found, base) if isinstance(found, FunctionType) else None
+    attribute = vars(base).get(name)
+    attribute = attribute.fget if type(attribute) is property else attribute
+    return (attribute, base) if isinstance(attribute, FunctionType) else None
 
 
 def defining_class(cls: type, name: str) -> type:

@@ -36,9 +36,11 @@ def _find_asymmetries(program: ir.Program) -> Iterator[ir.Asymmetry]:
                 )
             case ir.Literal(value=value):
                 yield from _notices(node.place, names_in(value), "a constant names one of them")
-    for found in find_dependences(program):
+    for dependence in find_dependences(program):
         yield from (
-            _notices(found.place, found.names, "the result may depend on their order") if not found.unordered else ()
+            _notices(dependence.place, dependence.names, "the result may depend on their order")
+            if not dependence.unordered
+            else ()
         )
     analyses: dict[str, OrderAnalysis] = {}
     for skip in find_skips(program):

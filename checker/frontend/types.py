@@ -48,10 +48,10 @@ class Annotations:
 
     def of(self, hint: Hint, place: Place) -> ir.Type:
         """Return the type of an annotation, or raise `no-such-type`."""
-        found = self.find(hint)
-        if found is None:
+        type_ = self.find(hint)
+        if type_ is None:
             raise make_error("no-such-type", place, type=format_annotation(hint))
-        return found
+        return type_
 
     def finite(self, hint: Hint, place: Place) -> ir.Type:
         """Return the finite type of a field or action parameter.
@@ -59,12 +59,12 @@ class Annotations:
         Raises:
             ModelError: `no-such-type` or `no-domain`.
         """
-        found = self.of(hint, place)
-        if not is_finite(found):
+        type_ = self.of(hint, place)
+        if not is_finite(type_):
             raise make_error("no-domain", place, type=format_annotation(hint))
         if (member := _mutable_member(expand_aliases(hint))) is not None:
             raise make_error("unhashable-member", place, type=format_annotation(member))
-        return found
+        return type_
 
     @property
     def records(self) -> tuple[type, ...]:
@@ -99,8 +99,8 @@ class Annotations:
 
     def _union(self, arguments: tuple[Hint, ...]) -> ir.Type | None:
         some = [a for a in arguments if a is not types.NoneType]
-        found = self.find(some[0]) if len(some) == 1 else self._records_of(some)
-        return found and (found if len(some) == len(arguments) else ir.OptionalT(found))
+        item = self.find(some[0]) if len(some) == 1 else self._records_of(some)
+        return item and (item if len(some) == len(arguments) else ir.OptionalT(item))
 
     def _records_of(self, classes: list[Hint]) -> ir.Type | None:
         """Return a union of records. Class names must be distinct, because traces identify records by name."""
@@ -148,8 +148,8 @@ def _list(annotations: Annotations, arguments: tuple[Hint, ...]) -> ir.Type | No
 
 
 def _dict(annotations: Annotations, arguments: tuple[Hint, ...]) -> ir.Type | None:
-    found = _map(annotations, arguments) if len(arguments) == 2 else None
-    return found and dict_type(*ir.parts(found))
+    map_type = _map(annotations, arguments) if len(arguments) == 2 else None
+    return map_type and dict_type(*ir.parts(map_type))
 
 
 class _Estimate(int):

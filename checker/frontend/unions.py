@@ -63,11 +63,11 @@ def _known_tests(scope: LocalScope, node: ast.expr) -> Iterator[tuple[tuple[ir.R
 
 def common_field(scope: LocalScope, node: ast.Attribute, records: Sequence[ir.RecordT]) -> ir.Type:
     """Return the type of a field that all these records must share, or raise `not-in-each`."""
-    first, found = next((record, type_) for record in records if (type_ := record.item(node.attr)))
+    first, field_type = next((record, type_) for record in records if (type_ := record.item(node.attr)))
     for record in records:
         own = record.item(node.attr)
-        if own != found and not (isinstance(own, ir.Int) and isinstance(found, ir.Int)):
+        if own != field_type and not (isinstance(own, ir.Int) and isinstance(field_type, ir.Int)):
             details = {"value": ast.unparse(node.value), "record": str(record), "other": str(first)}
             raise scope.error("not-in-each", node, name=node.attr, **details)
-        found = found if own == found else ir.Int()
-    return found
+        field_type = field_type if own == field_type else ir.Int()
+    return field_type

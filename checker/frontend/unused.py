@@ -42,11 +42,11 @@ def check_unused(program: ir.Program) -> tuple[str, ...]:
         ModelError: If an unused definition was clearly meant to change the model.
     """
     search = _UnusedFinder(program)
-    found = [*search.classes(), *search.attributes()]
-    errors = [definition.to_error() for definition in found if definition.is_error]
+    unused = [*search.classes(), *search.attributes()]
+    errors = [definition.to_error() for definition in unused if definition.is_error]
     if errors:
         raise ModelErrors(errors)
-    return tuple(definition.warning for definition in found if definition.warning)
+    return tuple(definition.warning for definition in unused if definition.warning)
 
 
 @dataclass(frozen=True)
@@ -102,9 +102,13 @@ class _UnusedFinder:
         tree = self._sources.tree(self._sources.file(self._written))
         imports = (node for node in walk_ast_statements(tree) if isinstance(node, ast.ImportFrom))
         for name in (alias.asname or alias.name for node in imports for alias in node.names):
-            found = vars(sys.modules[self._written.__module__]).get(name)
-            if isinstance(found, type) and issubclass(found, Process) and not found.__module__.startswith(_BUNDLED):
-                yield from () if self._is_mentioned(self._written, name) else (found,)
+            imported = vars(sys.modules[self._written.__module__]).get(name)
+            if (
+                isinstance(imported, type)
+                and issubclass(imported, Process)
+                and not imported.__module__.startswith(_BUNDLED)
+            ):
+                yield from () if self._is_mentioned(self._written, name) else (imported,)
 
     def _without_cluster(self, cls: type[Process]) -> _UnusedDefinition:
         what = f"{cls.__name__} is in no cluster"
@@ -131,11 +135,11 @@ class _UnusedFinder:
                 yield definer, name
 
     def _is_used(self, cls: type, name: str) -> bool:
-        found = find_method(cls, name)
+        method = find_method(cls, name)
         if name in {find_cost_method(cls, part) for part in CostRole} or name in self._used_in_recovery:
             return True
-        if found is not None and found[1] is cls:
-            return self._is_called(found[0]) or self._used_by_overridden(cls, name)
+        if method is not None and method[1] is cls:
+            return self._is_called(method[0]) or self._used_by_overridden(cls, name)
         if isinstance(vars(cls)[name], FieldDeclaration | ParameterDescriptor):
             return _is_in_a_base(cls, name) or self._is_mentioned(cls, name) or name in self._fields
         return _is_in_a_base(cls, name) or name.startswith("_")
@@ -144,8 +148,8 @@ class _UnusedFinder:
         """Return whether a helper is used by a method that a subclass overrides."""
         for below in (each for each in self._classes if issubclass(each, cls)):
             for other in dict.fromkeys(each for base in cls.__mro__ for each in vars(base)):
-                found, now = find_method(cls, other), find_method(below, other)
-                if found and now and now[1] not in cls.__mro__ and self._refers_to(found[0], name):
+                inherited, now = find_method(cls, other), find_method(below, other)
+                if inherited and now and now[1] not in cls.__mro__ and self._refers_to(inherited[0], name):
                     return True
         return False
 

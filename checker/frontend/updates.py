@@ -37,21 +37,21 @@ class _Update(NamedTuple):
 
 def rewrite_updates(body: Sequence[ir.Stmt], has_effects: HasEffects) -> tuple[ir.Stmt, ...]:
     """Rewrite `if x > best: best = x` as `best = max(best, x)`, and merge the start of a cell into its update."""
-    found: list[ir.Stmt] = []
+    rewritten: list[ir.Stmt] = []
     for stmt in reversed(body):
         stmt = _rewrite(stmt, has_effects)
         start = _match_start(stmt, has_effects)
         if start is None:
-            found.insert(0, stmt)
+            rewritten.insert(0, stmt)
             continue
-        while found and _only_reads(found[0], start.cell):
-            del found[0]
+        while rewritten and _only_reads(rewritten[0], start.cell):
+            del rewritten[0]
         read = _with_start(start.cell, start.value)
-        if found and isinstance(found[0], ir.Assign) and _changes(found[0], start.cell):
-            found[0] = found[0].replaced(values=(_substitute(found[0].values[0], start.cell, read),))
+        if rewritten and isinstance(rewritten[0], ir.Assign) and _changes(rewritten[0], start.cell):
+            rewritten[0] = rewritten[0].replaced(values=(_substitute(rewritten[0].values[0], start.cell, read),))
         else:
-            found.insert(0, start.rebuild(read))
-    return tuple(found)
+            rewritten.insert(0, start.rebuild(read))
+    return tuple(rewritten)
 
 
 def drop_mirrors(program: ir.Program, loop: ir.For) -> ir.For:
@@ -71,13 +71,15 @@ def drop_mirrors(program: ir.Program, loop: ir.For) -> ir.For:
     written = [node.name for node in nodes if isinstance(node, ir.ToLocal | ir.ToField | ir.Pattern)]
     read = {node.name for node in nodes if isinstance(node, ir.Local)}
     removed: list[ir.Stmt] = []
-    for (name, owner_name, _), found in mirrors.items():
+    for (name, owner_name, _), assignments in mirrors.items():
         inputs = [
-            node for node in walk_reachable(program, *found[0].values) if isinstance(node, ir.Local | ir.ReadField)
+            node
+            for node in walk_reachable(program, *assignments[0].values)
+            if isinstance(node, ir.Local | ir.ReadField)
         ]
         is_fixed = [node.name for node in inputs if node.name in written] == [owner_name]
-        if is_fixed and name not in read and written.count(name) == written.count(owner_name) == len(found):
-            removed += found
+        if is_fixed and name not in read and written.count(name) == written.count(owner_name) == len(assignments):
+            removed += assignments
     return loop.replaced(body=_without(loop.body, removed)) if removed else loop
 
 

@@ -17,7 +17,7 @@ def find_facts(program: Program) -> ModelFacts:
     """Return the facts of a program, which has only the functions that the checker can run."""
     return ModelFacts(
         calls_sent=any(isinstance(node, Sent) for node in walk(*program.functions.values())),
-        overridden_calls=frozenset(found for name in program.functions for found in _OVERRIDDEN.findall(name)),
+        overridden_calls=frozenset(call for name in program.functions for call in _OVERRIDDEN.findall(name)),
     )
 
 

@@ -115,8 +115,8 @@ def _collection(like: Type, item: Type) -> Type:
 
 
 def _tuple_if_complete(items: list[Type | None]) -> TupleT | None:
-    found = tuple(item for item in items if item is not None)
-    return TupleT(found) if len(found) == len(items) else None
+    known = tuple(item for item in items if item is not None)
+    return TupleT(known) if len(known) == len(items) else None
 
 
 def join_all(types: Sequence[Type]) -> Type | None:

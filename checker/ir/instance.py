@@ -57,8 +57,8 @@ class Instance:
 
     @cached_property
     def _classes(self) -> dict[str, ProcessClass]:
-        found = {p.type: p for p in self.program.processes}
-        return {c.name: found[c.process] for c in self.program.clusters}
+        by_type = {p.type: p for p in self.program.processes}
+        return {c.name: by_type[c.process] for c in self.program.clusters}
 
     def class_of(self, ref: Ref[Any]) -> ProcessClass:
         """Return the class of a process."""

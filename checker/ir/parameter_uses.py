@@ -73,11 +73,11 @@ class ParameterUses:
         rules = {p.name: names_in(p.default.rule) for p in program.parameters if isinstance(p.default, Derived)}
         # code that could not be compiled may read any parameter
         unknown = [ParameterUse(each.name, Use.GUARD, "") for each in program.parameters if program.uncompiled]
-        found = {*_declared_uses(program), *_CodeUses(program).find(), *_derivations(rules), *unknown}
-        new = set(found)
-        while new := {each._replace(parameter=name) for each in new for name in rules.get(each.parameter, ())} - found:
-            found |= new
-        self.all = frozenset(found)
+        uses = {*_declared_uses(program), *_CodeUses(program).find(), *_derivations(rules), *unknown}
+        new = set(uses)
+        while new := {each._replace(parameter=name) for each in new for name in rules.get(each.parameter, ())} - uses:
+            uses |= new
+        self.all = frozenset(uses)
 
     def of(self, name: str) -> frozenset[Use]:
         """Return the kinds of use of one parameter."""

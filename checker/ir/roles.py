@@ -45,18 +45,18 @@ def classify_parameters(program: Program, indirect: Collection[str] = ()) -> dic
     Cluster sizes are fixed too if a constant may depend on them: it bounds nothing, and neither `derived` nor `@fits`
     relates it to the other parameters. A cluster that a preset size resizes without changing any constant is exempt.
     """
-    found = _roles(program) | dict.fromkeys(indirect, ParameterRole.BOUND)
-    if not {name for name, role in found.items() if role is ParameterRole.RULE} <= constrained_parameters(program):
-        fixed = {cluster.name for cluster in program.clusters} - _resized_by_presets(program, found)
-        found |= dict.fromkeys(fixed, ParameterRole.RULE)
+    roles = _roles(program) | dict.fromkeys(indirect, ParameterRole.BOUND)
+    if not {name for name, role in roles.items() if role is ParameterRole.RULE} <= constrained_parameters(program):
+        fixed = {cluster.name for cluster in program.clusters} - _resized_by_presets(program, roles)
+        roles |= dict.fromkeys(fixed, ParameterRole.RULE)
     bounds = {
         name
-        for name, role in found.items()
+        for name, role in roles.items()
         if role in (ParameterRole.BOUND, ParameterRole.CAPACITY, ParameterRole.FAULTS)
     }
     read = _reads(reachable_functions(program, *program.steps))
-    constants = (name for name in bounds & read if not _is_search_bound(program, name, found[name]))
-    return found | dict.fromkeys(constants, ParameterRole.RULE)
+    constants = (name for name in bounds & read if not _is_search_bound(program, name, roles[name]))
+    return roles | dict.fromkeys(constants, ParameterRole.RULE)
 
 
 def indirect_bounds(program: Program, uses: ParameterUses) -> set[str]:

@@ -44,18 +44,18 @@ def find_routes(instance: Instance) -> Iterator[Route]:
         receiver = instance.class_of(target)
         for handler in receiver.handlers:
             for source in instance.refs:
-                found = sends[instance.class_of(source).type].get(handler.message.cls, ())
-                if any(_may_reach(send, source, target, receiver.type.classes[0]) for send in found):
+                statements = sends[instance.class_of(source).type].get(handler.message.cls, ())
+                if any(_may_reach(send, source, target, receiver.type.classes[0]) for send in statements):
                     yield Route(source, target, handler.message)
 
 
 def _sends(program: Program, *functions: str) -> dict[type, list[Send | Broadcast]]:
     """Group the send statements reachable from these functions by message class."""
-    found: dict[type, list[Send | Broadcast]] = {}
+    sends: dict[type, list[Send | Broadcast]] = {}
     for node in walk_reachable(program, *(program.functions[name] for name in functions)):
         if isinstance(node, Send | Broadcast) and isinstance(node.message.type, RecordT):
-            found.setdefault(node.message.type.cls, []).append(node)
-    return found
+            sends.setdefault(node.message.type.cls, []).append(node)
+    return sends
 
 
 def _may_reach(send: Send | Broadcast, source: Ref[Any], target: Ref[Any], receiver: type[Process]) -> bool:

@@ -10,13 +10,13 @@ from .frozen import Node
 
 def children(node: Node) -> list[Node]:
     """Return the direct children of a node, in field order."""
-    found: list[Node] = []
+    nodes: list[Node] = []
     for value in map(vars(node).__getitem__, _parts(node.__match_args__)):
         if isinstance(value, Node):
-            found.append(value)
+            nodes.append(value)
         elif isinstance(value, tuple):
-            found += [each for each in value if isinstance(each, Node)]
-    return found
+            nodes += [each for each in value if isinstance(each, Node)]
+    return nodes
 
 
 @cache

@@ -46,16 +46,16 @@ def names() -> dict[str, str]:
     """Map each bundled name to its module. A family member has a qualified name and, if it is free, a short one."""
     own = _modules()
     families = {family: _modules(family) for family in FAMILIES}
-    long = {f"{family}.{name}": module for family, found in families.items() for name, module in found.items()}
-    short = {name: module for found in families.values() for name, module in found.items()}
+    long = {f"{family}.{name}": module for family, members in families.items() for name, module in members.items()}
+    short = {name: module for members in families.values() for name, module in members.items()}
     return long | short | own
 
 
 def _modules(*family: str) -> dict[str, str]:
     """List the modules of `models` or of a family, without importing it."""
     folders = [os.path.join(folder, *family) for folder in models.__path__]
-    found = sorted(m.name for m in pkgutil.iter_modules(folders) if not m.ispkg)
-    return {name: ".".join((models.__name__, *family, name)) for name in found if not name.startswith("_")}
+    names = sorted(m.name for m in pkgutil.iter_modules(folders) if not m.ispkg)
+    return {name: ".".join((models.__name__, *family, name)) for name in names if not name.startswith("_")}
 
 
 def canonical(name: str) -> str:
@@ -74,21 +74,21 @@ def defined_subclasses(module: ModuleType, kind: type[T]) -> dict[str, type[T]]:
     Proof classes count only in a module without a model, and then only the most derived ones.
     """
     classes = ((name, value) for name, value in vars(module).items() if isinstance(value, type))
-    found = {
+    subclasses = {
         name: cls
         for name, cls in classes
         if issubclass(cls, kind) and cls.__module__ == module.__name__ and not name.startswith("_")
     }
-    shown = [cls for cls in found.values() if not is_proof_class(cls)] or most_derived(list(found.values()))
-    return {name: cls for name, cls in found.items() if cls in shown}
+    shown = [cls for cls in subclasses.values() if not is_proof_class(cls)] or most_derived(list(subclasses.values()))
+    return {name: cls for name, cls in subclasses.items() if cls in shown}
 
 
 def default_protocol(module: ModuleType) -> type[Protocol] | None:
     """Return the module's only protocol, or the one named after the module."""
-    found = defined_subclasses(module, Protocol)
+    protocols = defined_subclasses(module, Protocol)
     stem = module.__name__.rpartition(".")[2].replace("_", "")
-    alike = [cls for name, cls in found.items() if name.lower() == stem]
-    chosen = list(found.values()) if len(found) == 1 else alike
+    alike = [cls for name, cls in protocols.items() if name.lower() == stem]
+    chosen = list(protocols.values()) if len(protocols) == 1 else alike
     return chosen[0] if chosen else None
 
 

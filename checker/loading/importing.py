@@ -75,8 +75,8 @@ class ModuleScope:
             try:
                 yield
             finally:
-                found = {name: each for name, each in sys.modules.items() if each is not before.get(name)}
-                self._modules |= {name: each for name, each in found.items() if is_user_module(each)}
+                imported = {name: each for name, each in sys.modules.items() if each is not before.get(name)}
+                self._modules |= {name: each for name, each in imported.items() if is_user_module(each)}
                 for name in self._modules:
                     sys.modules.pop(name, None)
                 sys.modules.update({name: before[name] for name in self._modules if name in before})

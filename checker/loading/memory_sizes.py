@@ -9,5 +9,5 @@ _UNITS = {"K": 2**10, "M": 2**20, "G": 2**30, "T": 2**40}
 
 def parse_bytes(text: str) -> int | None:
     """Parse `2G` or `500M`, in powers of 1024. Return None for zero or for invalid text."""
-    found = re.fullmatch(r"(\d{1,15}(?:\.\d+)?)\s*([KMGT])(?:i?B)?", text.strip(), re.IGNORECASE | re.ASCII)
-    return (int(float(found[1]) * _UNITS[found[2].upper()]) or None) if found else None
+    match = re.fullmatch(r"(\d{1,15}(?:\.\d+)?)\s*([KMGT])(?:i?B)?", text.strip(), re.IGNORECASE | re.ASCII)
+    return (int(float(match[1]) * _UNITS[match[2].upper()]) or None) if match else None

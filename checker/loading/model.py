@@ -105,13 +105,13 @@ def load(name: str, candidates: Iterable[str] = ()) -> LoadedModel:
     of the protocol.
     """
     with shared_imports():
-        found = (
+        loaded = (
             _load_mutant(name) if name.startswith(bundled.MUTANT_PREFIX) else LoadedModel(name, _load_protocol(name))
         )
         for candidate in candidates:
             process = _select_class(*_import_named(candidate, PROCESS), PROCESS)
-            found = replace(found, name=f"{found.name}{WITH}{candidate}", model=found.model.with_process(process))
-    return found
+            loaded = replace(loaded, name=f"{loaded.name}{WITH}{candidate}", model=loaded.model.with_process(process))
+    return loaded
 
 
 def load_recorded(name: str, candidates: Sequence[str] = ()) -> LoadedModel:
@@ -147,8 +147,8 @@ def _load_protocol(name: str) -> type[Protocol]:
 
 def _import_named(name: str, kind: ClassKind[Any]) -> tuple[ModuleType, str, str]:
     """Import `module[:Class]` and return the module, its name as given, and the class name if any."""
-    found = re.fullmatch(r"(.+?)(?::(\w+))?", name)
-    where, class_name = (found[1], found[2] or "") if found else (name, "")
+    match = re.fullmatch(r"(.+?)(?::(\w+))?", name)
+    where, class_name = (match[1], match[2] or "") if match else (name, "")
     if where.endswith(".py") or "/" in where:
         return import_file(Path(where)), where, class_name
     known = bundled.names().get(bundled.canonical(where))
@@ -177,9 +177,9 @@ def _select_class(module: ModuleType, where: str, class_name: str, kind: ClassKi
 
 
 def _find_class(module: ModuleType, where: str, class_name: str, kind: ClassKind[T]) -> type[T]:
-    found = getattr(module, class_name, None)
-    if isinstance(found, type) and issubclass(found, kind.cls) and found is not kind.cls:
-        return found
+    attribute = getattr(module, class_name, None)
+    if isinstance(attribute, type) and issubclass(attribute, kind.cls) and attribute is not kind.cls:
+        return attribute
     advice = suggest_names(class_name, list(bundled.defined_subclasses(module, kind.cls)))
     raise ModelError("unknown-model", f"{where} has no {kind.noun} {class_name}", instead=advice)
 
@@ -199,9 +199,9 @@ def _load_mutant(name: str) -> LoadedModel:
     from ...models.mutants import MUTANTS, STUCK_MUTANTS  # slow to import and rarely needed
 
     mutants, short = {**MUTANTS, **STUCK_MUTANTS}, name.removeprefix(bundled.MUTANT_PREFIX)
-    found = mutants.get(short.lower().replace("_", "-"))
-    if found is None:
+    mutant = mutants.get(short.lower().replace("_", "-"))
+    if mutant is None:
         known = [f"{bundled.MUTANT_PREFIX}{each}" for each in mutants]
         advice = did_you_mean(name, known, "run quorate list --mutants to see their names")
         raise ModelError("unknown-model", f"there is no mutant {short}", instead=advice)
-    return LoadedModel(name, found.protocol, found.parameters)
+    return LoadedModel(name, mutant.protocol, mutant.parameters)

@@ -51,7 +51,7 @@ def _network_reduction(compiled: CompiledProblem, result: Result) -> Iterator[Di
 
 
 def _network_obstacles(compiled: CompiledProblem) -> Iterator[tuple[str, Place | None]]:
-    program, system, evaluator = compiled.program, compiled.problem.system, compiled.problem.judge
+    program, system, evaluator = compiled.program, compiled.problem.system, compiled.problem.evaluator
     if abstract_network(system.protocol) is None:
         reason = "a history or step invariant may observe message loss"
         if isinstance(program.network, Fifo):

@@ -47,17 +47,17 @@ def check_above_bounds(
     """
     budget = SEARCH_TRANSITIONS + TRANSITIONS_PER_OBLIGATION * len(proof.outcomes)
     sizes = {*proof.any, *prover.context().sizes}
-    found, surveys, covered = search.above((*proof.unbounded, *proof.any), sizes, budget, given[1].exhaustive)
-    if found:
+    evidence, surveys, covered = search.above((*proof.unbounded, *proof.any), sizes, budget, given[1].exhaustive)
+    if evidence:
         # An invariant that is only searched has not been tried at the given parameters yet.
-        return _refuted(proof, (search.goal.added and search.quick) or found)
+        return _refuted(proof, (search.goal.added and search.quick) or evidence)
     optional = _affordable(proof, given[0])
     reached = _reached(surveys or [given], type(prover.protocol), optional)
     try:
         counts = prover.check_unbounded(proof, [*reached, *_beyond_search(supplied, covered, optional)], optional)
     except SelfCheckFailed:
-        if isinstance(found := search.thorough, Violation):
-            return _refuted(proof, found)
+        if isinstance(evidence := search.thorough, Violation):
+            return _refuted(proof, evidence)
         raise
     searched = sum(len(each.parents) for _, each in surveys)
     checks = UnboundedChecks(len(surveys), searched, counts["states"], counts["transitions"], counts["undecided"])
@@ -97,20 +97,20 @@ def _draw(items: Sequence[T], most: int) -> list[T]:
 
 def _reached(surveys: Sequence[tuple[System, Survey]], model: type[Protocol], optional: int) -> Iterator[Sample]:
     """Yield the transitions that cover the steps and branches, and some random ones, as transitions of `model`."""
-    chosen = list(_least_cover([found for _, found in surveys]))
-    chosen += _draw([(n, each) for n, (_, found) in enumerate(surveys) for each in found.drawn.values()], optional)
-    for number, (system, found) in enumerate(surveys):
+    chosen = list(_least_cover([sample for _, sample in surveys]))
+    chosen += _draw([(n, each) for n, (_, sample) in enumerate(surveys) for each in sample.drawn.values()], optional)
+    for number, (system, sample) in enumerate(surveys):
         own = list(dict.fromkeys(each for source, each in chosen if source == number))
         if type(system.protocol) is model:
             yield from (Sample(system, *each) for each in own)
         elif own:
-            yield from _with_ghosts(System(model(**system.protocol.parameters)), found, own)
+            yield from _with_ghosts(System(model(**system.protocol.parameters)), sample, own)
 
 
 def _least_cover(surveys: Sequence[Survey]) -> Iterator[tuple[int, tuple[State | None, Step, State]]]:
     """Choose few transitions that cover as much as all do. Yield each with the number of its survey."""
     left = [
-        (n, *pair) for n, found in enumerate(surveys) for pair in zip(found.transitions, found.targets, strict=True)
+        (n, *pair) for n, sample in enumerate(surveys) for pair in zip(sample.transitions, sample.targets, strict=True)
     ]
     while left:
         number, transition, met = max(reversed(left), key=lambda each: len(each[2]))

@@ -146,7 +146,7 @@ class ProofDriver:
         request, proof = self._request, failed.proof
         self._stage("inferring lemmas")
         try:
-            found = infer_lemmas(
+            inferred = infer_lemmas(
                 failed.model.protocol,
                 proof.invariants,
                 proof.lemmas,
@@ -155,17 +155,19 @@ class ProofDriver:
                 seed=request.seed,
             )
             result = (
-                self._attempt_again(failed, ProofModel.compile(found.protocol), found.lemmas, ()) if found else None
+                self._attempt_again(failed, ProofModel.compile(inferred.protocol), inferred.lemmas, ())
+                if inferred
+                else None
             )
         except ModelError as error:
             self._warnings.append(f"lemma inference failed: {describe_error(error)}")
             return None
-        if found is None or result is None:
+        if inferred is None or result is None:
             self._warnings.append("lemma inference found no proof")
             return None
-        unused = [name for name in found.dropped if name not in result.proof.lemmas]
+        unused = [name for name in inferred.dropped if name not in result.proof.lemmas]
         dropped = {**proof.dropped, **dict.fromkeys(unused, "inference did not keep"), **result.proof.dropped}
-        return result._replace(proof=replace(result.proof, inferred=found.source, dropped=dropped))
+        return result._replace(proof=replace(result.proof, inferred=inferred.source, dropped=dropped))
 
     def _attempt_again(
         self, failed: _Result, model: ProofModel, lemmas: Sequence[str] | None, houdini: Sequence[str]
@@ -186,16 +188,18 @@ class ProofDriver:
         if proof.violation or (is_complete and (proof.unbounded_check or not has_ghosts)):
             return result
         # The cross-check ran on the model with the proof's ghost fields, whose bounds may have pruned its steps.
-        found = self._search.quick if is_complete else self._search.thorough or _real_failure(proof)
-        if isinstance(found, ModelFailed):
+        evidence = self._search.quick if is_complete else self._search.thorough or _real_failure(proof)
+        if isinstance(evidence, ModelFailed):
             # A command that names invariants has always reported its failed obligation in this case.
             if proof or self._request.invariants is None:
-                raise found
-            return result._replace(notes=(*result.notes, f"a reachable step fails: {describe_error(found)}"))
-        is_claimed = found and found.found and proof and found.name not in self._unproved(proof)
-        if found and is_claimed and not has_ghosts and _is_within(found, proof):
-            raise SelfCheckFailed(f"the solver proved {found.name}, but a run of {found.length} steps violates it")
-        return result._replace(proof=replace(proof, violation=found))
+                raise evidence
+            return result._replace(notes=(*result.notes, f"a reachable step fails: {describe_error(evidence)}"))
+        is_claimed = evidence and evidence.found and proof and evidence.name not in self._unproved(proof)
+        if evidence and is_claimed and not has_ghosts and _is_within(evidence, proof):
+            raise SelfCheckFailed(
+                f"the solver proved {evidence.name}, but a run of {evidence.length} steps violates it"
+            )
+        return result._replace(proof=replace(proof, violation=evidence))
 
     def _unproved(self, proof: Proof) -> list[str]:
         """Return the invariants of a subclass that only a search examines."""

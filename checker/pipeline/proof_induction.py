@@ -69,28 +69,28 @@ class ProofAttempt:
         """Check a successful induction against the reference engine, and add the obligations that no step fails."""
         prover, names = self._prover, dict.fromkeys((*proof.invariants, *proof.lemmas))
         problem = build_problem(prover.program, prover.protocol, names).problem
-        found = survey(problem)
-        if finding := found.finding:
+        sample = survey(problem)
+        if finding := sample.finding:
             trace = reconstruct_trace(finding, problem)
-            if finding.sort == "error":
+            if finding.kind == "error":
                 raise ModelFailed(trace, finding.cause, finding.name)
             return _extend(proof, [_failed_assertion(trace)])
-        compared, supplied = prover.cross_check(proof, found.transitions)
+        compared, supplied = prover.cross_check(proof, sample.transitions)
         result = _extend(proof, prover.exclude_failures(proof))
         bounded = not (proof.unbounded or proof.any)
         # A search prunes the steps that exceed the bound of a proof's ghost field, although the model has them.
-        if bounded and found.exhaustive and not proof_ghosts(type(prover.protocol)):
+        if bounded and sample.exhaustive and not proof_ghosts(type(prover.protocol)):
             result = _discharge(result)
         if not result and (stronger := self._retry_with_lemmas(proof)):
             result, prover = stronger
         if bounded and not result:
             result = self._search_for_failures(proof, result)
-        result = replace(result, checked_states=len(found.parents), checked_transitions=compared)
+        result = replace(result, checked_states=len(sample.parents), checked_transitions=compared)
         if bounded or not result:
             return result
         # Further proof classes have ghost fields that the solver's states lack.
         supplied = supplied if prover.protocol is self.model.protocol else []
-        return check_above_bounds(result, prover, self.search, (problem.system, found), supplied)
+        return check_above_bounds(result, prover, self.search, (problem.system, sample), supplied)
 
     def _retry_with_lemmas(self, proof: Proof) -> tuple[Proof, Prover] | None:
         """Try the other lemmas and proof classes: excluding failures may need some that the invariants did not."""
@@ -154,5 +154,5 @@ def _refute_by_search(protocol: Protocol, names: Sequence[str]) -> list[str]:
     """Return the properties that a short explicit search violates, which saves solver time."""
     if not names:
         return []
-    found = check(protocol, properties=names, go_on=True, limits=REFUTATION_LIMITS)
-    return [violation.name for violation in found.violations]
+    result = check(protocol, properties=names, go_on=True, limits=REFUTATION_LIMITS)
+    return [violation.name for violation in result.violations]

@@ -95,14 +95,14 @@ class ViolationSearch:
     @cached_property
     def thorough(self) -> Evidence:
         """The result of both stages."""
-        found, is_small = self._surveys
-        if not found:
+        evidence, is_small = self._surveys
+        if not evidence:
             groups = (ParameterRole.CLUSTER, ParameterRole.SYMBOLS)
             sizes = [name for name in self.free if self._bounds.roles.get(name) in groups]
-            found = self.above(tuple(self.free), sizes, SEARCH_TRANSITIONS, is_small).found
-            found = None if _is_overflow(found) else found
-        if found or is_small:
-            return found
+            evidence = self.above(tuple(self.free), sizes, SEARCH_TRANSITIONS, is_small).found
+            evidence = None if _is_overflow(evidence) else evidence
+        if evidence or is_small:
+            return evidence
         try:
             result = self._explore_automatically() if self._bounds.order else self._explore_once()
         except ModelFailed as failed:
@@ -137,8 +137,8 @@ class ViolationSearch:
             tried.append(parameters)
             self.heartbeat()
             surveyed = survey(compiled.problem, allowed, covered, branches=not is_tight or some == names)
-            if found := self._evidence(compiled, surveyed):
-                return RaisedSearch(self._at_lower_bounds(found, parameters), surveys, covered)
+            if evidence := self._evidence(compiled, surveyed):
+                return RaisedSearch(self._at_lower_bounds(evidence, parameters), surveys, covered)
             surveys.append((compiled.problem.system, surveyed))
             budget -= surveyed.tried
             large |= set() if surveyed.exhaustive else {some}
@@ -193,10 +193,10 @@ class ViolationSearch:
                 continue
             previous, is_exhaustive = parameters, False
             with suppress(ModelError):  # as in `thorough`
-                found, is_exhaustive = self._survey(self._query.problem_at(parameters))
-                if found and not (by and _is_overflow(found)):
-                    return self._at_lower_bounds(found, parameters), True
-                is_exhaustive |= found is not None
+                evidence, is_exhaustive = self._survey(self._query.problem_at(parameters))
+                if evidence and not (by and _is_overflow(evidence)):
+                    return self._at_lower_bounds(evidence, parameters), True
+                is_exhaustive |= evidence is not None
             if not is_exhaustive:
                 return None, by > SMALL_WIDENING
         return None, True
@@ -219,14 +219,14 @@ class ViolationSearch:
         if (finding := surveyed.finding) is None:
             return None
         trace = reconstruct_trace(finding, compiled.problem)
-        if finding.sort == "error":
+        if finding.kind == "error":
             return ModelFailed(trace, finding.cause, finding.name)
         with suppress(ModelFailed):
             again = compiled._replace(problem=compiled.problem.fresh_copy())
             shortest = explore("reference", again, Options(Limits(states=SHORTEST_STATES).begun())).violation
             if shortest and shortest.found:
                 return shortest
-        return Violation(trace.violated, finding.sort, trace, shortest=False)
+        return Violation(trace.violated, finding.kind, trace, shortest=False)
 
     def _explore_once(self) -> Result:
         limits = Limits(states=MAX_STATES, seconds=self.seconds).begun()
@@ -249,10 +249,10 @@ class ViolationSearch:
             return search.found
 
         try:
-            found = run(symmetry=True)
+            result = run(symmetry=True)
         except NotSymmetric:
-            found = run(symmetry=False)
-        return None if found is None else shrink_result(found, self._bounds.given, options)
+            result = run(symmetry=False)
+        return None if result is None else shrink_result(result, self._bounds.given, options)
 
 
 def _is_overflow(found: Evidence) -> bool:

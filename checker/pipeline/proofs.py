@@ -82,6 +82,6 @@ def bmc(
     from ..engines.symbolic.search import BmcSearch
 
     program, problem, warnings = compile_problem(protocol, properties)
-    search = BmcSearch(protocol, program, problem.judge, seed)
+    search = BmcSearch(protocol, program, problem.evaluator, seed)
     ended = search.run(depth, time_limit, progress)
     return FinishedRun("symbolic", problem, search.statistics, search.findings, ended, warnings=warnings).result()

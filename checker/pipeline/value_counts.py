@@ -78,7 +78,7 @@ class _ValueCounter:
         self._shared.add(state.shared)
         for ref, fields in zip(self._system.refs, state.processes, strict=True):
             self._locals[ref.cluster].add(fields)
-        in_flight = list(self._system.carrier.contents(state.network))
+        in_flight = list(self._system.network_semantics.contents(state.network))
         self._most_in_flight = max(self._most_in_flight, len(in_flight))
         for envelope in in_flight:
             self._messages[type(envelope.message)].add(envelope.message)
@@ -88,7 +88,7 @@ class _ValueCounter:
         fields = list(self._count_fields([field.name for field in shape.fields], self._shared))
         for cluster, rows in self._locals.items():
             fields += self._count_fields([f"{cluster}.{field.name}" for field in shape.shapes[cluster].fields], rows)
-        messages = (ValueCount(cls.__name__, len(found), self._places(cls)) for cls, found in self._messages.items())
+        messages = (ValueCount(cls.__name__, len(values), self._places(cls)) for cls, values in self._messages.items())
         return Diagnosis((), len(self._states), _ranked(fields), _ranked(messages), self._most_in_flight)
 
     def _count_fields(self, names: list[str], rows: set[tuple[object, ...]]) -> Iterator[ValueCount]:

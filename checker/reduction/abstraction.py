@@ -116,8 +116,8 @@ def _raise_bounds(protocol: Protocol, short: Mapping[Bound, int]) -> Protocol | 
 def _replay_steps(trace: Trace, system: System, steps: Iterable[Step]) -> Trace:
     """Replay `steps` on `system`, following the states of `trace`. Raise `SelfCheckFailed` if one is disabled."""
     moments: list[Moment] = []
-    for step, found in zip(steps, trace.moments, strict=True):
-        moments.append(_replay_step(system, moments[-1].state if moments else None, step, found.state))
+    for step, moment in zip(steps, trace.moments, strict=True):
+        moments.append(_replay_step(system, moments[-1].state if moments else None, step, moment.state))
     return replace(trace, system=system, moments=tuple(moments), why=())
 
 

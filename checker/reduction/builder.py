@@ -19,7 +19,7 @@ from .network_reads import find_network_reads
 def build_reduction(
     program: ir.Program,
     system: System,
-    judge: PropertyEvaluator,
+    evaluator: PropertyEvaluator,
     look: Callable[[], None] = lambda: None,
     accelerator: Accelerator | None = None,
 ) -> Reduction:
@@ -31,7 +31,7 @@ def build_reduction(
     """
     if not isinstance(program.network, MessageSet):
         raise NotReducible(f"the network is {program.network}, which bounds or orders messages")
-    seen = find_network_reads(program, [p.name for p in judge.properties])
+    seen = find_network_reads(program, [p.name for p in evaluator.properties])
     if seen.why_not:
         raise NotReducible(seen.why_not)
     try:
@@ -60,10 +60,10 @@ def _reduction(
 
 def _dead_messages(system: System, closure: LocalReachability) -> list[Mapping[Locals, frozenset[Envelope]]]:
     """Return the dead messages of every process, deriving those of unexplored processes by symmetry."""
-    found = closure.dead()
+    dead = closure.dead()
     for (one, other), swap in closure.swaps.items():
-        if (known := found.get(system.number(one))) is not None:
+        if (known := dead.get(system.number(one))) is not None:
             number = system.number(other)
             image = cache(lambda ignored, swap=swap: frozenset(map(swap.envelope, ignored)))
-            found[number] = {swap.process(number, fields): image(ignored) for fields, ignored in known.items()}
-    return [found.get(number, {}) for number in range(len(system.refs))]
+            dead[number] = {swap.process(number, fields): image(ignored) for fields, ignored in known.items()}
+    return [dead.get(number, {}) for number in range(len(system.refs))]

@@ -48,7 +48,7 @@ class LocalStateLimit(Exception):
 
 @dataclass
 class LocalStateGraph:
-    """The local state graph of one process. `states` and `mail` number its states and incoming messages.
+    """The local state graph of one process. `states` and `incoming` number its states and incoming messages.
 
     For each state, `predecessors` lists the states with a step to it, and `live` is a bit mask of the messages that
     change the state or trigger a send.
@@ -56,7 +56,7 @@ class LocalStateGraph:
 
     ref: Ref[Any]
     states: dict[Locals, int] = field(default_factory=dict)
-    mail: dict[Envelope, int] = field(default_factory=dict)
+    incoming: dict[Envelope, int] = field(default_factory=dict)
     predecessors: list[set[int]] = field(default_factory=list)
     live: list[int] = field(default_factory=list)
 
@@ -77,7 +77,7 @@ class LocalStateGraph:
                     live[before] |= live[number]
                     todo.append(before)
         return {
-            fields: frozenset(envelope for envelope, bit in self.mail.items() if not live[number] >> bit & 1)
+            fields: frozenset(envelope for envelope, bit in self.incoming.items() if not live[number] >> bit & 1)
             for fields, number in self.states.items()
         }
 
@@ -111,7 +111,7 @@ class LocalReachability:
         self.envelopes: dict[Envelope, None] = {}
         self._tries = 0
         self._states: list[tuple[int, Locals]] = []
-        self._mail: list[Envelope] = []
+        self._pending: list[Envelope] = []
         self._accelerated: Mapping[int, DeadMessages] = {}
         senders = [number for number, graph in self.processes.items() if graph.ref not in silent]
         self._explore(senders, MAX_DELIVERIES, accelerator)
@@ -120,7 +120,7 @@ class LocalReachability:
                 self._explore([number], MAX_SILENT_DELIVERIES)
                 continue
             self._states.clear()
-            self._mail = [each for each in self._mail if system.number(each.target) != number]
+            self._pending = [each for each in self._pending if system.number(each.target) != number]
             del self.processes[number]
 
     def dead(self) -> dict[int, DeadMessages]:
@@ -132,16 +132,16 @@ class LocalReachability:
         for number in numbers:
             cluster = self._system.refs[number].cluster
             self._reach(number, self._system.same(cluster, self._system.shape.shapes[cluster].initial))
-        while self._states or self._mail:
+        while self._states or self._pending:
             self._poll()
-            if accelerator and sum(len(g.states) * len(g.mail) for g in self.processes.values()) > QUICK_DELIVERIES:
+            if accelerator and sum(len(g.states) * len(g.incoming) for g in self.processes.values()) > QUICK_DELIVERIES:
                 if self._accelerate(numbers, accelerator):
                     return
                 accelerator = None
             if self._states:
                 self._expand(*self._states.pop())
             else:
-                self._deliver(self._mail.pop())
+                self._deliver(self._pending.pop())
 
     def _accelerate(self, numbers: Collection[int], accelerator: Accelerator) -> bool:
         """Hand the processes over to the accelerator, and return whether it succeeded."""
@@ -157,7 +157,7 @@ class LocalReachability:
         self._accelerated = accelerator(numbers, route) or {}
         if self._accelerated:
             self._states.clear()
-            self._mail = [each for each in self._mail if self._system.number(each.target) not in numbers]
+            self._pending = [each for each in self._pending if self._system.number(each.target) not in numbers]
         return bool(self._accelerated)
 
     def _reach(self, number: int, fields: Locals) -> int:
@@ -175,12 +175,12 @@ class LocalReachability:
         state = graph.states[fields]
         for _, done in (*self._moves.actions(number, fields), *self._crashes(number, fields)):
             self._record(number, state, done)
-        for envelope, bit in graph.mail.items():
+        for envelope, bit in graph.incoming.items():
             self._try(number, state, fields, self._moves.delivery_step(number, envelope), bit)
 
     def _crashes(self, number: int, fields: Locals) -> Iterator[tuple[Step, Effect | Cut | StepFailed]]:
-        for breakage in self._system.breakages:
-            for step, change in breakage.steps(breakage.fresh()):
+        for semantics in self._system.fault_semantics:
+            for step, change in semantics.steps(semantics.fresh()):
                 if change.crashed == self._system.refs[number]:
                     move = self._moves.crash(step, number, fields, change)
                     yield from [] if move is None else [move]
@@ -189,7 +189,7 @@ class LocalReachability:
         """Deliver a new message in every known state of its receiver."""
         number = self._system.number(envelope.target)
         graph = self.processes[number]
-        bit = graph.mail[envelope] = len(graph.mail)
+        bit = graph.incoming[envelope] = len(graph.incoming)
         step = self._moves.delivery_step(number, envelope)
         for state, fields in enumerate(list(graph.states)):
             self._try(number, state, fields, step, bit)
@@ -220,4 +220,4 @@ class LocalReachability:
                 self.envelopes[one] = None
                 todo += [swap.envelope(one) for swap in self.swaps.values()]
                 if self._system.number(one.target) in self.processes:
-                    self._mail.append(one)
+                    self._pending.append(one)

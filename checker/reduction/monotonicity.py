@@ -39,11 +39,11 @@ class Monotonicity(Flag):
 def network_readers(program: ir.Program) -> frozenset[str]:
     """Return the functions that may read the network, directly or through calls."""
     functions = program.functions.items()
-    found = {name for name, f in functions if any(isinstance(node, NETWORK_READS) for node in ir.walk(*f.body))}
-    calls = {name: frozenset(direct_callees(*f.body)) for name, f in functions} if found else {}
-    while more := {name for name, callees in calls.items() if name not in found and callees & found}:
-        found |= more
-    return frozenset(found)
+    readers = {name for name, f in functions if any(isinstance(node, NETWORK_READS) for node in ir.walk(*f.body))}
+    calls = {name: frozenset(direct_callees(*f.body)) for name, f in functions} if readers else {}
+    while more := {name for name, callees in calls.items() if name not in readers and callees & readers}:
+        readers |= more
+    return frozenset(readers)
 
 
 class MonotonicityScope(NamedTuple):

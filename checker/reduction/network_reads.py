@@ -33,8 +33,8 @@ def find_network_reads(program: ir.Program, judged: Iterable[str]) -> NetworkRea
 def _classes(scope: MonotonicityScope, properties: Sequence[ir.Property]) -> frozenset[type]:
     """Return the message classes that the properties or their vacuity witnesses read."""
     functions = {name for prop in properties for name in (prop.function, prop.witness) if name in scope.asking}
-    found = walk_reachable(scope.program, *(scope.program.functions[name] for name in functions if name))
-    return frozenset(cls for node in found for cls in _classes_read(node))
+    nodes = walk_reachable(scope.program, *(scope.program.functions[name] for name in functions if name))
+    return frozenset(cls for node in nodes for cls in _classes_read(node))
 
 
 def _classes_read(node: ir.Node) -> Iterator[type]:

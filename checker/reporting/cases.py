@@ -50,14 +50,16 @@ def summarise_case(case: ReportCase) -> str:
             return str(case.found)
         case Proof():
             return _summarise_proof(case.found)
-    found = _summarise_result(case.found)
+    summary = _summarise_result(case.found)
     if not case.known or case.outcome is CaseOutcome.INCONCLUSIVE:
-        return found
+        return summary
     if case.outcome is CaseOutcome.VIOLATED:
         others = ", ".join(each.name for each in case.found.violations if each.name != case.known)
         return f"only {case.known} should be violated; unexpectedly violated: {others}"
     return (
-        f"{found}, as expected" if case.outcome is CaseOutcome.PASSED else f"{case.known} should be violated: {found}"
+        f"{summary}, as expected"
+        if case.outcome is CaseOutcome.PASSED
+        else f"{case.known} should be violated: {summary}"
     )
 
 

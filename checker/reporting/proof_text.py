@@ -160,7 +160,7 @@ def _left_out(proof: Proof) -> str:
     names: dict[str, list[str]] = {}
     for each in proof.left_out:
         names.setdefault(each.kind, []).append(f"{each.name} (searched)" if each.searched else each.name)
-    return "; ".join(f"{kind}: {', '.join(found)}" for kind, found in names.items())
+    return "; ".join(f"{kind}: {', '.join(omitted)}" for kind, omitted in names.items())
 
 
 def _unbounded_checks(proof: Proof) -> str:

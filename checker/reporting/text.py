@@ -234,8 +234,8 @@ def _memory(result: Result) -> str:
 def _format_pruned(result: Result) -> str:
     beyond = {name: times for name, times in result.cut.items() if name not in result.constraints}
     outside = {name: result.cut[name] for name in result.constraints}
-    found = {"transitions beyond these bounds": beyond, "states outside these constraints": outside}
-    return "; ".join(f"{_format_counts(cut)} ({what})" for what, cut in found.items() if cut) or "nothing"
+    groups = {"transitions beyond these bounds": beyond, "states outside these constraints": outside}
+    return "; ".join(f"{_format_counts(cut)} ({what})" for what, cut in groups.items() if cut) or "nothing"
 
 
 def _format_counts(cut: Mapping[str, int]) -> str:

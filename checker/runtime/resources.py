@@ -66,8 +66,8 @@ def _memory_left(group: Path) -> int:
 
 
 def _host_memory() -> int:
-    found = re.search(r"MemAvailable:\s*(\d+)", _read(PROC / "meminfo"))
-    return int(found[1]) * 1024 if found else os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES")
+    match = re.search(r"MemAvailable:\s*(\d+)", _read(PROC / "meminfo"))
+    return int(match[1]) * 1024 if match else os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES")
 
 
 def _read(path: Path) -> str:

@@ -108,7 +108,7 @@ class BeyondBounds:
 
     def outline(self, state: State, kept: frozenset[str] = frozenset(), counts_copies: bool = False) -> Hashable:
         """Return the outline of a state. By default it is the coarsest one."""
-        return self._outlines.of(state, self.system.carrier.contents(state.network), kept, counts_copies)
+        return self._outlines.of(state, self.system.network_semantics.contents(state.network), kept, counts_copies)
 
     def similar(self, state: State, kept: frozenset[str], counts_copies: bool) -> list[int]:
         """Return the nodes that have the outline of a state."""

@@ -17,7 +17,7 @@ ENCODING_VERSION = 1
 
 def search_identity(program: Program, problem: Problem, options: Options, any_messages: bool) -> dict[str, str]:
     """Return the identity of a search. The keys and values are part of the checkpoint format."""
-    checked = [each.name for each in problem.judge.properties]
+    checked = [each.name for each in problem.evaluator.properties]
     identity = {
         "properties": ", ".join(checked),
         "model": semantic_digest(program, checked),
@@ -36,4 +36,6 @@ def layout_identity(program: Program, model: NativeModel) -> str:
     code: Any = model.code  # The engine's view of the code hides its packing.
     envelopes = code.packing.layout.envelopes
     positions = [astuple(each) for each in (*code.packing.places, *envelopes.blocks)]
-    return value_digest(program, (ENCODING_VERSION, sys.byteorder, code.words, code.mail, positions, envelopes.listed))
+    return value_digest(
+        program, (ENCODING_VERSION, sys.byteorder, code.words, code.messages_at, positions, envelopes.listed)
+    )

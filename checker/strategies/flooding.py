@@ -60,7 +60,7 @@ def limit_network(compiled: CompiledProblem, drops: bool) -> tuple[CompiledProbl
     counts_copies = drops and isinstance(network, Bag)
 
     def load(state: State) -> int:
-        held = list(system.carrier.contents(state.network))
+        held = list(system.network_semantics.contents(state.network))
         keys = held if counts_copies else [isinstance(network, Fifo) and (each.source, each.target) for each in held]
         return max(Counter(keys).values(), default=0)
 
@@ -91,9 +91,12 @@ def _without_retransmissions(system: System) -> System:
 
 
 def _with_system(compiled: CompiledProblem, system: System) -> CompiledProblem:
-    model, judge = type(system.protocol), PropertyEvaluator(system, [p.name for p in compiled.problem.judge.properties])
+    model, evaluator = (
+        type(system.protocol),
+        PropertyEvaluator(system, [p.name for p in compiled.problem.evaluator.properties]),
+    )
     program = compiled.program.replaced(cls=model, network=model.network)
-    return CompiledProblem(program, replace(compiled.problem, system=system, judge=judge), compiled.warnings)
+    return CompiledProblem(program, replace(compiled.problem, system=system, evaluator=evaluator), compiled.warnings)
 
 
 def _reachable(system: System) -> Iterator[State]:

@@ -21,7 +21,7 @@ from .beyond_bounds import BeyondBounds, Continuation
 from .bounds import Bounds
 
 
-class Judgement(NamedTuple):
+class FormulaVerdict(NamedTuple):
     """The outcome for a formula, which holds unless it has a `lasso` or is `undecided`. Graver fields come first."""
 
     lasso: LassoPath | None = None
@@ -32,8 +32,8 @@ class Judgement(NamedTuple):
     """A caveat, to follow the property's name."""
 
 
-class FormulaJudge:
-    """Judge of the formulas of one graph. Behaviours that leave its bounds are followed only if `follows` is set."""
+class FormulaChecker:
+    """Checker of the formulas of one graph. Behaviours that leave its bounds are followed only if `follows` is set."""
 
     def __init__(
         self,
@@ -53,33 +53,33 @@ class FormulaJudge:
         """Make the current query, which may run in another thread, raise `why`."""
         self._cycles.cancel(why)
 
-    def judge(self, goal: Atom, pattern: Pattern) -> Judgement:
+    def decide(self, goal: Atom, pattern: Pattern) -> FormulaVerdict:
         """Decide whether a fair behaviour matches the pattern. The graph must have the marks of its formula."""
         if lasso := self._cycles.find_lasso(pattern):
-            return self._judge_lasso(goal, pattern, lasso)
+            return self._decide_lasso(goal, pattern, lasso)
         # Without pruning, every path can be extended to a fair behaviour.
         if not (self._graph.statistics.cut and (pattern.trigger or pattern.entry)):
-            return Judgement()
+            return FormulaVerdict()
         bounds = " or ".join(sorted(self._graph.statistics.cut))
         if not self._cycles.has_fair_behaviour(pattern):
-            return Judgement(undecided=f"every fair behaviour that exercises it exceeds {bounds}")
+            return FormulaVerdict(undecided=f"every fair behaviour that exercises it exceeds {bounds}")
         if not self._cycles.is_pruned_while_pending(pattern):
-            return Judgement()
+            return FormulaVerdict()
         match self._loops_beyond(goal, pattern, ()):
             case True:
                 why = f"a fair behaviour may repeat its steps forever without satisfying it, but exceeds {bounds}"
-                return Judgement(undecided=why, is_suspect=True)
+                return FormulaVerdict(undecided=why, is_suspect=True)
             case None:
-                return Judgement(undecided=f"some behaviours exceed {bounds} before they satisfy it")
-        return Judgement(warning=f"is not checked on the behaviours that exceed {bounds} before they satisfy it")
+                return FormulaVerdict(undecided=f"some behaviours exceed {bounds} before they satisfy it")
+        return FormulaVerdict(warning=f"is not checked on the behaviours that exceed {bounds} before they satisfy it")
 
-    def _judge_lasso(self, goal: Atom, pattern: Pattern, lasso: LassoPath) -> Judgement:
+    def _decide_lasso(self, goal: Atom, pattern: Pattern, lasso: LassoPath) -> FormulaVerdict:
         """Prefer a lasso that is still fair at higher bounds. Do not report one that only a bound explains."""
         bounds = self._bounds_among(self._limiting)
         steps = self._blocked(bounds, lasso)
         if not any(map(self._was_fair, steps)):
             warning = f"is violated {self._describe(bounds, steps)}" if steps else self._caveat(lasso)
-            return Judgement(lasso, warning=warning)
+            return FormulaVerdict(lasso, warning=warning)
         beyond, edges = self._view(bounds), {}
         for node in self._cycles.fair_nodes():
             edges[node] = [
@@ -87,11 +87,11 @@ class FormulaJudge:
                 *((step, PRUNED) for step in filter(self._was_fair, beyond.blocked(node))),
             ]
         if other := self._find_lasso(Continuation([], edges), pattern):
-            return Judgement(other)
+            return FormulaVerdict(other)
         stall = self._describe(bounds, steps)
         if self._loops_beyond(goal, pattern, bounds):
-            return Judgement(lasso, warning=f"is violated {stall}")
-        return Judgement(undecided=f"it is violated only {stall}", is_suspect=True)
+            return FormulaVerdict(lasso, warning=f"is violated {stall}")
+        return FormulaVerdict(undecided=f"it is violated only {stall}", is_suspect=True)
 
     def _caveat(self, lasso: LassoPath) -> str:
         """Return a warning if higher values of any parameters would enable a fair step, or change one that is taken."""
@@ -108,8 +108,10 @@ class FormulaJudge:
         if not self._follows:
             return None
         beyond = self._view({*unblocked, *self._integers(self._bounds.uses.behind(self._graph.statistics.cut))})
-        found = beyond.follow(goal, pattern.allowed, self._cycles.pending_nodes(pattern), unblocks=bool(unblocked))
-        return None if found is None else self._find_lasso(found, pattern) is not None
+        continuation = beyond.follow(
+            goal, pattern.allowed, self._cycles.pending_nodes(pattern), unblocks=bool(unblocked)
+        )
+        return None if continuation is None else self._find_lasso(continuation, pattern) is not None
 
     def _find_lasso(self, added: Continuation, pattern: Pattern) -> LassoPath | None:
         with (

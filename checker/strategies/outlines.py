@@ -82,7 +82,9 @@ def _domains(shape: Shape) -> list[d.Domain]:
 
 def _counters(domains: Iterable[d.Domain]) -> set[d.Domain]:
     """Return the domains of the integers and sequences within these."""
-    found: set[d.Domain] = set()
+    counters: set[d.Domain] = set()
     for domain in domains:
-        found |= _counters(domain.parts) | ({domain} if isinstance(domain, d.IntDomain | d.SequenceDomain) else set())
-    return found
+        counters |= _counters(domain.parts) | (
+            {domain} if isinstance(domain, d.IntDomain | d.SequenceDomain) else set()
+        )
+    return counters

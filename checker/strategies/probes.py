@@ -81,7 +81,7 @@ def pursue(
             raise UnsoundReduction(f"the search on the unbounded network missed a violation of {missed[0]}")
         targets.taken += _by_step(run.statistics)
         targets.steps = [name for name in targets.steps if not targets.taken[name]]
-        targets.witnesses = list(run.problem.judge.vacuous())
+        targets.witnesses = list(run.problem.evaluator.vacuous())
         targets.is_exhausted = run.statistics.complete
         if targets and run.ended.reason not in (StopReason.COMPLETED, StopReason.STATES):
             return run.ended
@@ -89,17 +89,17 @@ def pursue(
 
 
 def _run(probe: Probe, targets: Targets, compiled: CompiledProblem, options: Options) -> FinishedRun:
-    judge = PropertyEvaluator(compiled.problem.system, targets.witnesses)
+    evaluator = PropertyEvaluator(compiled.problem.system, targets.witnesses)
 
     def stop_if_done(statistics: Statistics) -> None:
-        is_reached = not judge.vacuous() and _by_step(statistics).keys() >= set(targets.steps)
+        is_reached = not evaluator.vacuous() and _by_step(statistics).keys() >= set(targets.steps)
         if (is_reached and not targets.condition) or statistics.generated >= probe.generated:
             raise LimitExceeded(Stop.at_states(probe.generated))
 
     limits = replace(options.limits, depth=None, states=None)
     observe = targets.observe if targets.condition else None
     options = replace(options, limits=limits, progress=stop_if_done, brief=True, sharded=False, is_target=observe)
-    compiled = compiled._replace(problem=replace(compiled.problem, judge=judge))
+    compiled = compiled._replace(problem=replace(compiled.problem, evaluator=evaluator))
     if probe.walks:
         walkers = partial(Walker, walks=WALKS), partial(NativeWalker, walks=WALKS)
         return run_on_engine(probe.engine, compiled, options, *walkers, walks=True)

@@ -85,6 +85,6 @@ def _limits(options: Options, steps: int, states: int) -> Limits:
 def _extract_trace(result: Result, target: TargetViolation, steps: int) -> ShortestTraceResult:
     if result.interrupted:
         raise KeyboardInterrupt
-    found = next((v.found for v in result.violations if v.name == target.violated), None)
+    trace = next((v.found for v in result.violations if v.name == target.violated), None)
     is_complete = not result.violations and (result.exhaustive or result.depth > steps)
-    return ShortestTraceResult(found, found is not None or is_complete)
+    return ShortestTraceResult(trace, trace is not None or is_complete)

@@ -28,9 +28,9 @@ def run_simulation(query: SearchQuery, engine: Engine, walks: WalkOptions, *, wi
     """Take random walks within the protocol's bounds and, if `wider`, within higher ones too."""
     bounds = Bounds.of(query.program, query.protocol, grows=query.begin is None)
     simulation = _Simulation(query, bounds, engine, walks)
-    found = simulation.run_widening() if wider else simulation.run_at(bounds.given, walks.walks)
-    assert isinstance(found, Result), "only changed bounds can be invalid"
-    return found
+    result = simulation.run_widening() if wider else simulation.run_at(bounds.given, walks.walks)
+    assert isinstance(result, Result), "only changed bounds can be invalid"
+    return result
 
 
 class _WalkBatch(NamedTuple):

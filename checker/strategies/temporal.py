@@ -46,7 +46,7 @@ from ..engines.reference.graph import ReferenceGraph
 from ..runtime.resources import available_memory
 from .exhaustive import Engine, aborted_run, describe_engine_fallback
 from .flooding import can_flood, limit_network
-from .formulas import FormulaJudge, Judgement
+from .formulas import FormulaChecker, FormulaVerdict
 from .problem import CompiledProblem
 
 
@@ -110,7 +110,7 @@ class _TemporalSearch:
         self._verdicts: dict[str, Verdict] = {}
         self._undecided: dict[str, str] = {}
         self._kernels: Mapping[str, Kernel] | None = None
-        self._judge: FormulaJudge | None = None
+        self._checker: FormulaChecker | None = None
         self._is_suspect = False
         self._cancellation: BaseException | None = None
         self.memory = RegionAllocator(options.limits.memory)
@@ -140,8 +140,8 @@ class _TemporalSearch:
 
     def stop(self, why: BaseException) -> None:
         self._cancellation = why
-        if self._judge:
-            self._judge.cancel(why)
+        if self._checker:
+            self._checker.cancel(why)
 
     def _poll(self) -> None:
         if self._cancellation is not None:
@@ -155,26 +155,26 @@ class _TemporalSearch:
                 if self._statistics.depth:
                     follows = self._follows_up_to is None or len(self._graph) <= self._follows_up_to
                     engine = self.memory, self._kernels
-                    self._judge = FormulaJudge(self._graph, self._program, *engine, self._poll, follows)
+                    self._checker = FormulaChecker(self._graph, self._program, *engine, self._poll, follows)
                     for name in self._formulas:
-                        self._check(name, self._judge)
+                        self._check(name, self._checker)
                     self._statistics.complete = True
         except PredicateFailed as failed:
             name, cause = failed.failure.name, failed.failure.cause
             raise ModelFailed(self._trace("error", name, self._graph.path_to(failed.node)), cause, name) from cause
 
-    def _check(self, name: str, judge: FormulaJudge) -> None:
-        nodes, found = range(len(self._graph)), list[Judgement]()
+    def _check(self, name: str, checker: FormulaChecker) -> None:
+        nodes, judgements = range(len(self._graph)), list[FormulaVerdict]()
         for formula in self._formulas[name]:
             self._graph.mark(formula.goal, nodes, GOAL)
             is_raised = formula.premise is None or self._graph.mark(formula.premise, nodes, PREMISE)
             is_pending = self._is_pending_at_start(formula)
             if is_raised or is_pending:
                 pattern = Pattern.violating(formula.operator, formula.premise is not None, is_pending)
-                found.append(judge.judge(formula.goal, pattern))
-                if found[-1].lasso:
+                judgements.append(checker.decide(formula.goal, pattern))
+                if judgements[-1].lasso:
                     break
-        worst = max(found, key=lambda each: tuple(map(bool, each)), default=Judgement(undecided=VACUOUS))
+        worst = max(judgements, key=lambda each: tuple(map(bool, each)), default=FormulaVerdict(undecided=VACUOUS))
         self.warnings += [f"{name} {worst.warning}"] if worst.warning else []
         if worst.lasso:
             self._report(name, self._trace("temporal", name, *worst.lasso))
@@ -219,8 +219,8 @@ class _TemporalSearch:
     def result(self, engine: str, stop: Stop) -> Result:
         """Return the result of the run."""
         usage = Usage(memory=dict(self.memory.peak) if engine == "native" else {})
-        found, warnings = tuple(self._findings.found), tuple(self.warnings)
-        result = FinishedRun(engine, self._problem, self._statistics, found, stop, usage, False, warnings).result()
+        findings, warnings = tuple(self._findings.found), tuple(self.warnings)
+        result = FinishedRun(engine, self._problem, self._statistics, findings, stop, usage, False, warnings).result()
         verdicts = {name: self._verdicts.get(name, Verdict.INCONCLUSIVE) for name in self._formulas}
         if result.verdict is Verdict.INCONCLUSIVE and result.exhaustive:  # The model takes no step.
             verdicts = dict.fromkeys(verdicts, Verdict.INCONCLUSIVE)
@@ -229,7 +229,7 @@ class _TemporalSearch:
         fairness = tuple(map(str, self._specification.fairness))
         scope = fairness, result.parameters, result.distinct_states
         coverage = TemporalCoverage(
-            tuple(verdicts), *scope, undecided, bool(self._judge and not stop), self._is_suspect
+            tuple(verdicts), *scope, undecided, bool(self._checker and not stop), self._is_suspect
         )
         result = replace(result, properties=verdicts, temporal=coverage)
         if result.verdict is not Verdict.HOLDS:

@@ -94,10 +94,10 @@ class _TourBuilder:
 
     def build(self) -> Tour:
         """Return the traces, except those whose targets the others cover."""
-        found = list(self._found)
+        findings = list(self._found)
         for one in self._found:
-            others = [met for each, met in found if each is not one[0]]
+            others = [met for each, met in findings if each is not one[0]]
             if one[1] <= frozenset[CoverageTarget]().union(*others):
-                found.remove(one)
-        met = frozenset[CoverageTarget]().union(*(met for _, met in found))
-        return Tour(tuple(trace for trace, _ in found), met, frozenset(self._missing - met))
+                findings.remove(one)
+        met = frozenset[CoverageTarget]().union(*(met for _, met in findings))
+        return Tour(tuple(trace for trace, _ in findings), met, frozenset(self._missing - met))

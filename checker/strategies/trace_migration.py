@@ -47,12 +47,12 @@ def refind(trace: Source, model: type[Protocol], parameters: Mapping[str, object
     names = _match_parameters(recording, model)
     renamed = _rename_parameters(recording, names)
     system = System(_instantiate(renamed, model, parameters))
-    found = retrace(renamed, system) or _search_similar_length(renamed, system)
-    again = None if found is None else replay(write(found), model, parameters)
-    if found is None or again is None or again.trace is None or again.outcome is not Replay.REPRODUCED:
+    migrated = retrace(renamed, system) or _search_similar_length(renamed, system)
+    again = None if migrated is None else replay(write(migrated), model, parameters)
+    if migrated is None or again is None or again.trace is None or again.outcome is not Replay.REPRODUCED:
         return Refound(replayed)
-    found = replace(found, recovery=again.trace.recovery)
-    return Refound(replayed, verify_and_explain(found), {**names, **_match_step_names(renamed, found)})
+    migrated = replace(migrated, recovery=again.trace.recovery)
+    return Refound(replayed, verify_and_explain(migrated), {**names, **_match_step_names(renamed, migrated)})
 
 
 def _instantiate(recording: Recording, model: type[Protocol], parameters: Mapping[str, object]) -> Protocol:
@@ -75,16 +75,16 @@ def _search_similar_length(recording: Recording, system: System) -> Trace | None
 
 def _match_parameters(recording: Recording, model: type[Protocol]) -> dict[str, str]:
     """Map each obsolete parameter or cluster name to the most similar new one."""
-    recorded, found = recording.header.parameters, {}
+    recorded, matched = recording.header.parameters, {}
     old = [name for name in recorded if name not in {**model._clusters, **model._defaults}]
     new = [name for name in {**model._clusters, **model._defaults} if name not in recorded]
     clusters = {name.partition("[")[0] for name in (recording.steps[0]["state"] or {}).get("processes", ())}
     for name in old:
         candidates = [other for other in new if (other in model._clusters) == (name in clusters)]
         if candidates:
-            found[name] = max(candidates, key=lambda other: SequenceMatcher(None, name, other).ratio())
-            new.remove(found[name])
-    return found
+            matched[name] = max(candidates, key=lambda other: SequenceMatcher(None, name, other).ratio())
+            new.remove(matched[name])
+    return matched
 
 
 def _rename_parameters(recording: Recording, names: Mapping[str, str]) -> Recording:

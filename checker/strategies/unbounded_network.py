@@ -154,7 +154,7 @@ def _abstract_problem(compiled: CompiledProblem, options: Options) -> CompiledPr
     program, system = _on_network(compiled.program, type(protocol)), System(protocol, given.system.without)
     for step in set(system.without) - set(system.titles()):
         raise NotReducible(f"{step} is disabled, and it acts on individual messages")
-    evaluator = PropertyEvaluator(system, [p.name for p in given.judge.properties])
+    evaluator = PropertyEvaluator(system, [p.name for p in given.evaluator.properties])
     poll, accelerator = (
         partial(options.limits.time.check, Statistics()),
         partial(find_dead_messages, program, system, options),

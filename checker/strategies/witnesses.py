@@ -38,7 +38,7 @@ def confirm_witnesses(result: Result, compiled: CompiledProblem, options: Option
     if result.verdict is Verdict.HOLDS and (reason := explain_no_transitions(system, depth=1)):
         return _undecided(result, reason)
     steps = [name for name in system.step_names() if result.actions.get(name)]
-    exercised = [p.name for p in given.judge.properties if p.witness and result.properties[p.name] is Verdict.HOLDS]
+    exercised = [p.name for p in given.evaluator.properties if p.witness and result.properties[p.name] is Verdict.HOLDS]
     targets = Targets(steps, exercised)
     probes = SHORT_WALKS, *exhaustive_probes(result.engine), LONG_WALKS
     violated = [violation.name for violation in result.violations]

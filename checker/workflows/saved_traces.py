@@ -33,10 +33,10 @@ class UnrelatedTrace(Exception):
 def find_trace_files(paths: tuple[Path, ...]) -> Iterator[TracePath]:
     """Yield the paths, expanding each folder to its sorted .json files. Raises: `ModelError` if it has none."""
     for path in paths:
-        found = sorted(path.glob("*.json")) if path.is_dir() else [path]
-        if not found:
+        files = sorted(path.glob("*.json")) if path.is_dir() else [path]
+        if not files:
             raise ModelError("bad-trace", f"there is no trace in {path}", because="no file in it ends in .json")
-        yield from (TracePath(each, path.is_dir()) for each in found)
+        yield from (TracePath(each, path.is_dir()) for each in files)
 
 
 def read_saved_trace(path: Path) -> Recording:
@@ -51,8 +51,8 @@ def read_trace_prefix(named: str | None) -> Recording | None:
     """Read a whole trace, or a prefix such as `lost.json:7`; pass None through. Raises: as `read_saved_trace`."""
     if named is None:
         return None
-    found = re.fullmatch(r"(.+):(\d+)", named)
-    return read_saved_trace(Path(found[1])).until(int(found[2])) if found else read_saved_trace(Path(named))
+    match = re.fullmatch(r"(.+):(\d+)", named)
+    return read_saved_trace(Path(match[1])).until(int(match[2])) if match else read_saved_trace(Path(named))
 
 
 class ModelResolver:

@@ -45,8 +45,8 @@ def label(module: str, name: str) -> str:
 
 def properties(module: str) -> list[str]:
     """Return the names of a module's invariants in definition order."""
-    found = vars(import_module(module)).items()
-    return [n for n, each in found if inspect.isfunction(each) and each.__module__ == module and n[0] != "_"]
+    members = vars(import_module(module)).items()
+    return [n for n, each in members if inspect.isfunction(each) and each.__module__ == module and n[0] != "_"]
 
 
 def link(module: str, name: str) -> str:
@@ -83,11 +83,11 @@ def assignment_target(statement: ast.Assign | ast.AnnAssign) -> str:
 
 def defining_module(module: str, name: str) -> ModuleType:
     """Return the module that defines `name`, following re-exports."""
-    found = import_module(module)
-    for node in ast.walk(ast.parse(inspect.getsource(found))):
+    defining = import_module(module)
+    for node in ast.walk(ast.parse(inspect.getsource(defining))):
         if isinstance(node, ast.ImportFrom) and name in {alias.asname or alias.name for alias in node.names}:
-            return defining_module(resolve_name(f"{'.' * node.level}{node.module}", found.__package__), name)
-    return found
+            return defining_module(resolve_name(f"{'.' * node.level}{node.module}", defining.__package__), name)
+    return defining
 
 
 def required_interface(module: str, name: str) -> str:

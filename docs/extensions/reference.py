@@ -26,17 +26,17 @@ def entries(module: str, names: list[str], table: str) -> str:
 
 def interfaces(module: str) -> list[str]:
     """Return the names of the interface classes in a module of invariants."""
-    found = vars(import_module(module)).items()
-    return [name for name, each in found if inspect.isclass(each) and each.__module__ == module]
+    members = vars(import_module(module)).items()
+    return [name for name, each in members if inspect.isclass(each) and each.__module__ == module]
 
 
 def directive(module: str, name: str) -> str:
     """Return the directive that documents one name."""
-    found = getattr(import_module(module), name)
-    if inspect.isclass(found):
-        arguments = "()" if getattr(found, "_is_protocol", False) else ""  # interfaces are never instantiated
-        return f".. autoclass:: {module}.{name}{arguments}\n" + "".join(f"   :{each}\n" for each in options(found))
-    if inspect.isfunction(found):
+    definition = getattr(import_module(module), name)
+    if inspect.isclass(definition):
+        arguments = "()" if getattr(definition, "_is_protocol", False) else ""  # interfaces are never instantiated
+        return f".. autoclass:: {module}.{name}{arguments}\n" + "".join(f"   :{each}\n" for each in options(definition))
+    if inspect.isfunction(definition):
         return f".. autofunction:: {module}.{name}\n"
     text = docstring(module, name).replace("\n", "\n   ")
     return f".. py:data:: {name}\n   :module: {module}\n\n   {text}\n"

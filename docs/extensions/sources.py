@@ -45,10 +45,10 @@ def reference(app: Sphinx, page: str, file: str, *text: nodes.Node, line: int = 
 
 def find_definition(module: str, name: str) -> tuple[str, int] | None:
     """Return the file and line of a module-level class or function, or None for any other object."""
-    found = getattr(import_module(module), name, None)
-    if not (inspect.isclass(found) or inspect.isfunction(found)):
+    definition = getattr(import_module(module), name, None)
+    if not (inspect.isclass(definition) or inspect.isfunction(definition)):
         return None
-    return in_tree(found), inspect.getsourcelines(found)[1]
+    return in_tree(definition), inspect.getsourcelines(definition)[1]
 
 
 def write(app: Sphinx, failed: Exception | None) -> None:

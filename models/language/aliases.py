@@ -125,8 +125,8 @@ def rewrite(function: FunctionType, edit: Callable[[ast.FunctionDef], bool]) -> 
         if edit(node):
             # Compiling the whole module gives the function the same closure, which `super()` needs.
             compiled = compile(ast.fix_missing_locations(module), code.co_filename, "exec", dont_inherit=True)
-            found = {(each.co_name, each.co_firstlineno): each for each in nested_code(compiled)}
-            function.__code__ = found[code.co_name, code.co_firstlineno]
+            by_position = {(each.co_name, each.co_firstlineno): each for each in nested_code(compiled)}
+            function.__code__ = by_position[code.co_name, code.co_firstlineno]
             vars(function)["__quorate_definition__"] = node
 
 

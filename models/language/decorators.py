@@ -28,8 +28,8 @@ class MethodRole(Enum):
 
 def method_role(method: object) -> MethodRole | None:
     """Return the role of a decorated method, or None."""
-    found = getattr(method, "__quorate_mark__", None)
-    return found if isinstance(found, MethodRole) else None
+    role = getattr(method, "__quorate_mark__", None)
+    return role if isinstance(role, MethodRole) else None
 
 
 _ALSO_LEMMA = "__quorate_helps__"

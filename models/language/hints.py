@@ -76,5 +76,5 @@ def _expand(hint: Any, bound: Mapping[Any, Any], enclosing: tuple[Any, ...], ext
 def _evaluate(value: Any, definition: Any, extras: bool) -> Any:
     """Resolve the quoted names in the value of an alias or `NewType`. They belong to the module that defines it."""
     names = getattr(sys.modules.get(definition.__module__), "__dict__", {})
-    carrier = SimpleNamespace(__annotations__={"value": value})
-    return typing.get_type_hints(carrier, names, {}, include_extras=extras)["value"]
+    holder = SimpleNamespace(__annotations__={"value": value})
+    return typing.get_type_hints(holder, names, {}, include_extras=extras)["value"]

@@ -54,14 +54,14 @@ def expand_literal(values: tuple[object, ...], include_extras: bool) -> Any:
     strings = [each for each in values if isinstance(each, str) and type(each) is str]
     numbers = sorted(each for each in values if isinstance(each, int) and type(each) is int)
     count = len(values) - (None in values)
-    found: Any
+    expanded: Any
     if numbers and len(numbers) == count == numbers[-1] - numbers[0] + 1:
-        found = Annotated[int, Range(numbers[0], numbers[-1])] if include_extras else int
+        expanded = Annotated[int, Range(numbers[0], numbers[-1])] if include_extras else int
     elif strings and len(strings) == count:
         try:
-            found = string_enum(strings)
+            expanded = string_enum(strings)
         except ValueError:
             return None
     else:
         return None
-    return found | None if None in values else found
+    return expanded | None if None in values else expanded

@@ -72,6 +72,6 @@ def _method(expression: ast.expr) -> ast.Module:
     for node in ast.walk(tree):
         if "lineno" in node._attributes:
             ast.copy_location(node, expression)
-    found = next(node for node in ast.walk(tree) if isinstance(node, ast.UnaryOp))
-    found.operand = expression
+    operation = next(node for node in ast.walk(tree) if isinstance(node, ast.UnaryOp))
+    operation.operand = expression
     return tree

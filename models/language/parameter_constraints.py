@@ -85,9 +85,9 @@ class ParameterView:
             self._accessed.add(name)
             value = self._values[name]
             return ClusterStub(value) if name in self._model._clusters else value
-        found = inspect.getattr_static(self._model, name)
-        if isinstance(found, FunctionType | property):
-            return found.__get__(self, self._model)
+        attribute = inspect.getattr_static(self._model, name)
+        if isinstance(attribute, FunctionType | property):
+            return attribute.__get__(self, self._model)
         raise AttributeError(name)
 
 
@@ -129,8 +129,8 @@ def _is_valid(model: type[Any], given: Mapping[str, Any]) -> bool:
 
 
 def _function(model: type[Any], rule: str) -> FunctionType:
-    found: FunctionType = getattr(model, rule)
-    return found
+    function: FunctionType = getattr(model, rule)
+    return function
 
 
 def _locate(function: FunctionType) -> Place | None:

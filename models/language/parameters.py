@@ -51,16 +51,16 @@ def resolve_derived(model: type[Any], given: Mapping[str, object]) -> dict[str, 
     Raises: `ModelError` for a value outside its domain or a rule that cannot be evaluated.
     """
     hints = _hints(model)
-    found: dict[str, Any] = {name: value for name, value in given.items() if not isinstance(value, Derived)}
-    for name, value in found.items():
+    resolved: dict[str, Any] = {name: value for name, value in given.items() if not isinstance(value, Derived)}
+    for name, value in resolved.items():
         _check(model, name, value, hints)
     open_ = {name: rule for name, rule in given.items() if isinstance(rule, Derived)}
     while open_:
         name = _next_resolvable(model, open_)
         rule = open_.pop(name).rule
-        found[name] = evaluate_bound(rule, found, f"rule of {model.__name__}.{name},")
-        _check_derived(model, name, rule, found[name], hints)
-    return {name: found[name] for name in given}
+        resolved[name] = evaluate_bound(rule, resolved, f"rule of {model.__name__}.{name},")
+        _check_derived(model, name, rule, resolved[name], hints)
+    return {name: resolved[name] for name in given}
 
 
 def _next_resolvable(model: type[Any], open_: Mapping[str, Derived]) -> str:
@@ -100,9 +100,9 @@ def _matches_rule(derived_: Derived, value: object, parameters: Mapping[str, Any
 def dependent_parameters(model: type[Any], names: Iterable[str]) -> frozenset[str]:
     """Return `names` and all parameters transitively derived from them."""
     rules = {name: set(names_in(rule.rule)) for name, rule in model._defaults.items() if isinstance(rule, Derived)}
-    found = frozenset(names)
-    more = found | {name for name, read in rules.items() if read & found}
-    return found if more == found else dependent_parameters(model, more)
+    dependent = frozenset(names)
+    more = dependent | {name for name, read in rules.items() if read & dependent}
+    return dependent if more == dependent else dependent_parameters(model, more)
 
 
 def _hints(model: type[Any]) -> dict[str, Any]:

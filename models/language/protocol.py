@@ -77,10 +77,10 @@ class Cluster(Generic[P_co]):
         return len(self._processes)
 
     def __getitem__(self, process: Ref[Any]) -> P_co:
-        found = self._processes[process.index] if process.index < len(self._processes) else None
-        if found is None or found.id is not process:
+        member = self._processes[process.index] if process.index < len(self._processes) else None
+        if member is None or member.id is not process:
             raise LookupError(f"{process} is not in this cluster")
-        return found
+        return member
 
 
 class Has(typing.Protocol[I_co]):
@@ -178,12 +178,12 @@ class Protocol:
     @classmethod
     def size_named(cls, name: str) -> Size:
         """Return the size with this name. Raise `ModelError` if there is none."""
-        found = {size.name: size for size in cls.sizes}
-        if name not in found:
+        by_name = {size.name: size for size in cls.sizes}
+        if name not in by_name:
             raise ModelError(
-                "unknown-size", f"{cls.__name__} has no size {name}", instead=suggest_names(name, list(found))
+                "unknown-size", f"{cls.__name__} has no size {name}", instead=suggest_names(name, list(by_name))
             )
-        return found[name]
+        return by_name[name]
 
     def with_parameters(self, /, **parameters: object) -> Self:
         """Return a copy with some parameters changed. Derived parameters are recomputed unless overridden.
@@ -295,7 +295,7 @@ def cluster_classes(cls: type[Protocol]) -> dict[str, type[Process]]:
             place=place_of(cls),
             instead="define it or import it, at the top of the file",
         ) from error
-    found = {}
+    by_cluster = {}
     for name in cls._clusters:
         if typing.get_origin(hints.get(name)) is not Cluster:
             raise ModelError(
@@ -304,8 +304,8 @@ def cluster_classes(cls: type[Protocol]) -> dict[str, type[Process]]:
                 place=place_of(cls),
                 instead=f"declare it as {name}: Cluster[Server] = cluster(3)",
             )
-        found[name] = typing.get_args(hints[name])[0]
-    return found
+        by_cluster[name] = typing.get_args(hints[name])[0]
+    return by_cluster
 
 
 _Change = type[Process] | Network | NeverInvariant | Extension
@@ -387,12 +387,14 @@ def _clusters_of_bases(cls: type[Protocol], process: type[Process]) -> list[str]
     bases = {known for known in classes.values() if known in process.__mro__[1:]}
     # Only the most derived base is replaced.
     nearest = {base for base in bases if not any(other is not base and issubclass(other, base) for other in bases)}
-    found = {name: known for name, known in classes.items() if known in nearest}
+    clusters = {name: known for name, known in classes.items() if known in nearest}
     if len(nearest) == 1:
-        return list(found)
-    if found:
-        what = f"{process.__name__} extends processes of several clusters of {cls.__name__}: {', '.join(found)}"
-        advice = f"say which: class Candidate({cls.__name__}): {next(iter(found))}: Cluster[{process.__name__}] = ..."
+        return list(clusters)
+    if clusters:
+        what = f"{process.__name__} extends processes of several clusters of {cls.__name__}: {', '.join(clusters)}"
+        advice = (
+            f"say which: class Candidate({cls.__name__}): {next(iter(clusters))}: Cluster[{process.__name__}] = ..."
+        )
     else:
         what = f"{process.__name__} extends no process of {cls.__name__}"
         # Suggest the most closely related class first.

@@ -95,17 +95,17 @@ def _declare(method: F, operator: Operator, premise: Predicate | None) -> F:
 
 def temporal_declarations(cls: type) -> dict[str, TemporalDeclaration]:
     """Return a class's temporal properties by name, base classes first. An undecorated override inherits the mark."""
-    found: dict[str, TemporalDeclaration] = {}
+    declarations: dict[str, TemporalDeclaration] = {}
     for base in reversed(cls.__mro__):
         for name, value in vars(base).items():
             # The wrapped function of a property or static method is included, so that the misuse can be reported.
             parts = (value, getattr(value, "fget", None), getattr(value, "__func__", None))
             marks = [mark for part in parts if isinstance(mark := getattr(part, _MARK, None), TemporalDeclaration)]
             if marks:
-                found[name] = marks[0]
+                declarations[name] = marks[0]
             elif method_role(value):
-                found.pop(name, None)
-    return found
+                declarations.pop(name, None)
+    return declarations
 
 
 def temporal_docstrings(cls: type) -> dict[str, str]:

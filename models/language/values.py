@@ -154,13 +154,13 @@ def only(items: Iterable[object], /, *, default: object = _NO_DEFAULT) -> object
 
     Raises: `ModelError` if there are several items, or none and no `default`.
     """
-    found = tuple(items)
-    if len(found) > 1 or (not found and default is _NO_DEFAULT):
+    members = tuple(items)
+    if len(members) > 1 or (not members and default is _NO_DEFAULT):
         several = "narrow the condition, or make the choice a parameter of an @action: the checker tries each"
         raise ModelError(
             "not-only-one",
-            f"only(...) finds {len(found) or 'no'} items",
+            f"only(...) finds {len(members) or 'no'} items",
             because="it requires exactly one",
-            instead=several if found else "guard the step, or write only(..., default=None)",
+            instead=several if members else "guard the step, or write only(..., default=None)",
         )
-    return found[0] if found else default
+    return members[0] if members else default

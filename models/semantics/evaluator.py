@@ -18,9 +18,9 @@ class PropertyEvaluator:
     """
 
     def __init__(self, system: System, names: Iterable[str] | None = None) -> None:
-        found = properties(system.shape)
-        chosen = {p.name for p in found if not p.lemma} if names is None else set(names)
-        self.properties: tuple[Property, ...] = tuple(p for p in found if p.name in chosen)
+        declared = properties(system.shape)
+        chosen = {p.name for p in declared if not p.lemma} if names is None else set(names)
+        self.properties: tuple[Property, ...] = tuple(p for p in declared if p.name in chosen)
         self._before, self._after = before, after = system.new_view(), system.new_view()
         # A view reuses its objects for every state, so the arguments can be bound once.
         self._on_states = [(p, (p.argument(after),)) for p in self.properties if not p.on_step]

@@ -36,10 +36,10 @@ class LocalTransitions:
     local state.
     """
 
-    def __init__(self, shape: Shape, view: View, mail: EnvelopeIndex) -> None:
+    def __init__(self, shape: Shape, view: View, envelopes: EnvelopeIndex) -> None:
         self._shape = shape
         self._view = view
-        self._mail = mail
+        self._envelopes = envelopes
         self._shapes = [shape.shapes[ref.cluster] for ref in shape.refs]
         self._numbers = {ref: number for number, ref in enumerate(shape.refs)}
         self._choices = [list(self._actions_of(number)) for number in range(len(shape.refs))]
@@ -136,7 +136,7 @@ class LocalTransitions:
 
     def _check_messages(self, step: Step, sent: tuple[Envelope, ...]) -> str | None:
         try:
-            return next((bound for bound in map(self._mail.exceeded_bound, sent) if bound is not None), None)
+            return next((bound for bound in map(self._envelopes.exceeded_bound, sent) if bound is not None), None)
         except (OutOfDomainError, ModelError) as cause:
             raise StepFailed(step, cause) from cause
 

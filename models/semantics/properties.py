@@ -83,24 +83,24 @@ def properties(shape: Shape) -> tuple[Property, ...]:
     Raises: `ModelError` if a property needs an interface that the protocol lacks, or hides another property.
     """
     protocol = type(shape.protocol)
-    found = [Property(name_of(f), f, _argument(f, shape)) for f in protocol.invariants]
-    found += [
+    declared = [Property(name_of(f), f, _argument(f, shape)) for f in protocol.invariants]
+    declared += [
         Property(n, getattr(protocol, n), _whole_protocol) for n in methods_with_role(protocol, MethodRole.INVARIANT)
     ]
-    found += [Property(name_of(f), f, _argument(f, shape), on_step=True) for f in protocol.step_invariants]
-    found += [
+    declared += [Property(name_of(f), f, _argument(f, shape), on_step=True) for f in protocol.step_invariants]
+    declared += [
         Property(n, getattr(protocol, n), _whole_protocol, on_step=True)
         for n in methods_with_role(protocol, MethodRole.STEP_INVARIANT)
     ]
-    found += [Property(name_of(f), f, _argument(f, shape), lemma=True) for f in protocol.lemmas]
-    found += [
+    declared += [Property(name_of(f), f, _argument(f, shape), lemma=True) for f in protocol.lemmas]
+    declared += [
         Property(n, getattr(protocol, n), _whole_protocol, lemma=True)
         for n in methods_with_role(protocol, MethodRole.LEMMA)
     ]
-    for each in found:
+    for each in declared:
         _reject_hidden(protocol, each)
         each.is_rule |= any(is_design_rule(vars(base).get(each.name)) for base in protocol.__mro__)
-    return tuple(found)
+    return tuple(declared)
 
 
 def declares_invariants(protocol: type[Protocol]) -> bool:

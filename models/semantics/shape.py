@@ -142,16 +142,16 @@ class Shape:
 
     def members(self, of: type[Process]) -> tuple[Ref[Any], ...]:
         """Return the identities of all processes of a class, in order."""
-        found = self._members.get(of)
-        if found is None:  # cached because steps call this often
-            found = self._members[of] = tuple(r for r in self.refs if issubclass(self.classes[r.cluster], of))
-        return found
+        members = self._members.get(of)
+        if members is None:  # cached because steps call this often
+            members = self._members[of] = tuple(r for r in self.refs if issubclass(self.classes[r.cluster], of))
+        return members
 
     @cached_property
     def messages(self) -> tuple[RecordDomain, ...]:
         """The message classes that some process receives, in the order of the handlers."""
-        found = {h.message.cls: h.message for s in self.shapes.values() for h in s.handlers.values()}
-        return tuple(found.values())
+        by_class = {h.message.cls: h.message for s in self.shapes.values() for h in s.handlers.values()}
+        return tuple(by_class.values())
 
 
 def fields_of(cls: type, declared: dict[str, FieldDeclaration], resolver: Resolver) -> tuple[NamedDomain, ...]:
@@ -235,8 +235,8 @@ def parameters_of(cls: type, name: str, resolver: Resolver) -> tuple[NamedDomain
 
 def message_classes(hint: Any) -> tuple[type, ...]:
     """Return the classes in the annotation `A` or `A | B`, or nothing unless all of them are messages."""
-    found = typing.get_args(hint) if typing.get_origin(hint) in (typing.Union, types.UnionType) else (hint,)
-    return tuple(sorted(found, key=union_order)) if MESSAGES.issuperset(found) else ()
+    classes = typing.get_args(hint) if typing.get_origin(hint) in (typing.Union, types.UnionType) else (hint,)
+    return tuple(sorted(classes, key=union_order)) if MESSAGES.issuperset(classes) else ()
 
 
 def _handlers(cls: type[Process], name: str, resolver: Resolver) -> list[HandlerShape]:

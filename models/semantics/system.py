@@ -42,15 +42,18 @@ class System:
             action.require_enumerable()
         self.refs = self.shape.refs
         self._number = {ref: i for i, ref in enumerate(self.refs)}
-        self._mail = EnvelopeIndex(self.shape)
-        self.key = self._mail.key
+        self._envelopes = EnvelopeIndex(self.shape)
+        self.key = self._envelopes.key
         count = self.shape.resolver.count
-        self.carrier = build_network_semantics(type(protocol).network, self.key, count)
-        self.breakages = tuple(build_fault_semantics(f, self.shape.members, count) for f in type(protocol).faults)
+        self.network_semantics = build_network_semantics(type(protocol).network, self.key, count)
+        self.fault_semantics = tuple(build_fault_semantics(f, self.shape.members, count) for f in type(protocol).faults)
         self._running, self._before, self._after = self.new_view(), self.new_view(), self.new_view()
         self.protocol_steps = [step for m in self.shape.actions for step in self._choices(Kind.ACTION, m)]
-        self.moves = LocalTransitions(self.shape, self._running, self._mail)
+        self.moves = LocalTransitions(self.shape, self._running, self._envelopes)
         self.same = self.moves.same
+
+    carrier = property(lambda self: self.network_semantics, doc="Deprecated name of `network_semantics`.")
+    breakages = property(lambda self: self.fault_semantics, doc="Deprecated name of `fault_semantics`.")
 
     @cached_property
     def keeps_sent(self) -> bool:
@@ -69,8 +72,8 @@ class System:
         blank = State(
             self.shape.initial,
             tuple(self.same(ref.cluster, self.shape.shapes[ref.cluster].initial) for ref in self.refs),
-            self.carrier.empty(),
-            tuple(b.fresh() for b in self.breakages),
+            self.network_semantics.empty(),
+            tuple(b.fresh() for b in self.fault_semantics),
             frozenset(),
         )
         if not self.shape.initials:
@@ -104,7 +107,7 @@ class System:
                 for move in self.moves.actions(number, state.processes[number]):
                     if not self.without or self.takes(move[0].title):  # filter early: successors are costly
                         yield self._moved(state, number, move, state.network)
-        for envelope in self.carrier.deliverable(state.network):
+        for envelope in self.network_semantics.deliverable(state.network):
             yield from self._delivered(state, envelope)
         yield from self._failures(state)
 
@@ -116,7 +119,7 @@ class System:
         return next((tried for _, tried in _raise_failures(self._assumed(self._same(state, step)))), None)
 
     def _same(self, state: State | None, step: Step) -> Iterator[tuple[Step, Tried | StepFailed]]:
-        return ((found, tried) for found, tried in self._like(state, step) if found == step)
+        return ((candidate, tried) for candidate, tried in self._like(state, step) if candidate == step)
 
     def _like(self, state: State | None, step: Step) -> Iterable[tuple[Step, Tried | StepFailed]]:
         """Return the steps that might equal `step`, without running unrelated model code."""
@@ -129,7 +132,7 @@ class System:
             move = self.moves.action(step, number, state.processes[number])
             return [] if move is None else [self._moved(state, number, move, state.network)]
         if step.kind in (Kind.RECEIVE, Kind.DUPLICATE) and step.envelope is not None:
-            there = step.envelope in self.carrier.deliverable(state.network)
+            there = step.envelope in self.network_semantics.deliverable(state.network)
             return self._delivered(state, step.envelope) if there else []
         return self._failures(state, step)
 
@@ -169,9 +172,9 @@ class System:
         if not isinstance(done, Effect):
             return step, done
         if done.cut:
-            network = self.carrier.disconnected(network, self.refs[number], done.cut)
+            network = self.network_semantics.disconnected(network, self.refs[number], done.cut)
         try:
-            network = self.carrier.send(network, done.sent)
+            network = self.network_semantics.send(network, done.sent)
         except NetworkFull as full:
             return step, Cut(full.bound)
         processes = (*state.processes[:number], done.fields, *state.processes[number + 1 :])
@@ -230,8 +233,8 @@ class System:
         if self.stays(envelope):
             yield self._moved(state, number, move, state.network)
             return
-        yield self._moved(state, number, move, self.carrier.received(state.network, envelope))
-        kept = self.carrier.kept(state.network)
+        yield self._moved(state, number, move, self.network_semantics.received(state.network, envelope))
+        kept = self.network_semantics.kept(state.network)
         if kept is not None:
             again = (move[0]._replace(kind=Kind.DUPLICATE), move[1])
             yield self._moved(state, number, again, kept)
@@ -242,19 +245,19 @@ class System:
         return handler.keeps or isinstance(type(self.protocol).network, MessageSet)
 
     def _is_blocked(self, state: State, envelope: Envelope) -> bool:
-        faults = zip(self.breakages, state.faults, strict=True)
+        faults = zip(self.fault_semantics, state.faults, strict=True)
         return any(b.down(kept, envelope.target) or b.blocks(kept, envelope) for b, kept in faults)
 
     def is_down(self, state: State, ref: Ref[Any]) -> bool:
         """Return whether a process has crashed and stays down."""
-        return any(b.down(kept, ref) for b, kept in zip(self.breakages, state.faults, strict=True))
+        return any(b.down(kept, ref) for b, kept in zip(self.fault_semantics, state.faults, strict=True))
 
     def _failures(self, state: State, only: Step | None = None) -> Iterator[tuple[Step, Tried | StepFailed]]:
         """Yield the loss and fault steps. Faults may run model code, so `only` can restrict them to one step."""
-        for envelope, left in self.carrier.losses(state.network):
+        for envelope, left in self.network_semantics.losses(state.network):
             step = Step(Kind.LOSE, "lose", None, (), envelope)
             yield step, self.remembered(step, state, Outcome(state._replace(network=left)))
-        for i, (b, kept) in enumerate(zip(self.breakages, state.faults, strict=True)):
+        for i, (b, kept) in enumerate(zip(self.fault_semantics, state.faults, strict=True)):
             for step, change in b.steps(kept):
                 if only in (None, step):
                     yield from self._broken(state, step, i, change)
@@ -293,7 +296,7 @@ class System:
 
     def under_way(self, state: State) -> frozenset[Envelope]:
         """Return the distinct envelopes in flight."""
-        return frozenset(self.carrier.contents(state.network))
+        return frozenset(self.network_semantics.contents(state.network))
 
     def within(self, state: State) -> bool:
         """Return whether a state satisfies every constraint. Raise `PropertyFailed` if one raises."""
@@ -319,7 +322,11 @@ class System:
     def titles(self) -> tuple[str, ...]:
         """Return every possible `Step.title`, including duplicates, losses and faults."""
         network, names = type(self.protocol).network, self.step_names()
-        copies = [f"{name}{DUPLICATE}" for name in names] if self.carrier.kept(self.carrier.empty()) else []
+        copies = (
+            [f"{name}{DUPLICATE}" for name in names]
+            if self.network_semantics.kept(self.network_semantics.empty())
+            else []
+        )
         lost = ["lose"] if getattr(network, "loses", False) else []
         faults = [fault.title for fault in type(self.protocol).faults]
         return tuple(dict.fromkeys([*names, *copies, *lost, *faults, *["heal"] * ("partition" in faults)]))

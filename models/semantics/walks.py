@@ -26,7 +26,7 @@ def candidate_steps(system: System, state: State, network_steps: Iterable[Step])
     for number, fields in enumerate(state.processes):
         yield from (step for step, _ in system.moves.actions(number, fields))
     yield from network_steps
-    for fault, kept in zip(system.breakages, state.faults, strict=True):
+    for fault, kept in zip(system.fault_semantics, state.faults, strict=True):
         yield from (step for step, _ in fault.steps(kept))
 
 

@@ -69,6 +69,6 @@ def test_seed_does_not_change_the_state_count():
     ],
 )
 def test_collision_probability(distinct, cut, shards, expected):
-    model = SimpleNamespace(constraints=("small",), code=SimpleNamespace(mail=2, words=2))
+    model = SimpleNamespace(constraints=("small",), code=SimpleNamespace(messages_at=2, words=2))
     statistics = Statistics(distinct=distinct, generated=10 * distinct, cut=Counter(cut))
     assert collision_probability(model, statistics, shards) == pytest.approx(expected, rel=1e-3)

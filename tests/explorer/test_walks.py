@@ -47,13 +47,13 @@ def test_verdicts_match_the_property_evaluator() -> None:
         run = walks.run(tuple(numbers[:length]))
         state = run.moments[-1].state
         assert state is not None
-        judge = PropertyEvaluator(system)
-        assert not any(judge.of_state(state))
+        evaluator = PropertyEvaluator(system)
+        assert not any(evaluator.of_state(state))
         silent = {
             v.prop.name for v in verdicts.evaluate(run) if v.truth is PropertyStatus.VACUOUS and not v.prop.on_step
         }
-        on_states = {p.name for p in judge.properties if not p.on_step}
-        assert silent == set(judge.vacuous()) & on_states
+        on_states = {p.name for p in evaluator.properties if not p.on_step}
+        assert silent == set(evaluator.vacuous()) & on_states
 
 
 @pytest.mark.parametrize("text", ["0.", ".", "0.x", "-1", "0..1", "٣", "0 1", "1" * 20, "<b>"])
@@ -129,7 +129,7 @@ def test_walk_is_labelled_with_its_violation() -> None:
     back = {v.prop.name: v for v in verdicts.evaluate(walks.run(build_walk(walks, *TWICE, "players[1] rest")))}[
         "rising"
     ]
-    assert (back.truth, back.sort) == (PropertyStatus.VIOLATED, "step invariant")
+    assert (back.truth, back.kind) == (PropertyStatus.VIOLATED, "step invariant")
     failing = verdicts.attach_violation(walks.run(build_walk(walks, "players[0] rest")))
     assert (failing.kind, failing.why[0].expression) == ("assertion", "self.count > 0")
     assert verdicts.attach_violation(walks.run((0,))).kind == "run"

@@ -138,7 +138,7 @@ class Sample:
             for actual, expected, kind in zip([*entries, None], [*native.wanted(state), None], kinds, strict=True):
                 if actual != expected:
                     raise self._mismatch(state, kind, actual[0] if actual else "no step", native.told(actual, expected))
-            native.check_judge(state)
+            native.check_verdict(state)
             self.counts[f"{engine} steps"] += len(steps)
 
     def check_z3(self, engine):

@@ -126,7 +126,7 @@ def test_python_and_the_evaluator_give_the_same_value(seed: int, tmp_path: Path)
     protocol = load(tmp_path, source(probes)).Drawn()
     program, system = compile_model(protocol), System(protocol)
     for own in (drawn_fields(chooser) for _ in range(6)):
-        state = State((), (own, own, own), system.carrier.empty(), (), frozenset())
+        state = State((), (own, own, own), system.network_semantics.empty(), (), frozenset())
         for i, (_, text) in enumerate(probes):
             name = f"probe_{i}"
             assert by_evaluator(program, system, state, name) == by_python(system, state, name), text

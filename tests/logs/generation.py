@@ -64,10 +64,10 @@ def message_fields(message: Any) -> dict[str, Any]:
 
 def safe_prefix(system: System, walk: Walk) -> Walk:
     """Return the steps before the first property violation. Some bundled teaching models have deliberate bugs."""
-    judge = PropertyEvaluator(system)
+    evaluator = PropertyEvaluator(system)
     state = next(system.initial())[1].state
     for index, (step, outcome) in enumerate(walk):
-        if any(judge.of_step(state, step, outcome.state)) or any(judge.broken(outcome.state)):
+        if any(evaluator.of_step(state, step, outcome.state)) or any(evaluator.broken(outcome.state)):
             return walk[:index]
         state = outcome.state
     return walk

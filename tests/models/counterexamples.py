@@ -62,14 +62,14 @@ def label_successors(system, state):
 def replay(protocol, labels, property_name):
     """Return the number of the first step that violates the property, or None if no step that can be taken does."""
     system = System(protocol)
-    judge = PropertyEvaluator(system, [property_name])
+    evaluator = PropertyEvaluator(system, [property_name])
     before = None
     for number, wanted in enumerate(labels):
         found = next((each for each in label_successors(system, before) if each[0] == wanted), None)
         if found is None:
             return None
         _, step, state = found
-        if list(judge.of_state(state)) or (before is not None and list(judge.of_step(before, step, state))):
+        if list(evaluator.of_state(state)) or (before is not None and list(evaluator.of_step(before, step, state))):
             return number
         before = state
     return None

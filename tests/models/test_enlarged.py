@@ -38,9 +38,9 @@ def enlarged_variants(protocol: Protocol) -> Iterator[Protocol]:
 def initial_violations(protocol: Protocol) -> set[str]:
     """Return the properties that an initial state violates."""
     system = System(protocol)
-    judge = PropertyEvaluator(system)
+    evaluator = PropertyEvaluator(system)
     states = (tried.state for _, tried in system.initial() if isinstance(tried, Outcome))
-    return {each.name for state in states for each in judge.broken(state)}
+    return {each.name for state in states for each in evaluator.broken(state)}
 
 
 @pytest.mark.represented_by("paxos", "raft")

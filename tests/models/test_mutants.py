@@ -83,11 +83,11 @@ def test_mutant_is_detected_at_the_recorded_depth(mutant: Mutant) -> None:
     assert breaks_at_the_end(trace, PropertyEvaluator(system, [result.violation.name]))
 
 
-def breaks_at_the_end(trace: Trace, judge: PropertyEvaluator) -> bool:
+def breaks_at_the_end(trace: Trace, evaluator: PropertyEvaluator) -> bool:
     before, last = trace.moments[-2].state if trace.length else None, trace.moments[-1]
     assert last.state is not None
-    of_step = [] if before is None else list(judge.of_step(before, last.step, last.state))
-    return bool([*judge.of_state(last.state), *of_step])
+    of_step = [] if before is None else list(evaluator.of_step(before, last.step, last.state))
+    return bool([*evaluator.of_state(last.state), *of_step])
 
 
 @cache

@@ -39,7 +39,7 @@ def step(s: Words, m: Words, out: Words, tags: Words) -> Word:
         tags[j] = TAG[e]
     return FIRST_EDGE[n + 1] - FIRST_EDGE[n]
 
-def judge(s: Words, m: Words) -> Word:
+def state_verdict(s: Words, m: Words) -> Word:
     m[0] = s[0]
     return VERDICT[m[0]]
 
@@ -162,7 +162,7 @@ class Graph(NetworklessSystem):
         return [n, *(((n + i) * FACTOR) % 2**64 for i in range(1, self.words))]
 
     @property
-    def mail(self) -> int:
+    def messages_at(self) -> int:
         return self.words
 
     def decode(self, words: list[int]) -> State:
@@ -191,8 +191,10 @@ class Graph(NetworklessSystem):
     def within(self, state: State) -> bool:
         return self.nodes[state.shared[0]].within
 
-    def as_problem(self, judge: GraphJudge) -> Problem:
-        return Problem(cast(System, self), cast(PropertyEvaluator, judge), cast(Symmetry, _Symmetry(self.canonical)))
+    def as_problem(self, evaluator: GraphEvaluator) -> Problem:
+        return Problem(
+            cast(System, self), cast(PropertyEvaluator, evaluator), cast(Symmetry, _Symmetry(self.canonical))
+        )
 
 
 class _Symmetry:
@@ -204,11 +206,11 @@ class _Symmetry:
     def canonical(self, state: State) -> State:
         return state_of(self._canonical[state.shared[0]]) if self._canonical else state
 
-    def check(self, state: State, judge: PropertyEvaluator) -> None:
+    def check(self, state: State, evaluator: PropertyEvaluator) -> None:
         pass
 
 
-class GraphJudge:
+class GraphEvaluator:
     """Property evaluator for a graph. An error is raised after the state's violations."""
 
     def __init__(self, graph: Graph) -> None:
@@ -250,16 +252,16 @@ def for_walks(code: ModelCode) -> ModelCode:
 
 
 def native_model(problem: Problem, code: ModelCode, program: NativeProgram) -> NativeModel:
-    return NativeModel(problem.system, problem.judge, problem.symmetry, code=code, program=program)
+    return NativeModel(problem.system, problem.evaluator, problem.symmetry, code=code, program=program)
 
 
 def explore_by_reference(
     graph: Graph, limits: Limits | None = None, **options: Any
-) -> tuple[str, ReferenceExplorer, GraphJudge]:
+) -> tuple[str, ReferenceExplorer, GraphEvaluator]:
     """Explore a graph on the reference engine."""
-    judge = GraphJudge(graph)
-    explorer = ReferenceExplorer(graph.as_problem(judge), Options(limits or Limits(), **options))
-    return explorer.run(), explorer, judge
+    evaluator = GraphEvaluator(graph)
+    explorer = ReferenceExplorer(graph.as_problem(evaluator), Options(limits or Limits(), **options))
+    return explorer.run(), explorer, evaluator
 
 
 def grid(side: int, **last: Any) -> Graph:
@@ -301,7 +303,7 @@ def step(s: Words, m: Words, out: Words, tags: Words) -> Word:
             tags[i] = 1
     return COUNT
 
-def judge(s: Words, m: Words) -> Word:
+def state_verdict(s: Words, m: Words) -> Word:
     return 9 if s[0] == BAD else 1
 
 def outside(s: Words, m: Words) -> Word:
@@ -324,7 +326,7 @@ def witness(s: Words, m: Words, unseen: Word) -> Word:
         return [n, *(n * k % 2**64 for k in range(1, self.words))]
 
     @property
-    def mail(self) -> int:
+    def messages_at(self) -> int:
         return self.words
 
     def decode(self, words: list[int]) -> State:

@@ -53,9 +53,9 @@ class LoweringHarness:
     def __init__(self, protocol: Protocol, slots: int = 16, compiled: bool = False, walks: bool = False) -> None:
         self.program = compile_once(protocol)
         self.system = System(protocol)
-        self.judge = PropertyEvaluator(self.system)
+        self.evaluator = PropertyEvaluator(self.system)
         self.seen = {w.property: w.seen for w in witnesses(self.system.shape)}
-        self.code = lower_model(self.program, self.system, self.judge, slots=slots, walks=walks)
+        self.code = lower_model(self.program, self.system, self.evaluator, slots=slots, walks=walks)
         context = Context(self.program, self.system, self.code.packing.layout)
         self._memo = slice(context.memo, context.memory)
         self._scratch = Words([0] * self.code.scratch)
@@ -113,7 +113,7 @@ class LoweringHarness:
         """Assert that all kernels agree with the reference engine on a state."""
         if self.fits(state):
             self.check_steps(state)
-            self.check_judge(state)
+            self.check_verdict(state)
             self.check_witnesses(state)
 
     def fits(self, state: State) -> bool:
@@ -158,7 +158,7 @@ class LoweringHarness:
 
     def _laws(self, before: State, step: Step, after: State) -> Any:
         try:
-            return [p.name for p in self.judge.of_step(before, step, after)]
+            return [p.name for p in self.evaluator.of_step(before, step, after)]
         except PropertyFailed:
             return RAISED
 
@@ -200,20 +200,20 @@ class LoweringHarness:
         laws = RAISED if tag & STEP_ERROR else names_in(tag >> STEPS_AT, self.code.step_properties)
         return "state", self.code.titles[number], words, laws
 
-    def check_judge(self, state: State) -> None:
+    def check_verdict(self, state: State) -> None:
         """Compare the results of invariants and constraints."""
-        verdict = self._run("judge", Words(list(self.words(state))), self._dirty_scratch())
+        verdict = self._run("state_verdict", Words(list(self.words(state))), self._dirty_scratch())
         if verdict & UNSURE:
             self.asked.append(state)
             return
         broken = names_in(verdict >> STATES_AT, self.code.properties)
-        assert (RAISED if verdict & ERROR else (broken, bool(verdict & WITHIN))) == self._judged(state), state
+        assert (RAISED if verdict & ERROR else (broken, bool(verdict & WITHIN))) == self._expected_verdict(state), state
 
-    def _judged(self, state: State) -> Any:
+    def _expected_verdict(self, state: State) -> Any:
         try:
             # `check_witnesses` covers the witnesses.
-            self.judge._unseen = []
-            return [p.name for p in self.judge.of_state(state)], self.system.within(state)
+            self.evaluator._unseen = []
+            return [p.name for p in self.evaluator.of_state(state)], self.system.within(state)
         except PropertyFailed:
             return RAISED
 
@@ -258,7 +258,7 @@ def random_domain_value(domain: d.Domain, rng: Random) -> Any:
 
 
 def compile_kernels(code: Code) -> MachineCode:
-    return compile_module(code.text, code.constants, code.tables, ["step", "judge", "witness"])
+    return compile_module(code.text, code.constants, code.tables, ["step", "state_verdict", "witness"])
 
 
 def check_lowering(protocol: Protocol, most: int = 200, compiled: bool = False) -> LoweringHarness:

@@ -78,12 +78,12 @@ class Canon:
             message = shape.resolver.record(type(one.message)).rename(one.message, renaming)
             return Envelope(ref(one.source), ref(one.target), message)
 
-        breakages = zip(self.system.breakages, state.faults, strict=True)
+        fault_semantics = zip(self.system.fault_semantics, state.faults, strict=True)
         return State(
             _renamed(shape.fields, state.shared, renaming),
             tuple(processes),
-            self.system.carrier.renamed(state.network, envelope),
-            tuple(breakage.renamed(kept, ref) for breakage, kept in breakages),
+            self.system.network_semantics.renamed(state.network, envelope),
+            tuple(semantics.renamed(kept, ref) for semantics, kept in fault_semantics),
             frozenset(map(envelope, state.sent)),
         )
 

@@ -86,7 +86,7 @@ SMALL = AllocationSizes(slots=2, block=1)
 def explorer_of(
     problem: Problem, link: Link = interpret_program, sizes: AllocationSizes = SIZES, **options: Any
 ) -> NativeExplorer:
-    source, given = compile_model(problem.system.protocol), (problem.system, problem.judge, problem.symmetry)
+    source, given = compile_model(problem.system.protocol), (problem.system, problem.evaluator, problem.symmetry)
     code = lower_model(source, *given, reduction=problem.reduction)
     model = NativeModel(*given, problem.reduction, code=code, program=link(code))
     return NativeExplorer(model, Options(**{"threads": 1, "go_on": True, **options}), sizes)
@@ -107,7 +107,7 @@ def require_agreement(
     assert explorer.run() == ""
     assert {f.name for f in explorer.findings} == {f.name for f in reference.findings}
     if reference.statistics.complete:
-        assert problem.judge.vacuous() == again.judge.vacuous()
+        assert problem.evaluator.vacuous() == again.evaluator.vacuous()
         assert explorer.statistics.distinct == reference.statistics.distinct
         assert explorer.statistics.cut == reference.statistics.cut
         assert explorer.statistics.actions.keys() == reference.statistics.actions.keys()
@@ -429,12 +429,12 @@ def test_messages_are_permuted_with_their_state() -> None:
     numbers = set()
     for state in [image.of(explorer._decode(known)) for known in explorer.parents][::2]:
         words = list(map(wrap, code.encode(state)))
-        mail, renamed = Words(words[code.mail :]), Words([0] * (code.words - code.mail))
-        alone = Words([*words[: code.mail], *renamed.cells])
+        message_set, renamed = Words(words[code.messages_at :]), Words([0] * (code.words - code.messages_at))
+        alone = Words([*words[: code.messages_at], *renamed.cells])
         numbers.add(number := kernels["canon"](alone, Words([0] * code.scratch)))
         if number:
-            kernels["move_mail"](mail, renamed, number)
-            found = code.decode([*alone.cells[: code.mail], *renamed.cells])
+            kernels["rename_message_set"](message_set, renamed, number)
+            found = code.decode([*alone.cells[: code.messages_at], *renamed.cells])
             assert problem.symmetry.canonical(found) == problem.symmetry.canonical(state)
             assert without_messages(found) == problem.symmetry.canonical(without_messages(state))
     assert 3 in numbers  # both orbits at once
@@ -499,8 +499,11 @@ def test_messages_follow_every_permutation_of_a_large_cluster() -> None:
     assert problem.reduction is not None
     start = next(iter(problem.system.initial()))[1].state
     state = start._replace(network=problem.reduction.envelopes[::7])
-    mail, renamed = Words(list(map(wrap, code.encode(state)))[code.mail :]), Words([0] * (code.words - code.mail))
+    message_set, renamed = (
+        Words(list(map(wrap, code.encode(state)))[code.messages_at :]),
+        Words([0] * (code.words - code.messages_at)),
+    )
     for order in map(orbit.nth, range(120)):
         image = StatePermutation(problem.system, {orbit.members[i]: orbit.members[j] for i, j in enumerate(order)})
-        kernels["move_mail"](mail, renamed, kernels["canon_rank"](Words(list(order)), 5))
-        assert renamed.cells == list(map(wrap, code.encode(image.of(state))))[code.mail :]
+        kernels["rename_message_set"](message_set, renamed, kernels["canon_rank"](Words(list(order)), 5))
+        assert renamed.cells == list(map(wrap, code.encode(image.of(state))))[code.messages_at :]

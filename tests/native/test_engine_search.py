@@ -40,7 +40,7 @@ from .engine_toys import (
     Counters,
     Edge,
     Graph,
-    GraphJudge,
+    GraphEvaluator,
     Link,
     Node,
     explore_by_reference,
@@ -58,11 +58,11 @@ def explore(
     link: Link = compile_program,
     sizes: AllocationSizes = SIZES,
     **options: Any,
-) -> tuple[str, NativeExplorer, GraphJudge]:
-    judge = GraphJudge(graph)
+) -> tuple[str, NativeExplorer, GraphEvaluator]:
+    evaluator = GraphEvaluator(graph)
     settings = Options(limits or Limits(), **{"threads": 1, **options})
-    explorer = NativeExplorer(native_model(graph.as_problem(judge), graph, link(graph)), settings, sizes)
-    return explorer.run(), explorer, judge
+    explorer = NativeExplorer(native_model(graph.as_problem(evaluator), graph, link(graph)), settings, sizes)
+    return explorer.run(), explorer, evaluator
 
 
 def explorer_of(
@@ -85,18 +85,18 @@ def assert_same(
     graph: Graph, limits: Limits | None = None, native: dict[str, Any] | None = None, **options: Any
 ) -> None:
     """Assert that both engines give the same stop reason, statistics, findings and paths."""
-    ended, reference, judge = explore_by_reference(graph, limits, **options)
+    ended, reference, evaluator = explore_by_reference(graph, limits, **options)
     also, explorer, judged = explore(graph, limits, **options, **(native or {}))
     assert also == ended
     for figure in ("distinct", "generated", "depth", "complete", "cut", "actions"):
         assert getattr(explorer.statistics, figure) == getattr(reference.statistics, figure), figure
     assert [_plain(f) for f in explorer.findings] == [_plain(f) for f in reference.findings]
     if explorer.statistics.complete:
-        assert judged.unseen == judge.unseen
+        assert judged.unseen == evaluator.unseen
 
 
 def _plain(finding: Any) -> tuple[object, ...]:
-    return finding.sort, finding.name, finding.path, finding.before, finding.after, type(finding.cause)
+    return finding.kind, finding.name, finding.path, finding.before, finding.after, type(finding.cause)
 
 
 @st.composite

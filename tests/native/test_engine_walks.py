@@ -24,19 +24,19 @@ from quorate.checker.engines.native.engine.memory import SIZES, AllocationSizes
 from quorate.checker.engines.native.engine.random_walks import RandomWalks
 from quorate.checker.engines.reference import Walker
 
-from .engine_toys import Counters, Edge, Graph, GraphJudge, Link, Node, for_walks, grid, native_model, state_of
+from .engine_toys import Counters, Edge, Graph, GraphEvaluator, Link, Node, for_walks, grid, native_model, state_of
 
 SMALL = AllocationSizes(slots=2, block=1)
 
 
 def walked(graph: Graph, walks: WalkOptions, link: Link = interpret_program) -> tuple[str, NativeWalker]:
-    model = native_model(graph.as_problem(GraphJudge(graph)), graph, link(for_walks(graph)))
+    model = native_model(graph.as_problem(GraphEvaluator(graph)), graph, link(for_walks(graph)))
     walker = NativeWalker(model, Options(threads=1), walks)
     return walker.run(), walker
 
 
 def walked_by_reference(graph: Graph, walks: WalkOptions) -> tuple[str, Walker]:
-    walker = Walker(graph.as_problem(GraphJudge(graph)), Options(), walks)
+    walker = Walker(graph.as_problem(GraphEvaluator(graph)), Options(), walks)
     return walker.run(), walker
 
 
@@ -139,7 +139,7 @@ def test_violating_walk_is_a_valid_path() -> None:
     ended, walker = walked(grid(5, broken=1), WalkOptions(10, 20))
     assert ended == ""
     (finding,) = walker.findings
-    assert (finding.sort, finding.name, finding.after) == ("invariant", "i0", state_of(24))
+    assert (finding.kind, finding.name, finding.after) == ("invariant", "i0", state_of(24))
     path = [*(state.shared[0] for state in finding.path or ()), 24]
     assert (path[0], path[-1], len(path)) == (0, 24, 9)
     assert all(b - a in (1, 5) for a, b in pairwise(path))
@@ -168,7 +168,7 @@ def test_every_kind_of_finding_is_reported(node: Node, sort: str, name: str, ask
     ended, walker = walked(Graph([Node((Edge(1),), asks=asks), node]), WalkOptions(10, 20))
     assert ended == ""
     (finding,) = walker.findings
-    assert (finding.sort, finding.name) == (sort, name)
+    assert (finding.kind, finding.name) == (sort, name)
     assert (finding.path or ())[0] == state_of(0)
 
 
@@ -179,7 +179,7 @@ def test_stuttering_step_can_violate_step_invariant() -> None:
         Graph([Node((Edge(1),)), Node((Edge(1, broken=2),)), Node()], overrides=expected), WalkOptions(10, 20)
     )
     (finding,) = walker.findings
-    assert (finding.sort, finding.name) == ("step invariant", "s1")
+    assert (finding.kind, finding.name) == ("step invariant", "s1")
     assert (finding.before, finding.after) == (state_of(1), state_of(1))
     assert walker.statistics.distinct == 2
 

@@ -54,7 +54,7 @@ def test_expressions_in_properties_match_reference(group: str, tmp_path: Path) -
     rng = Random(0)
     for turn in range(claims):
         for _ in range(6):
-            harness.check_judge(with_turn(harness, harness.drawn(rng), turn, claims))
+            harness.check_verdict(with_turn(harness, harness.drawn(rng), turn, claims))
     asked_of = {
         " = ".join(("self", *single_assignments(group)[state.processes[0][0]])).replace("self = ", "self.")
         for state in harness.asked

@@ -294,7 +294,9 @@ def test_both_engines_permute_messages_identically(model: str, network: str) -> 
     state = next(tried.state for _, tried in canon.system.attempts(None) if isinstance(tried, Outcome))
     for _ in range(60):
         sent = [_any_envelope(canon, rng) for _ in range(rng.randint(1, 2))]
-        held = canon.system.carrier.send(state.network, list({(e.source, e.target): e for e in sent}.values()))
+        held = canon.system.network_semantics.send(
+            state.network, list({(e.source, e.target): e for e in sent}.values())
+        )
         now = state._replace(network=held)
         image = canon.image(now, canon.some_renaming(rng))
         assert canon.found(now) == canon.expected(now) == canon.found(image) == canon.expected(image)

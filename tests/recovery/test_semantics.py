@@ -147,5 +147,5 @@ def test_stuck_states_are_those_without_a_path_to_the_goal(edges, goals):
     recovering = goals.union(*(networkx.ancestors(graph, goal) for goal in goals))
     system = System(Graph())
     tested = RecoveryChecker(system, *recovery_goals(Graph))
-    states = {at: State((at,), (), system.carrier.empty(), (), frozenset()) for at in graph}
+    states = {at: State((at,), (), system.network_semantics.empty(), (), frozenset()) for at in graph}
     assert {at for at, state in states.items() if tested.find_stuck(state) is None} == recovering

@@ -18,9 +18,9 @@ def problem_of(protocol: Protocol, *, symmetry: bool = False, judged: Iterable[s
     """Build the search problem for a protocol on a `MessageSet`, with its reduction."""
     unbounded = type(protocol).with_network(MessageSet())(**protocol.parameters)
     program, system = compile_model(unbounded), System(unbounded)
-    judge = PropertyEvaluator(system, judged)
+    evaluator = PropertyEvaluator(system, judged)
     symmetries = symmetry_of(system, program.asymmetric, symmetry)
-    return Problem(system, judge, symmetries, build_reduction(program, system, judge))
+    return Problem(system, evaluator, symmetries, build_reduction(program, system, evaluator))
 
 
 def run_search(

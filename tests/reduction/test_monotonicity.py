@@ -77,7 +77,7 @@ def test_predicates_have_the_predicted_monotonicity(tmp_path: Path) -> None:
     followed = set()
     for _ in range(STATES):
         own: Any = drawn_fields(chooser)
-        view.load(State((), (own, own, own), system.carrier.empty(), (), frozenset()))
+        view.load(State((), (own, own, own), system.network_semantics.empty(), (), frozenset()))
         for i in (i for i, trend in trends.items() if trend is not Monotonicity.ANY):
             found = list(answers(view.processes[0], f"question_{i}"))
             assert found == sorted(found, reverse=trends[i] is Monotonicity.DOWN), texts[i]

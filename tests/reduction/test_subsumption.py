@@ -102,7 +102,9 @@ def test_send_only_steps_do_not_count_towards_the_depth_limit() -> None:
 def ignored_now(process: LocalStateGraph) -> Any:
     """Wrongly treat the currently ignored messages as dead."""
     numbers = enumerate(process.states)
-    return {f: frozenset(e for e, bit in process.mail.items() if not process.live[n] >> bit & 1) for n, f in numbers}
+    return {
+        f: frozenset(e for e, bit in process.incoming.items() if not process.live[n] >> bit & 1) for n, f in numbers
+    }
 
 
 def has_more(explorer: Any, state: Any) -> bool:

@@ -34,7 +34,7 @@ class Explored:
         )
         assert explorer.run() == ""
         self.states = frozenset(explorer.parents)
-        self.findings = sorted((finding.sort, finding.name) for finding in explorer.findings)
+        self.findings = sorted((finding.kind, finding.name) for finding in explorer.findings)
 
     def shared(self) -> set[str]:
         """Return the shared fields of all states, in a form independent of set order."""

@@ -98,7 +98,7 @@ def state_with_messages(system: System) -> State:
 
 
 def in_flight(system: System, state: State) -> list[tuple[int, int, int]]:
-    found = system.carrier.contents(state.network)
+    found = system.network_semantics.contents(state.network)
     return [(e.source.index, e.target.index, e.message.number) for e in found]
 
 

@@ -142,7 +142,7 @@ def test_a_crash_ends_with_the_restart() -> None:
     ended = crashed(system, written(system, 1))
     assert ended.state.processes == ((1, 1, 1), (0, 0, 0))
     assert [(e.source, e.target, e.message) for e in ended.sent] == [(ME, OTHER, Back(1))]
-    assert list(system.carrier.contents(ended.state.network)) == list(ended.sent)
+    assert list(system.network_semantics.contents(ended.state.network)) == list(ended.sent)
     assert ended.state.faults == ((2, frozenset()),)
 
 

@@ -18,7 +18,9 @@ FOREIGN = ShardCode(b"nothing that could be loaded", "another processor", cached
 
 def config(checkpoint: Path | None) -> ShardConfig:
     program, problem, _ = compile_problem(TwoPhaseCommit(managers=2), None)
-    return ShardConfig(PortableCode.of(lower_model(program, problem.system, problem.judge)), checkpoint, None, None, 1)
+    return ShardConfig(
+        PortableCode.of(lower_model(program, problem.system, problem.evaluator)), checkpoint, None, None, 1
+    )
 
 
 def test_unshared_checkpoint_folder_is_rejected(tmp_path: Path) -> None:

@@ -99,11 +99,11 @@ class Stores(Protocol):
 def reachable_targets(protocol: Protocol) -> set[CoverageTarget]:
     """Return the coverage targets of all non-violating steps, by exhaustive search."""
     system = System(protocol)
-    judge, parts, met = PropertyEvaluator(system), CoverageTargets(system), set[CoverageTarget]()
+    evaluator, parts, met = PropertyEvaluator(system), CoverageTargets(system), set[CoverageTarget]()
     states: dict[State | None, None] = {None: None}
     for before in (todo := list(states)):
         for step, tried in system.attempts(before):
-            if isinstance(tried, Outcome) and tried.state != before and not list(judge.of_state(tried.state)):
+            if isinstance(tried, Outcome) and tried.state != before and not list(evaluator.of_state(tried.state)):
                 met |= parts.covered_by(before, step)
                 if tried.state not in states:
                     states[tried.state] = None
@@ -116,8 +116,8 @@ def export_traces(found: Tour) -> list[str]:
 
 
 def violates(trace: Trace) -> bool:
-    judge = PropertyEvaluator(trace.system)
-    return any(list(judge.of_state(moment.state)) for moment in trace.moments if moment.state)
+    evaluator = PropertyEvaluator(trace.system)
+    return any(list(evaluator.of_state(moment.state)) for moment in trace.moments if moment.state)
 
 
 def test_tour_covers_all_reachable_targets_deterministically() -> None:

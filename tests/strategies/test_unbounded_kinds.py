@@ -92,7 +92,7 @@ def test_step_invariant_beside_a_property_that_calls_sent(model, verdict, engine
     assert (result.verdict, result.any_messages) == (verdict, True)
 
 
-def test_silent_process_that_exceeds_its_budget_leaves_no_mail_for_the_next(monkeypatch):
+def test_silent_process_that_exceeds_its_budget_leaves_no_messages_for_the_next(monkeypatch):
     system = System(Town.with_network(MessageSet())())
     clock, diarist, sleeper = system.refs
     arguments = system, symmetry_of(system, frozenset()), {diarist, sleeper}, lambda: None

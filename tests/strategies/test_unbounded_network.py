@@ -79,7 +79,7 @@ def test_network_without_capacity_reports_no_fallback() -> None:
 
 
 def test_asymmetric_model_falls_back_to_bounded_messages(monkeypatch: pytest.MonkeyPatch) -> None:
-    def reject_symmetry(symmetry: Symmetry, state: State, judge: PropertyEvaluator) -> None:
+    def reject_symmetry(symmetry: Symmetry, state: State, evaluator: PropertyEvaluator) -> None:
         if symmetry.names:
             raise NotSymmetric("renaming listeners changes what a state can do")
 

@@ -78,10 +78,10 @@ def test_lemmas_hold_on_the_state_space(model, parameters):
 def first_broken_obligation(protocol, names, labels):
     """Replay a counterexample, and return the first step that falsifies one of the properties."""
     system, state = System(protocol), None
-    judge = PropertyEvaluator(system, names)
+    evaluator = PropertyEvaluator(system, names)
     for wanted in labels:
         step, state = next((step, after) for label, step, after in label_successors(system, state) if label == wanted)
-        if broken := {each.name for each in judge.broken(state)}:
+        if broken := {each.name for each in evaluator.broken(state)}:
             return step.title.removesuffix(" (duplicate)"), [name for name in names if name in broken]
     raise AssertionError("the stored counterexample violates nothing")
 

@@ -120,4 +120,4 @@ class Silent(Protocol):
 
 
 def test_unused_network_needs_no_bound() -> None:
-    assert contents(Silent()) == {System(Silent()).carrier.empty()}
+    assert contents(Silent()) == {System(Silent()).network_semantics.empty()}

@@ -396,12 +396,12 @@ def test_proved_consecution_holds_on_random_states() -> None:
     protocol = PaxosSets(ballots=2, values=1)
     names = ("votes_were_proposed", "promises_are_kept", "one_proposal_in_a_ballot")
     proved = {o.obligation for o in proof(protocol, *names).outcomes if o.answer is PROVED}
-    system, judge, tried = System(protocol), PropertyEvaluator(System(protocol), names), 0
+    system, evaluator, tried = System(protocol), PropertyEvaluator(System(protocol), names), 0
     for seed in range(400):
         before = random_states.draw_state(system, Random(seed))
-        if not list(judge.broken(before)):
+        if not list(evaluator.broken(before)):
             for step, outcome in system.successors(before):
-                broken = judge.broken(outcome.state) if isinstance(outcome, Outcome) else ()
+                broken = evaluator.broken(outcome.state) if isinstance(outcome, Outcome) else ()
                 assert not {Obligation("consecution", p.name, step.title) for p in broken} & proved
                 tried += 1
     assert tried > 50

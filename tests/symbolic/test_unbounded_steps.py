@@ -131,13 +131,13 @@ def probed_protocol(folder, network):
 def described_transitions(protocol, names, rng):
     """Return the title and the false probes before and after each step of a random walk."""
     system = System(protocol)
-    judge, found, state = PropertyEvaluator(system, names), {}, None
+    evaluator, found, state = PropertyEvaluator(system, names), {}, None
     for _ in range(16):
         steps = [(step, tried.state) for step, tried in system.attempts(state) if isinstance(tried, Outcome)]
         title = rng.choice(sorted({step.title for step, _ in steps}))
         after = rng.choice([after for step, after in steps if step.title == title])
         if state is not None:
-            false = (frozenset(each.name for each in judge.broken(each_state)) for each_state in (state, after))
+            false = (frozenset(each.name for each in evaluator.broken(each_state)) for each_state in (state, after))
             found[(title.removesuffix(" (duplicate)"), *false)] = None
         state = after
     return list(found)

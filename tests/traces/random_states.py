@@ -44,14 +44,16 @@ def draw_state(system: System, choose: random.Random) -> State:
     shared = tuple(draw_value(f.domain, choose) for f in shape.fields)
     shapes = [shape.shapes[ref.cluster] for ref in system.refs]
     processes = tuple(tuple(draw_value(f.domain, choose) for f in one.fields) for one in shapes)
-    network = system.carrier.empty()
+    network = system.network_semantics.empty()
     for target in choose.choices(system.refs, k=6) if system.refs else ():
         handlers = tuple(shape.shapes[target.cluster].handlers.values())
         message = draw_value(choose.choice(handlers).message, choose) if handlers else None
         if message is not None:
             with contextlib.suppress(NetworkFull):
-                network = system.carrier.send(network, [Envelope(choose.choice(system.refs), target, message)])
-    faults = tuple(choose.choice([b.fresh(), *(c.kept for _, c in b.steps(b.fresh()))]) for b in system.breakages)
+                network = system.network_semantics.send(
+                    network, [Envelope(choose.choice(system.refs), target, message)]
+                )
+    faults = tuple(choose.choice([b.fresh(), *(c.kept for _, c in b.steps(b.fresh()))]) for b in system.fault_semantics)
     return State(shared, processes, network, faults, frozenset())
 
 

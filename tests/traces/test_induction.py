@@ -85,7 +85,7 @@ def set_fields(system: System, state: State, number: int, **fields: Any) -> Stat
 
 def set_messages(system: System, state: State, *envelopes: Envelope) -> State:
     """Return the state with exactly these messages in flight."""
-    return state._replace(network=system.carrier.send(system.carrier.empty(), envelopes))
+    return state._replace(network=system.network_semantics.send(system.network_semantics.empty(), envelopes))
 
 
 def take_step(system: System, before: State, name: str, number: int = 0) -> State:

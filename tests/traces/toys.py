@@ -357,7 +357,7 @@ def find(protocol: Protocol, deadlock: bool = False) -> Trace:
 class _Search:
     def __init__(self, protocol: Protocol, deadlock: bool) -> None:
         self.system = System(protocol)
-        self.judge = PropertyEvaluator(self.system)
+        self.evaluator = PropertyEvaluator(self.system)
         self.deadlock = deadlock
         self.paths: dict[State, tuple[Moment, ...]] = {}
 
@@ -386,9 +386,9 @@ class _Search:
 
     def judged(self, before: State | None, step: Step, path: tuple[Moment, ...], after: State) -> Trace | None:
         try:
-            for p in self.judge.of_step(before, step, after) if before is not None else ():
+            for p in self.evaluator.of_step(before, step, after) if before is not None else ():
                 return Trace(self.system, path, "step invariant", p.name)
-            for p in self.judge.of_state(after):
+            for p in self.evaluator.of_state(after):
                 return Trace(self.system, path, "invariant", p.name)
         except PropertyFailed as failed:
             return Trace(self.system, path, "error", failed.name)

@@ -63,11 +63,11 @@ def distances(model: Protocol, first: State | None, *without: str) -> dict[State
 @pytest.mark.parametrize("model", MODELS, ids=lambda model: type(model).__name__)
 def test_both_engines_explore_the_states_reachable_from_a_prefix(model: Protocol, steps: int) -> None:
     run = random_trace(model, steps)
-    there, judge = distances(model, run.moments[-1].state), PropertyEvaluator(System(model))
+    there, evaluator = distances(model, run.moments[-1].state), PropertyEvaluator(System(model))
     for symmetry in (False, True):
         result = check(model, begin=run, go_on=True, symmetry=symmetry)
         assert symmetry or result.distinct_states == len(there)
-        nearest = {p.name: far for state, far in reversed(there.items()) for p in judge.broken(state)}
+        nearest = {p.name: far for state, far in reversed(there.items()) for p in evaluator.broken(state)}
         found = {v.name: v.length - run.length for v in result.violations if v.kind == "invariant"}
         assert found == nearest
         for violation in result.violations:

@@ -39,22 +39,22 @@ def group_non_default_entries(trace: TraceData) -> dict[str, list[str]]:
 def _build_default_state(system: System) -> State:
     """Build the state with the declared defaults, before any `@initial` method runs."""
     processes = tuple(system.shape.shapes[ref.cluster].initial for ref in system.refs)
-    faults = tuple(b.fresh() for b in system.breakages)
-    return State(system.shape.initial, processes, system.carrier.empty(), faults, frozenset())
+    faults = tuple(b.fresh() for b in system.fault_semantics)
+    return State(system.shape.initial, processes, system.network_semantics.empty(), faults, frozenset())
 
 
 def _list_entries(system: System, state: State) -> Iterator[StateEntry]:
-    found: dict[str, Any] = encode_state(system, state)
-    yield from _format_fields("", found["shared"])
-    for process, fields in found["processes"].items():
+    encoded: dict[str, Any] = encode_state(system, state)
+    yield from _format_fields("", encoded["shared"])
+    for process, fields in encoded["processes"].items():
         yield from _format_fields(process, fields)
-    yield from _format_fields("", _extract_budgets(found["network"]) if system.refs else {})
-    for fault in found["faults"]:
+    yield from _format_fields("", _extract_budgets(encoded["network"]) if system.refs else {})
+    for fault in encoded["faults"]:
         yield from _format_fields(
             "", {f"{fault['kind']} {name}": left for name, left in fault.items() if name != "kind"}
         )
-    yield from (StateEntry("", "in flight", format_envelope(message)) for message in found["network"]["messages"])
-    yield from (StateEntry("", "ever sent", format_envelope(message)) for message in found["ever_sent"])
+    yield from (StateEntry("", "in flight", format_envelope(message)) for message in encoded["network"]["messages"])
+    yield from (StateEntry("", "ever sent", format_envelope(message)) for message in encoded["ever_sent"])
 
 
 def _extract_budgets(network: dict[str, Json]) -> dict[str, Json]:

@@ -54,8 +54,8 @@ def _read_operations(trace: TraceData) -> tuple[Any, ...]:
             f"{type(protocol).__name__} keeps no history of client operations",
             instead="give it a method past_operations, as quorate.invariants.linearizability describes it",
         )
-    found: tuple[Any, ...] = protocol.past_operations()
-    return found
+    operations: tuple[Any, ...] = protocol.past_operations()
+    return operations
 
 
 class _ValueNumbering:

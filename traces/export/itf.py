@@ -186,7 +186,7 @@ def sanitise_names(members: dict[str, Json]) -> dict[str, Json]:
 
 
 def _encode_network(system: System, held: Any) -> Json:
-    network, contents = type(system.protocol).network, list(system.carrier.contents(held))
+    network, contents = type(system.protocol).network, list(system.network_semantics.contents(held))
     if isinstance(network, Bag):
         return _encode_map(
             [_encode_envelope(system, e), _encode_integer(contents.count(e))] for e in dict.fromkeys(contents)

@@ -63,5 +63,5 @@ def _format_fields(state: dict[str, Any], messages: dict[str, int]) -> Fields:
 
 
 def _diff_fields(old: Fields, new: Fields) -> Fields:
-    found = {owner: {f: v for f, v in new[owner].items() if old.get(owner, {}).get(f) != v} for owner in new}
-    return {owner: fields for owner, fields in found.items() if fields}
+    changed = {owner: {f: v for f, v in new[owner].items() if old.get(owner, {}).get(f) != v} for owner in new}
+    return {owner: fields for owner, fields in changed.items() if fields}

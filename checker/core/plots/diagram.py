@@ -49,8 +49,8 @@ class _StateDiagram:
         self._depths = compute_depths(graph)
         steps = group_edges(graph)
         self._node_labels = {node: label_node(graph, node, steps.get((node, node))) for node in graph}
-        self._steps = {ends: found for ends, found in steps.items() if ends[0] != ends[1]}
-        self._edge_labels = [label_edge(found) for found in self._steps.values()]
+        self._steps = {ends: edges for ends, edges in steps.items() if ends[0] != ends[1]}
+        self._edge_labels = [label_edge(edges) for edges in self._steps.values()]
         arrows = [Arrow(*ends, measure_text(text)) for ends, text in zip(self._steps, self._edge_labels, strict=True)]
         self._layout = LayeredLayout(
             [*map(measure_text, self._node_labels.values())], [self._depths[node] for node in graph], arrows

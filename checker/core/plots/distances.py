@@ -7,15 +7,15 @@ from .base import GraphData
 
 def compute_depths(graph: GraphData) -> dict[int, int]:
     """Return each node's distance from an initial node. Unreachable nodes of a subgraph become extra roots."""
-    found: dict[int, int] = {}
+    depths: dict[int, int] = {}
     initial = [node for node, data in graph.nodes(data=True) if data["initial"]]
     for start in (initial, *([node] for node in graph)):
-        level, depth = [node for node in start if node not in found], 0
+        level, depth = [node for node in start if node not in depths], 0
         while level:
-            found |= dict.fromkeys(level, depth)
-            level = list(dict.fromkeys(end for node in level for end in graph.successors(node) if end not in found))
+            depths |= dict.fromkeys(level, depth)
+            level = list(dict.fromkeys(end for node in level for end in graph.successors(node) if end not in depths))
             depth += 1
-    return found
+    return depths
 
 
 def find_path_to_violation(graph: GraphData) -> list[int]:

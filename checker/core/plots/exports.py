@@ -28,9 +28,9 @@ def _body(graph: GraphData) -> Iterator[str]:
         text = quote("\n".join(line for line, _ in label_node(graph, node, steps.get((node, node)))))
         style = ", color=red, style=dashed" if data["violates"] else ", penwidth=2" if data["initial"] else ""
         yield f"  {node} [label={text}{style}];"
-    for (start, end), found in steps.items():
+    for (start, end), edges in steps.items():
         if start != end:
-            yield f"  {start} -> {end} [label={quote(chr(10).join(line for line, _ in label_edge(found)))}];"
+            yield f"  {start} -> {end} [label={quote(chr(10).join(line for line, _ in label_edge(edges)))}];"
 
 
 def export_graph_graphml(graph: GraphData) -> str:

@@ -40,13 +40,13 @@ def cluster_of(process: str) -> str:
 
 def flatten_state(state: Mapping[str, Any]) -> dict[StateField, Any]:
     """Return the values of an encoded state by field."""
-    found = {StateField("", name): value for name, value in state["shared"].items()}
+    flat = {StateField("", name): value for name, value in state["shared"].items()}
     for owner, fields in state["processes"].items():
-        found |= {StateField(owner, name): value for name, value in fields.items()}
-    found[StateField("", "network")] = [format_envelope(message) for message in state["network"]["messages"]]
+        flat |= {StateField(owner, name): value for name, value in fields.items()}
+    flat[StateField("", "network")] = [format_envelope(message) for message in state["network"]["messages"]]
     for fault in state["faults"]:
-        found |= {StateField("", f"{fault['kind']} {name}"): value for name, value in fault.items() if name != "kind"}
-    return found
+        flat |= {StateField("", f"{fault['kind']} {name}"): value for name, value in fault.items() if name != "kind"}
+    return flat
 
 
 def select_fields(known: Collection[StateField], names: Sequence[str], model: str) -> list[StateField]:
@@ -60,10 +60,10 @@ def select_fields(known: Collection[StateField], names: Sequence[str], model: st
 
 def group_by_owner(values: Values) -> ValuesByOwner:
     """Group values by the protocol and by each process."""
-    found: dict[str, dict[str, Any]] = {}
+    groups: dict[str, dict[str, Any]] = {}
     for field, value in values.items():
-        found.setdefault(field.owner, {})[field.name] = value
-    return list(found.items())
+        groups.setdefault(field.owner, {})[field.name] = value
+    return list(groups.items())
 
 
 def count_by_value(values: Values) -> ValuesByOwner:
@@ -72,10 +72,10 @@ def count_by_value(values: Values) -> ValuesByOwner:
     counts = Counter((cluster_of(owner), json.dumps(fields)) for owner, fields in owned if owner)
     several = len({cluster for cluster, _ in counts}) > 1
     own = (fields for owner, fields in owned if not owner)
-    found: ValuesByOwner = [("", {name: _tally(value) for name, value in fields.items()}) for fields in own]
+    by_owner: ValuesByOwner = [("", {name: _tally(value) for name, value in fields.items()}) for fields in own]
     for (cluster, fields), times in sorted(counts.items()):
-        found.append((f"{times} {TIMES}{f' {cluster}' if several else ''}", json.loads(fields)))
-    return found
+        by_owner.append((f"{times} {TIMES}{f' {cluster}' if several else ''}", json.loads(fields)))
+    return by_owner
 
 
 def _tally(value: Any) -> Any:

@@ -32,12 +32,12 @@ class ParallelEdges(NamedTuple):
 
 def group_edges(graph: GraphData) -> dict[tuple[int, int], ParallelEdges]:
     """Group a labelled graph's edges by their endpoints."""
-    found: defaultdict[tuple[int, int], ParallelEdges] = defaultdict(lambda: ParallelEdges([], []))
+    groups: defaultdict[tuple[int, int], ParallelEdges] = defaultdict(lambda: ParallelEdges([], []))
     for start, end, data in graph.edges(data=True):
-        steps = found[start, end]
+        steps = groups[start, end]
         steps.names.append(data["label"])
         steps.violates.extend(name for name in data["violates"] if name not in steps.violates)
-    return dict(found)
+    return dict(groups)
 
 
 def label_edge(steps: ParallelEdges) -> Text:
@@ -62,13 +62,13 @@ def _format_marks(graph: GraphData, node: int) -> Iterator[tuple[str, str]]:
 
 
 def _format_values(graph: GraphData, node: int) -> Iterator[tuple[str, str]]:
-    found = [
+    texts = [
         text
         for line in graph.nodes[node]["label"].splitlines()
         for text in wrap_lines(line, MAX_LINE_LENGTH, MAX_LINES)
     ]
-    yield from ((text, "") for text in found[:MAX_LINES])
-    if len(found) > MAX_LINES:
+    yield from ((text, "") for text in texts[:MAX_LINES])
+    if len(texts) > MAX_LINES:
         yield "…", "note"
 
 

@@ -24,7 +24,7 @@ def render_verdict(verdict: str, reason: str, details: Iterable[str], properties
     for group in sorted(set(properties.values()), reverse=True):
         row = add(table, "tr")
         add(row, "td", group, style=_CELL_STYLE)
-        add(row, "td", ", ".join(name for name, found in properties.items() if found == group), style=_CELL_STYLE)
+        add(row, "td", ", ".join(name for name, outcome in properties.items() if outcome == group), style=_CELL_STYLE)
     return to_markup(whole)
 
 

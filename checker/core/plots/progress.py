@@ -127,12 +127,12 @@ class _ProgressPlot:
 
 def _rates(levels: Sequence[Level]) -> Iterator[Point]:
     least = MIN_RATE_WINDOW * sum(level.seconds for level in levels)
-    found, seconds = 0, 0.0
+    states, seconds = 0, 0.0
     for depth, level in enumerate(levels, 1):
-        found, seconds = found + level.found, seconds + level.seconds
+        states, seconds = states + level.found, seconds + level.seconds
         if seconds > least or (depth == len(levels) and seconds):
-            yield depth, found / seconds
-            found, seconds = 0, 0.0
+            yield depth, states / seconds
+            states, seconds = 0, 0.0
 
 
 def _choose_ticks(depth: int) -> range:

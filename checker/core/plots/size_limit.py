@@ -28,9 +28,9 @@ def require_readable(graph: GraphData) -> None:
 def _suggest_fix(graph: GraphData) -> str:
     if graph.is_merged:
         return "merge them by fewer fields, or only count how many processes have the same values"
-    found = _suggest_fields(graph)
-    listed = ", ".join(f"{name} ({number} nodes)" for name, number in found)
-    return f"merge states that agree in a field: {listed}" if found else "lower its bounds"
+    suggestions = _suggest_fields(graph)
+    listed = ", ".join(f"{name} ({number} nodes)" for name, number in suggestions)
+    return f"merge states that agree in a field: {listed}" if suggestions else "lower its bounds"
 
 
 def _suggest_fields(graph: GraphData) -> list[tuple[str, int]]:
@@ -43,6 +43,8 @@ def _suggest_fields(graph: GraphData) -> list[tuple[str, int]]:
         for name, each in values.items():
             seen.setdefault(name, set()).add(json.dumps(each))
     fitting = [
-        (max(map(len, found)), name, len(found)) for name, found in seen.items() if 1 < len(found) <= MAX_NODES // 3
+        (max(map(len, distinct)), name, len(distinct))
+        for name, distinct in seen.items()
+        if 1 < len(distinct) <= MAX_NODES // 3
     ]
     return [(name, nodes) for _, name, nodes in sorted(fitting)[:MAX_SUGGESTIONS]]

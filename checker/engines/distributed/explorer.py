@@ -57,8 +57,8 @@ class ShardedExplorer:
     @property
     def findings(self) -> list[Finding]:
         """Findings in the reference engine's order, followed by any violation that has no trace yet."""
-        found, seen = self._driver.oracle.findings.found, self._driver.seen
-        return [*found, seen] if seen and all(each.name != seen.name for each in found) else found
+        findings, seen = self._driver.oracle.findings.found, self._driver.seen
+        return [*findings, seen] if seen and all(each.name != seen.name for each in findings) else findings
 
     @property
     def usage(self) -> Usage:

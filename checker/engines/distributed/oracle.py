@@ -53,7 +53,7 @@ class ReferenceOracle:
         known, steps = (
             mask_of([n for n in names if n in all_], all_) for all_ in (code.properties, code.step_properties)
         )
-        unseen = mask_of(list(self.model.judge.vacuous()), code.witnesses)
+        unseen = mask_of(list(self.model.evaluator.vacuous()), code.witnesses)
         return SearchGoals(
             known, steps, unseen, self._options.deadlock and "deadlock" not in names, self._options.go_on
         )
@@ -62,7 +62,7 @@ class ReferenceOracle:
         """Evaluate properties on witness states, which marks them as non-vacuous."""
         for words in states:
             with suppress(PropertyFailed):  # the search reports this error with a trace
-                list(self.model.judge.of_state(self.model.code.decode(words)))
+                list(self.model.evaluator.of_state(self.model.code.decode(words)))
 
     def fingerprint(self, words: list[int]) -> int:
         """Return the fingerprint that a shard computes for a state."""
@@ -95,16 +95,16 @@ class ReferenceOracle:
     def confirm(self, suspect: UnconfirmedViolation) -> Finding | None:
         """Return the first unreported finding for `suspect`. Raises: `NotReducible`."""
         words, names = suspect.words, {finding.name for finding in self.findings.found}
-        found = (
+        findings = (
             self.findings_after(words) if suspect.with_steps else self._at(None, None, self.model.code.decode(words))
         )
-        return next((each for each in found if each.sort == "error" or each.name not in names), None)
+        return next((each for each in findings if each.kind == "error" or each.name not in names), None)
 
     def findings_after(self, words: list[int] | None) -> Iterator[Finding]:
         """Yield the findings in a state's steps and successors, or in the initial states for None."""
         before, is_stuck = self._saturated(words), self._options.deadlock
         if before and self._is_reduced:
-            require_stuttering(self.model.system, self.model.judge, before)
+            require_stuttering(self.model.system, self.model.evaluator, before)
             yield from self._at(before, None, before)
         for step, tried in self.model.system.attempts(before):
             is_stuck = False
@@ -117,4 +117,4 @@ class ReferenceOracle:
 
     def _at(self, before: State | None, step: Step | None, state: State) -> Iterator[Finding]:
         model = self.model
-        return check_transition(model.system, model.judge, before, step, state, model.representative(state))
+        return check_transition(model.system, model.evaluator, before, step, state, model.representative(state))

@@ -129,8 +129,12 @@ class ShardedSearch:
                 return ours
 
     def _expand_by_reference(self, words: list[int]) -> PackedSuccessors:
-        found, suspect = self.oracle.successors(words, self.poll), UnconfirmedViolation(words, with_steps=True)
-        return found._replace(tally=replace(found.tally, suspect=suspect)) if self.oracle.confirm(suspect) else found
+        successors, suspect = self.oracle.successors(words, self.poll), UnconfirmedViolation(words, with_steps=True)
+        return (
+            successors._replace(tally=replace(successors.tally, suspect=suspect))
+            if self.oracle.confirm(suspect)
+            else successors
+        )
 
     def _record_status(self, statuses: Sequence[ShardStatus], ours: LevelSummary) -> LevelSummary:
         tally = sum((status.tally for status in statuses), ours)

@@ -103,14 +103,14 @@ class Shard:
         """Expand more states. Return their successors and the `given` states, bucketed by owner."""
         number, shards = self._config.number, self._config.shards
         until = time.monotonic() + ROUND_SECONDS * shards
-        found = [by_owner(self._program, given, shards)]
+        batches = [by_owner(self._program, given, shards)]
 
         def work(thread: int) -> None:
-            found.append(by_owner(self._program, self._workers[thread].expand(self._parents, until), shards))
+            batches.append(by_owner(self._program, self._workers[thread].expand(self._parents, until), shards))
 
         self._pool.all(work, -(-self._parents.left // _PARENTS))
-        self._sent += sum(rows.nbytes for each in found for owner, rows in enumerate(each) if owner != number)
-        return [[rows for rows in bucket if len(rows)] for bucket in zip(*found, strict=True)]
+        self._sent += sum(rows.nbytes for each in batches for owner, rows in enumerate(each) if owner != number)
+        return [[rows for rows in bucket if len(rows)] for bucket in zip(*batches, strict=True)]
 
     def absorb(self, *buckets: list[Rows]) -> ShardStatus:
         """Add received states to the visited set."""
@@ -153,10 +153,10 @@ class Shard:
         return ShardStatus(tally, usage, self._parents.left, self._unsure())
 
     def _unsure(self) -> list[list[int]]:
-        found = [words for worker in self._workers for words in worker.unsure]
+        unsure = [words for worker in self._workers for words in worker.unsure]
         for worker in self._workers:
             worker.unsure.clear()
-        return found
+        return unsure
 
     def messages(self, segments: Sequence[Segment]) -> set[int]:
         """Return the distinct message counts in this shard's part of a level."""
@@ -173,8 +173,8 @@ class Shard:
     def _counted(self, segments: Sequence[Segment]) -> Iterator[tuple[Rows, Rows]]:
         for states in chain.from_iterable(self._own(each, self._journal.frontier(each)) for each in segments):
             self._poll()
-            mail = states[:, self._config.code.mail :].view(np.uint64)
-            yield states, np.bitwise_count(mail).sum(axis=1, dtype=np.int64)
+            message_set = states[:, self._config.code.messages_at :].view(np.uint64)
+            yield states, np.bitwise_count(message_set).sum(axis=1, dtype=np.int64)
 
     def _write_largest(self, batches: Iterable[Rows], journal: Journal) -> int:
         """Write the states that are not strictly subsumed. Return the number dropped."""
@@ -198,9 +198,9 @@ class Shard:
     ) -> tuple[Rows, list[list[int]]]:
         """Run `ShardWorker.find_predecessors` on a level. Return the fingerprints and the deferred states."""
         self.begin(segments, goals)
-        found, targets = [np.empty(0, np.int64)], align_rows(targets)
-        self._share(self._parents, lambda worker, piece: found.append(worker.find_predecessors(piece, targets)))
-        return smallest_fingerprints(found), self._unsure()
+        predecessors, targets = [np.empty(0, np.int64)], align_rows(targets)
+        self._share(self._parents, lambda worker, piece: predecessors.append(worker.find_predecessors(piece, targets)))
+        return smallest_fingerprints(predecessors), self._unsure()
 
 
 def smallest_fingerprints(fingerprints: Sequence[Rows]) -> Rows:

@@ -33,7 +33,7 @@ class StateTable:
         going_to_fill: bool = False,
     ) -> None:
         self._program, self._pool, self._piece = program, pool, budget.piece
-        self._messages = code.words - code.mail
+        self._messages = code.words - code.messages_at
         self._spare = pool.threads * (budget.piece + SETS) * (1 + self._messages) if self._messages else 0
         most = 1 << (budget.table // CELL - SHARED).bit_length() - 1 if going_to_fill and not self._messages else 1
         self.memory = RegionAllocator(budget.table, AllocationSizes(slots=most), whole=False)
@@ -70,15 +70,15 @@ class StateTable:
 
     def enter(self, thread: int, piece: Rows) -> Rows:
         """Insert states, which must fit, and return the new ones as candidates."""
-        found = allocate_rows(len(piece), CANDIDATE + piece.shape[1])
+        candidates = allocate_rows(len(piece), CANDIDATE + piece.shape[1])
         where = self._shared, self._headers[thread], self._table.region, self._arena
-        return found[: call(self._program.absorb, *where, piece, len(piece), found)].copy()
+        return candidates[: call(self._program.absorb, *where, piece, len(piece), candidates)].copy()
 
     def largest(self, states: Rows) -> Rows:
         """Return the states that are not strictly subsumed, as candidates. No thread may be inserting."""
-        found = allocate_rows(len(states), CANDIDATE + states.shape[1])
+        candidates = allocate_rows(len(states), CANDIDATE + states.shape[1])
         where = self._shared, self._table.region, self._arena
-        return found[: call(self._program.filter_maximal, *where, states, len(states), found)]
+        return candidates[: call(self._program.filter_maximal, *where, states, len(states), candidates)]
 
     def drain(self) -> Iterator[Rows]:
         """Return all keys and message sets as blocks of a sorted run. This destroys the table."""
@@ -91,12 +91,12 @@ class StateTable:
 
     def _sets(self, keys: Rows, addresses: Rows) -> Rows:
         """Collect the linked lists of message sets that start at `addresses`, sorted by key."""
-        arena, found = _cells(self._arena), []
+        arena, sets = _cells(self._arena), []
         while addresses.any():
             keys, addresses = keys[addresses != 0], addresses[addresses != 0]
-            found.append(np.column_stack((keys, arena[addresses[:, None] + 1 + np.arange(self._messages)])))
+            sets.append(np.column_stack((keys, arena[addresses[:, None] + 1 + np.arange(self._messages)])))
             addresses = arena[addresses]
-        entries = concatenate_rows(found, 1 + self._messages)
+        entries = concatenate_rows(sets, 1 + self._messages)
         return entries[np.argsort(entries[:, 0])]
 
 

@@ -1,8 +1,8 @@
 """The interface between generated model code and the engine's kernels.
 
-`lower` generates `step`, `judge`, `outside`, `witness`, `ready` and, with symmetry, `canon`. For an unbounded network
-it adds `spare`, `still`, `observed`, `receive` and `move_mail`. Code for random walks adds `fixed_move`, `open_moves`,
-`attempt`, `changed_sections` and `changed_fields`.
+`lower` generates `step`, `state_verdict`, `outside`, `witness`, `ready` and, with symmetry, `canon`. For an unbounded
+network it adds `spare`, `still`, `observed`, `receive` and `rename_message_set`. Code for random walks adds
+`fixed_move`, `open_moves`, `attempt`, `changed_sections` and `changed_fields`.
 
 The functions here are declarations: kernels import them for their signatures and are linked with the generated
 definitions. Their Python bodies never run, and raise in case one is called by mistake. `s` is a packed state and `m` is
@@ -39,7 +39,7 @@ NUMBER = 0xFFFFFF
 STEPS_AT = 32
 """Bit offset of the mask of violated step invariants."""
 
-# Bits of the verdict that `judge` returns.
+# Bits of the verdict that `state_verdict` returns.
 WITHIN = 1
 """The state satisfies every constraint."""
 ERROR = 2
@@ -100,7 +100,7 @@ def step(s: Words, m: Words, out: Words, tags: Words) -> Word:
     raise NotImplementedError
 
 
-def judge(s: Words, m: Words) -> Word:
+def state_verdict(s: Words, m: Words) -> Word:
     """Evaluate the constraints and invariants, and return a verdict."""
     raise NotImplementedError
 
@@ -148,7 +148,7 @@ def receive(s: Words, m: Words, out: Words, tags: Words, spot: Word) -> Word:
     raise NotImplementedError
 
 
-def move_mail(u: Words, v: Words, r: Word) -> Word:
+def rename_message_set(u: Words, v: Words, r: Word) -> Word:
     """Apply permutation `r` from `canon` to message set `u`, writing to `v`."""
     raise NotImplementedError
 
@@ -197,8 +197,8 @@ class FallbackRequired(Exception):
 class CodeText(Protocol):
     """Generated kernel source (`text`, `constants`, `tables`) and its metadata.
 
-    A state has `words` words. Those from index `mail` hold the message set of an unbounded network, which properties
-    read if `observes`. A state has at most `out` entries, and the code needs `scratch` cells.
+    A state has `words` words. Those from index `messages_at` hold the message set of an unbounded network, which
+    properties read if `observes`. A state has at most `out` entries, and the code needs `scratch` cells.
 
     Tags index `titles` and `bounds`. Mask bits index `properties`, `step_properties` and `witnesses`.
     """
@@ -206,7 +206,7 @@ class CodeText(Protocol):
     @property
     def words(self) -> int: ...
     @property
-    def mail(self) -> int: ...
+    def messages_at(self) -> int: ...
     @property
     def observes(self) -> bool: ...
     @property
@@ -236,7 +236,7 @@ class PortableCode:
     """A picklable `CodeText`."""
 
     words: int
-    mail: int
+    messages_at: int
     observes: bool
     out: int
     scratch: int

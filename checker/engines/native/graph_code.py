@@ -41,7 +41,7 @@ def compile_graph_kernels(
 
     with gc_disabled():
         extra = partial(predicate_kernels, atoms)
-        code = lower_model(program, problem.system, problem.judge, slots=slots, graph_kernels=extra)
+        code = lower_model(program, problem.system, problem.evaluator, slots=slots, graph_kernels=extra)
         build = _build(code, cache)
         best = build.load_cached("full")
         machine = best or build.load_cached("quick")

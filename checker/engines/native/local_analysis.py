@@ -100,7 +100,7 @@ class _Graph:
         self._scratch = memory.take(code.scratch, "desks")
         self._cells = self._graph.cells
         self._offered = 0
-        self._mail: list[Envelope] = []
+        self._incoming: list[Envelope] = []
         self._sent: dict[Envelope, None] = {}
         self._graph.write(local.PROCESS, [number, self._record.cells, code.moves[self._ref.cluster]])
         self._scratch.write(0, self._record.flatten(self._system.shape.shapes[self._ref.cluster].initial))
@@ -114,7 +114,7 @@ class _Graph:
 
     def explore(self) -> tuple[int, int]:
         """Run the kernel for a while. Return its result and the number of moves."""
-        cells, offered = self._cells, len(self._mail)
+        cells, offered = self._cells, len(self._incoming)
         cells[local.BUDGET] = MOVES_PER_POLL
         is_partial = cells[local.CURRENT] and self._offered != offered
         self._offered = self._offered if cells[local.CURRENT] else offered
@@ -136,7 +136,7 @@ class _Graph:
         move, own = self._cells[local.PROGRESS + state], self._cells[local.MOVE_COUNT]
         if len(moves._choices[number]) <= move < own:  # a crash
             return False
-        step = moves._choices[number][move] if move < own else moves.delivery_step(number, self._mail[move - own])
+        step = moves._choices[number][move] if move < own else moves.delivery_step(number, self._incoming[move - own])
         done = moves.execute(step, number, self._fields(state))
         if isinstance(done, Effect):
             if len(done.sent) > MAX_SENT:
@@ -154,22 +154,22 @@ class _Graph:
         return new
 
     def offer(self, envelope: Envelope) -> None:
-        if len(self._mail) == local.MAX_MAIL:
+        if len(self._incoming) == local.MAX_INCOMING:
             raise self.too_large()
-        self._cells[local.MAIL + len(self._mail)] = self._codec.code(envelope)
-        self._mail.append(envelope)
-        self._cells[local.MAIL_COUNT] = len(self._mail)
+        self._cells[local.INCOMING + len(self._incoming)] = self._codec.code(envelope)
+        self._incoming.append(envelope)
+        self._cells[local.INCOMING_COUNT] = len(self._incoming)
 
     def dead(self) -> DeadMessages:
         """Map each state to the messages that are ignored there and in every state reachable from it."""
-        count, words = self._cells[local.STATE_COUNT], range(max(1, -(-len(self._mail) // 64)))
+        count, words = self._cells[local.STATE_COUNT], range(max(1, -(-len(self._incoming) // 64)))
         for word in words:
             self._call(local.spread_live, word)
         masks = zip(*(self._graph.read(local.LIVE + word * local.MAX_STATES, count) for word in words), strict=True)
 
         @cache
         def ignored(live: Sequence[int]) -> frozenset[Envelope]:
-            return frozenset(each for bit, each in enumerate(self._mail) if not live[bit >> 6] >> (bit & 63) & 1)
+            return frozenset(each for bit, each in enumerate(self._incoming) if not live[bit >> 6] >> (bit & 63) & 1)
 
         dead = dict(zip(map(self._fields, range(count)), map(ignored, masks), strict=True))
         self._check(dead)
@@ -179,7 +179,7 @@ class _Graph:
         """Repeat a sample of the moves in CPython. Raises: `SelfCheckFailed` if one contradicts the result."""
         random, moves, number = Random(0), self._system.moves, self._number
         for turn, fields in enumerate(random.choices(list(dead), k=CHECKED_MOVES)):
-            envelope = random.choice(self._mail) if self._mail and turn % 8 else None
+            envelope = random.choice(self._incoming) if self._incoming and turn % 8 else None
             tried = [moves.receipt(number, fields, envelope)] if envelope else moves.actions(number, fields)
             for step, done in filter(None, tried):
                 is_wrong = envelope in dead[fields] and done != Effect(fields)

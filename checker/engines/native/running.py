@@ -68,7 +68,7 @@ def compile_native(
     Raises: `LimitExceeded`; `ModelError` if the model has no fixed-width layout, or LLVM is missing or fails.
     """
     with gc_disabled():
-        given = problem.system, problem.judge, problem.symmetry
+        given = problem.system, problem.evaluator, problem.symmetry
         code = lower_model(program, *given, slots, problem.reduction, options.hash_seed, walks=walks)
         # Key the cache on the generated code: a list of the model's dependencies could be incomplete.
         build = Build(*program_source(code, options.sharded), cache=Cache(default_folder() if options.cached else None))

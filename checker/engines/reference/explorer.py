@@ -36,7 +36,7 @@ class ReferenceExplorer:
 
     def __init__(self, problem: Problem, options: Options) -> None:
         self._system = problem.system
-        self._evaluator = problem.judge
+        self._evaluator = problem.evaluator
         self._symmetry = problem.symmetry
         self._options = options
         self._limits = replace(options.limits, memory=options.limits.memory or memory_used() + available_memory())
@@ -171,11 +171,11 @@ class ReferenceExplorer:
 
     def _path(self, state: State | None) -> list[State]:
         """Return the canonical states on the path from an initial state to `state`."""
-        found: list[State] = []
+        states: list[State] = []
         while state is not None:
-            found.append(state)
+            states.append(state)
             state = self.parents[state]
-        return found[::-1]
+        return states[::-1]
 
 
 def _is_sampled(count: int) -> bool:

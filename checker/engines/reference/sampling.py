@@ -50,32 +50,32 @@ def survey(
     take time to trace, the only targets are the steps.
     """
     budget, covered = BUDGET if budget is None else budget, set() if covered is None else covered
-    system, found, random, lots = problem.system, Survey(), Random(0), Random(budget)
+    system, summary, random, lots = problem.system, Survey(), Random(0), Random(budget)
     parts, seen = CoverageTargets(system) if branches else None, Counter[str]()
     frontier = deque[State | None]([None])
     while frontier:
-        before, new = frontier.popleft() if 2 * found.tried < budget else frontier.pop(), []
+        before, new = frontier.popleft() if 2 * summary.tried < budget else frontier.pop(), []
         for step, tried in system.attempts(before):
             if isinstance(tried, StepFailed):
-                return found.stop_at(failed_step(tried, before))
-            if found.tried == budget:
-                return found
-            found.tried += 1
+                return summary.stop_at(failed_step(tried, before))
+            if summary.tried == budget:
+                return summary
+            summary.tried += 1
             if not isinstance(tried, Outcome):
                 continue
             if finding := first_violation(problem, before, step, tried.state):
-                return found.stop_at(finding)
+                return summary.stop_at(finding)
             if not covered >= (met := {step.title, *(parts.covered_by(before, step) if parts else ())}):
                 covered |= met
-                found.transitions.append((before, step, tried.state))
-                found.targets.append(met)
+                summary.transitions.append((before, step, tried.state))
+                summary.targets.append(met)
             if tried.state != before:
                 seen[step.title] += 1
                 if lots.randrange(seen[step.title]) == 0:  # reservoir sampling
-                    found.drawn[step.title] = before, step, tried.state
-            if tried.state not in found.parents and system.within(tried.state):
-                found.parents[tried.state], found.steps[tried.state] = before, step
+                    summary.drawn[step.title] = before, step, tried.state
+            if tried.state not in summary.parents and system.within(tried.state):
+                summary.parents[tried.state], summary.steps[tried.state] = before, step
                 new.append(tried.state)
         random.shuffle(new)
         frontier += new
-    return replace(found, exhaustive=True)
+    return replace(summary, exhaustive=True)

@@ -88,8 +88,8 @@ class SubsumptionExplorer(ReferenceExplorer):
 
     def _report(self, finding: Finding) -> None:
         before, after = (state and self._decode(state) for state in (finding.before, finding.after))
-        found = replace(finding, before=before, after=after, shortest=False)
-        self._findings.report(found, lambda: map(self._decode, self._path(finding.before)))
+        reported = replace(finding, before=before, after=after, shortest=False)
+        self._findings.report(reported, lambda: map(self._decode, self._path(finding.before)))
 
     def _in_order(self, level: list[State]) -> Iterable[State]:
         """Yield the largest message sets first, so that smaller ones are subsumed before they are expanded."""

@@ -69,15 +69,15 @@ class Walker:
     def _step(self) -> bool:
         """Take one step within the constraints and return whether the walk can continue."""
         before = self._path[-1] if self._path else None
-        choices, found = self._choices(before)
-        if found is None:
-            choices, found = self._check_choices(before, choices)
-        if found is not None:
-            self.findings.append(replace(found, path=erase_loops(self._path), shortest=False))
+        choices, finding = self._choices(before)
+        if finding is None:
+            choices, finding = self._check_choices(before, choices)
+        if finding is not None:
+            self.findings.append(replace(finding, path=erase_loops(self._path), shortest=False))
         if choices:
             weights = [self._weights[step.title] for step, _ in choices]
             self._enter(*self._random.choices(choices, weights)[0])
-        return bool(choices) and found is None
+        return bool(choices) and finding is None
 
     def _choices(self, before: State | None) -> tuple[list[Choice], Finding | None]:
         """Return the transitions within the constraints, or no transitions and a finding if one fails."""
@@ -95,9 +95,9 @@ class Walker:
     def _check_choices(self, before: State | None, choices: list[Choice]) -> tuple[list[Choice], Finding | None]:
         """Return the state-changing transitions, or only the first violating one and its finding."""
         for step, after in choices:
-            found = first_violation(self._problem, before, step, after)
-            if found is not None:
-                return [(step, after)], found
+            finding = first_violation(self._problem, before, step, after)
+            if finding is not None:
+                return [(step, after)], finding
         return [(step, after) for step, after in choices if after != before], None
 
     def _enter(self, step: Step, state: State) -> None:

@@ -118,8 +118,8 @@ def _choose_array(test: Formula, then: Value, other: Value) -> v.SymArray:
 
 def _choose_bits(test: Formula, then: v.SymBitSet, other: v.SymBitSet) -> v.SymBitSet:
     keys = dict.fromkeys((*then.of, *other.of))
-    found = {k: ite(test, then.of.get(k, False), other.of.get(k, False)) for k in keys}
-    return v.SymBitSet(found, joint_lift(then, other))
+    merged = {k: ite(test, then.of.get(k, False), other.of.get(k, False)) for k in keys}
+    return v.SymBitSet(merged, joint_lift(then, other))
 
 
 class WidenedLift(partial[Value]):
@@ -216,10 +216,10 @@ _CHOICES: MappingProxyType[type, Callable[[Formula, Any, Any], Value]] = Mapping
 
 def merge_values(pairs: Iterable[tuple[Value, Formula]]) -> Value:
     """Return the last value whose guard holds, or the first value if none does."""
-    found: Value = None
+    merged: Value = None
     for value, guard in pairs:
-        found = value if found is None else choose(guard, value, found)
-    return found
+        merged = value if merged is None else choose(guard, value, merged)
+    return merged
 
 
 def equal(one: Value, other: Value) -> Formula:
@@ -344,10 +344,10 @@ def as_array(value: Value) -> v.SymArray:
         return _range_to_array(*v.to_terms(value.lo, value.hi))
 
     def at(index: Value) -> Value:
-        found: Value = None
+        element: Value = None
         for i, item in enumerate(value.items):
-            found = item if found is None else choose(equal(index, v.constant(i)), item, found)
-        return found
+            element = item if element is None else choose(equal(index, v.constant(i)), item, element)
+        return element
 
     return v.SymArray(value.length, at)
 
@@ -411,11 +411,11 @@ def distinct(collection: v.SymBitSet | v.SymListSet) -> list[tuple[Formula, Valu
     """Return the members of a finite set, with guards that exclude duplicates."""
     if isinstance(collection, v.SymBitSet):
         return list(members(collection))
-    found: list[tuple[Formula, Value]] = []
+    unique: list[tuple[Formula, Value]] = []
     for guard, item in collection.items:
-        again = any_of(conj(earlier, equal(other, item)) for earlier, other in found)
-        found.append((conj(guard, neg(again)), item))
-    return found
+        again = any_of(conj(earlier, equal(other, item)) for earlier, other in unique)
+        unique.append((conj(guard, neg(again)), item))
+    return unique
 
 
 def count_true(formulas: list[Formula]) -> v.Cases:

@@ -82,11 +82,11 @@ class Unroller:
         return witness
 
     def _solve(self, conditions: Sequence[ViolationCondition]) -> BmcWitness | None:
-        found = any_of(each.when for each in conditions)
-        if found is False:
+        disjunction = any_of(each.when for each in conditions)
+        if disjunction is False:
             return None
         self._solver.push()
-        self._solver.add(as_term(found))
+        self._solver.add(as_term(disjunction))
         answer = self._solver.check()
         if answer == z3.unknown:
             raise SolverUnknown(self._solver.reason_unknown())

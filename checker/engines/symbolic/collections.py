@@ -68,11 +68,11 @@ def iterate_items(f: SymbolicFrame, value: Value, type_: t.Type) -> Iterator[v.G
         case v.SymListSet():
             yield from (v.GuardedItem(guard, item) for guard, item in distinct(value))
         case _:
-            found = list(set_items(value))
-            if isinstance(value, v.SymPredicateSet) and not any(each.variables for each in found):
-                yield from iterate_items(f, v.SymListSet(tuple((each.guard, each.item) for each in found)), type_)
+            members = list(set_items(value))
+            if isinstance(value, v.SymPredicateSet) and not any(each.variables for each in members):
+                yield from iterate_items(f, v.SymListSet(tuple((each.guard, each.item) for each in members)), type_)
             else:
-                yield from found
+                yield from members
 
 
 def collect_set(
@@ -100,11 +100,11 @@ def _to_bit_set(context: EncodingContext, item: t.Type, value: v.SymListSet) -> 
 
 def _concrete_members(item: t.Type, members: Iterable[tuple[Formula, Value]]) -> Iterable[tuple[Any, Formula]]:
     """Return each concrete value that may be a member, with its membership condition."""
-    found: dict[Any, list[Formula]] = {}
+    by_value: dict[Any, list[Formula]] = {}
     for guard, member in members:
         for concrete, own in enumerate_concrete(item, member):
-            found.setdefault(concrete, []).append(conj(guard, own))
-    return [(concrete, any_of(guards)) for concrete, guards in found.items()]
+            by_value.setdefault(concrete, []).append(conj(guard, own))
+    return [(concrete, any_of(guards)) for concrete, guards in by_value.items()]
 
 
 def from_items(generate: Callable[[], Iterable[v.GuardedItem]]) -> v.SymPredicateSet:
@@ -125,8 +125,8 @@ def _item_type(e: ir.Expr) -> t.Type:
 
 def _make_set(f: SymbolicFrame, e: ir.MakeSet) -> Value:
     item = _item_type(e)
-    found = [v.GuardedItem(True, widen_value(f.value(x), x.type, item)) for x in e.items]
-    return collect_set(f, item, found, lambda: found)
+    members = [v.GuardedItem(True, widen_value(f.value(x), x.type, item)) for x in e.items]
+    return collect_set(f, item, members, lambda: members)
 
 
 def _members(f: SymbolicFrame, e: ir.Members) -> Value:
@@ -216,8 +216,8 @@ def _contains(f: SymbolicFrame, e: ir.Contains) -> Formula:
         return contains(value, item)
     if isinstance(value, v.SymTotalMap):
         return contains(value.keys, item)
-    found = iterate_items(f, value, e.collection.type)
-    return any_of(exists(r.variables, conj(r.guard, equal(r.item, item))) for r in found)
+    members = iterate_items(f, value, e.collection.type)
+    return any_of(exists(r.variables, conj(r.guard, equal(r.item, item))) for r in members)
 
 
 def length(value: Value) -> Value:
@@ -270,8 +270,8 @@ def _seq_item(f: SymbolicFrame, e: ir.SeqItem) -> Value:
     sequence = value if isinstance(value, v.SymArray) else _require_bounded(value, e)
     index = _resolve_index(f, index, sequence.length)
     f.fail_out_of_range(neg(int_less(index, v.constant(0))), int_less(index, sequence.length))
-    found = sequence.at(index) if isinstance(sequence, v.SymArray) else item_at(sequence, index)
-    return placeholder(f, e.type) if found is None else found
+    item = sequence.at(index) if isinstance(sequence, v.SymArray) else item_at(sequence, index)
+    return placeholder(f, e.type) if item is None else item
 
 
 def _resolve_index(f: SymbolicFrame, index: Value, size: Value) -> Value:
@@ -282,12 +282,12 @@ def _resolve_index(f: SymbolicFrame, index: Value, size: Value) -> Value:
 
 def item_at(sequence: v.SymSequence, index: Value) -> Value:
     """Return the item at `index`, or None if the index is always out of range."""
-    found: Value = None
+    selected: Value = None
     for i, item in enumerate(sequence.items):
         here = equal(index, v.constant(i))
         if here is not False:
-            found = item if found is None else choose(here, item, found)
-    return found
+            selected = item if selected is None else choose(here, item, selected)
+    return selected
 
 
 def _slice(f: SymbolicFrame, e: ir.Slice) -> Value:

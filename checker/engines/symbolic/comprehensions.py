@@ -50,11 +50,11 @@ def _bind_remaining(
 
 
 def _conditions(f: SymbolicFrame, generator: ir.Generator) -> Formula:
-    found: list[Formula] = []
+    formulas: list[Formula] = []
     for condition in generator.conditions:
-        found.append(f.value(condition))
-        f.path = (*f.path, found[-1])
-    return all_of(found)
+        formulas.append(f.value(condition))
+        f.path = (*f.path, formulas[-1])
+    return all_of(formulas)
 
 
 def _quantified(f: SymbolicFrame, e: ir.Quantified) -> Formula:
@@ -127,10 +127,10 @@ def _extreme(f: SymbolicFrame, e: ir.ExtremeOf) -> Value:
     if e.key is not None:
         keyed = [(guard, frame.value(e.key), frame.value(e.body)) for frame, guard in _unroll(f, e)]
         return _select_extreme(f, e, keyed, default)
-    found = [(element, frame.value(e.body)) for frame, element in _bind_generators(f, e.generators)]
-    if any(element.variables for element, _ in found):
-        return _skolemize_extreme(f, e, found, default)
-    return _select_extreme(f, e, [(element.guard, value, value) for element, value in found], default)
+    candidates = [(element, frame.value(e.body)) for frame, element in _bind_generators(f, e.generators)]
+    if any(element.variables for element, _ in candidates):
+        return _skolemize_extreme(f, e, candidates, default)
+    return _select_extreme(f, e, [(element.guard, value, value) for element, value in candidates], default)
 
 
 def _select_extreme(
@@ -250,10 +250,10 @@ def _seq_of(f: SymbolicFrame, e: ir.SeqOf) -> Value:
 
 
 def _map_of(f: SymbolicFrame, e: ir.MapOf) -> Value:
-    found = [(frame, element) for frame, element in _bind_generators(f, e.generators)]
-    if any(element.variables for _, element in found):
+    bindings = [(frame, element) for frame, element in _bind_generators(f, e.generators)]
+    if any(element.variables for _, element in bindings):
         return _total_map(f, e)
-    items = tuple((r.guard, frame.value(e.key), frame.value(e.value)) for frame, r in found)
+    items = tuple((r.guard, frame.value(e.key), frame.value(e.value)) for frame, r in bindings)
     return build_map(f, e.type, items)
 
 

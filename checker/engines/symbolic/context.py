@@ -172,9 +172,11 @@ class EncodingContext(Instance):
     def routes(self) -> tuple[Route, ...]:
         """The routes on which the program can send messages."""
         # Two processes show every route within a cluster, and the actor stands for both.
-        found = find_routes(Instance(self.program, {**self.parameters, **dict.fromkeys(self.any_clusters, 2)}))
+        possible = find_routes(Instance(self.program, {**self.parameters, **dict.fromkeys(self.any_clusters, 2)}))
         stand_in: dict[Ref[Any], Ref[Any]] = {Ref(name, 1): Ref(name, 0) for name in self.any_clusters}
-        routes = (Route(stand_in.get(r.source, r.source), stand_in.get(r.target, r.target), r.message) for r in found)
+        routes = (
+            Route(stand_in.get(r.source, r.source), stand_in.get(r.target, r.target), r.message) for r in possible
+        )
         return tuple(dict.fromkeys(routes))
 
     def has_more_values_than(self, type_: t.Type, most: int) -> bool:
@@ -206,10 +208,10 @@ class EncodingContext(Instance):
             assert not self.is_unbounded(type_)
             for part in parts(type_):
                 self.values(part)  # reject an oversized component before enumerating combinations of it
-            found = tuple(itertools.islice(self.domain(type_).values(), MAX_DOMAIN_SIZE + 1))
-            if len(found) > MAX_DOMAIN_SIZE:
+            values = tuple(itertools.islice(self.domain(type_).values(), MAX_DOMAIN_SIZE + 1))
+            if len(values) > MAX_DOMAIN_SIZE:
                 raise too_many_values_error(type_)
-            self._values[type_] = found
+            self._values[type_] = values
         return self._values[type_]
 
     @cached_property

@@ -30,7 +30,7 @@ class CrossCheck:
         self._instance = instance
         self._induction = instance.induction
         self._system = System(instance.protocol)
-        self._judge = PropertyEvaluator(self._system, [p.name for p in instance.induction.assumed])
+        self._evaluator = PropertyEvaluator(self._system, [p.name for p in instance.induction.assumed])
         self.count = 0
         self.repeated: list[tuple[State, Step, State]] = []
         """The solver's transitions that the reference engine confirmed."""
@@ -85,7 +85,7 @@ class CrossCheck:
         elif not any(isinstance(end, StepFailed) for _, end in ends):
             raise SelfCheckFailed(f"only the encoding has the step {move.title} from {before} to {after}")
         try:
-            for broken in self._judge.broken(before):
+            for broken in self._evaluator.broken(before):
                 raise SelfCheckFailed(f"{broken.name} is true only in the encoding of the state {before}")
         except PropertyFailed:
             return

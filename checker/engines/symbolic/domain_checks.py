@@ -42,9 +42,9 @@ def check_domain(context: EncodingContext, type_: t.Type, value: Value) -> Domai
         case t.RefT(), _ if not _has_sort_of(context, type_, value):
             raise v.mixed_clusters_error()
         case t.OptionalT(item=item), v.SymOptional(present, inner):
-            found = check_domain(context, item, inner)
+            checks = check_domain(context, item, inner)
             return DomainCheck(
-                v.SymOptional(present, found.value), conj(present, found.cut), conj(present, found.failed)
+                v.SymOptional(present, checks.value), conj(present, checks.cut), conj(present, checks.failed)
             )
         case ((t.TupleT(items=types) | t.RecordT(items=types)), v.SymTuple(items)):
             parts = [check_domain(context, x, item) for x, item in zip(types, items, strict=True)]
@@ -202,11 +202,11 @@ def _bits(context: EncodingContext, item: t.Type, value: v.SymBitSet) -> DomainC
     inside: dict[Any, Formula] = {}
     parts: list[DomainCheck] = []
     for concrete, guard in value.of.items():
-        found = check_domain(context, item, lift(context, item, concrete))
-        if found.cut is False and found.failed is False:
+        checks = check_domain(context, item, lift(context, item, concrete))
+        if checks.cut is False and checks.failed is False:
             inside[concrete] = guard
         else:
-            parts.append(DomainCheck(None, conj(guard, found.cut), conj(guard, found.failed)))
+            parts.append(DomainCheck(None, conj(guard, checks.cut), conj(guard, checks.failed)))
     return _combine(v.SymBitSet(inside, value.lift), parts)
 
 

@@ -44,7 +44,7 @@ def _fields(context: EncodingContext, declared: tuple[ir.Field, ...], names: lis
 def encode_network(context: EncodingContext, system: System, state: State) -> SymbolicNetwork:
     """Return the network of a state, by sending its messages again in order."""
     network = empty(context)
-    for envelope in system.carrier.contents(state.network):
+    for envelope in system.network_semantics.contents(state.network):
         handlers = context.class_of(envelope.target).handlers
         type_ = next(h.message for h in handlers if h.message.cls is type(envelope.message))
         sending = GuardedSend(True, v.constant(envelope.target), type_, lift(context, type_, envelope.message))

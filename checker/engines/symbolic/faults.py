@@ -121,8 +121,8 @@ def encode_is_down(frame: SymbolicFrame, e: ir.IsDown) -> Formula:
 
 def is_partitioned(fault_state: tuple[FaultState, ...], one: Ref[Any], other: Ref[Any]) -> Formula:
     """Encode that a partition separates two processes."""
-    found = [each.side for each in fault_state if isinstance(each, SymbolicPartitions)]
-    return any_of(side.where(lambda side: bool(side) and (one in side) != (other in side)) for side in found)
+    sides = [each.side for each in fault_state if isinstance(each, SymbolicPartitions)]
+    return any_of(side.where(lambda side: bool(side) and (one in side) != (other in side)) for side in sides)
 
 
 def apply_crash(fault_state: SymbolicCrashes, ref: Ref[Any], stays_down: bool) -> SymbolicCrashes:

@@ -47,8 +47,8 @@ class VariableFactory:
 
     def members(self, item: t.Type, label: str) -> v.Set:
         """Return a new arbitrary set."""
-        found: v.Set = self.value(t.SetT(item), label)
-        return found
+        members: v.Set = self.value(t.SetT(item), label)
+        return members
 
     def one_of(self, choices: Sequence[Any], label: str) -> v.Cases:
         """Return a new arbitrary choice among concrete values."""
@@ -98,8 +98,8 @@ class VariableFactory:
         # If every variant is uninhabited, the first one contributes the constraint False.
         records = [record for record in union.items if self.context.is_inhabited(record)] or union.items[:1]
         which = self._cases(records, f"{name}.class", at).of.items()
-        found = {r.cls: v.SymOptional(has, self._value(r, f"{name}.{i}", at)) for i, (r, has) in enumerate(which)}
-        return join_variants(found, union)
+        variants = {r.cls: v.SymOptional(has, self._value(r, f"{name}.{i}", at)) for i, (r, has) in enumerate(which)}
+        return join_variants(variants, union)
 
     def _unbounded_scalar(self, type_: t.Type, name: str, at: Sequence[z3.ExprRef]) -> z3.ExprRef:
         made = _variable(name, sort_of(self.context, type_), at)
@@ -219,8 +219,8 @@ def _relation(context: EncodingContext, item: t.Type, name: str, at: Sequence[z3
         return False if fits is False else conj(fits, member(symbol, holes, terms))
 
     def elements() -> Iterator[v.GuardedItem]:
-        for symbol, skeleton, found in shapes:
-            terms = [z3.FreshConst(sort_of(context, hole.type), "any") for hole in found]
-            yield v.GuardedItem(member(symbol, found, terms), fill_holes(skeleton, iter(terms)), tuple(terms))
+        for symbol, skeleton, argument_shape in shapes:
+            terms = [z3.FreshConst(sort_of(context, hole.type), "any") for hole in argument_shape]
+            yield v.GuardedItem(member(symbol, argument_shape, terms), fill_holes(skeleton, iter(terms)), tuple(terms))
 
     return v.SymPredicateSet(contains, elements)

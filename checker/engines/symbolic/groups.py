@@ -98,8 +98,8 @@ def processes(group: v.SymGroup, apart: bool) -> Iterator[v.GuardedItem]:
     context = group.states[0].context
 
     def item(states: tuple[SymbolicState, ...], ref: Value) -> Value:
-        found = tuple(v.SymProcess(state, ref) for state in states)
-        return v.SymTuple(found) if group.zipped else found[0]
+        processes = tuple(v.SymProcess(state, ref) for state in states)
+        return v.SymTuple(processes) if group.zipped else processes[0]
 
     for ref in (ref for cluster in group.clusters for ref in context.cluster(cluster)):
         own = identity(context, ref)

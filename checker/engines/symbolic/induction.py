@@ -107,8 +107,8 @@ class Induction:
         return {p.name: self._encode_on(p, self._path[0]) for p in self.assumed}
 
     def _encode_on(self, property_: ir.Property, states: Sequence[SymbolicState]) -> list[Formula]:
-        found = [encode_property(property_, state) for state in states]
-        return [formula for each in found for formula in (each.holds, *each.facts)]
+        formulas = [encode_property(property_, state) for state in states]
+        return [formula for each in formulas for formula in (each.holds, *each.facts)]
 
     def some_state(self) -> SolverQuery:
         """Ask whether any state exists. If none does, every proof is vacuous."""
@@ -151,9 +151,9 @@ class Induction:
     def _conjuncts(self) -> dict[str, set[int]]:
         """The identifiers of each hypothesis's conjuncts. They stay valid as long as the hypotheses are kept."""
         terms = {
-            name: [each for each in found if not isinstance(each, bool)] for name, found in self._hypotheses.items()
+            name: [each for each in parts if not isinstance(each, bool)] for name, parts in self._hypotheses.items()
         }
-        return {name: {part.get_id() for each in found for part in conjuncts(each)} for name, found in terms.items()}
+        return {name: {part.get_id() for each in parts for part in conjuncts(each)} for name, parts in terms.items()}
 
     def possibility(self, taken: Transition) -> SolverQuery:
         """Ask whether a step is enabled in any state that satisfies the hypothesis."""
@@ -182,12 +182,12 @@ class Induction:
 
     @cached_property
     def _constraints(self) -> list[Formula]:
-        state, found = self._path[0][-1], []
+        state, constraints = self._path[0][-1], []
         for name in self.context.program.constraints:
             with suppress(ModelError):  # assuming less is sound
                 effects = Effects()
-                found += [any_of([run(state, name, state, (), effects), effects.failed]), *effects.defined]
-        return found
+                constraints += [any_of([run(state, name, state, (), effects), effects.failed]), *effects.defined]
+        return constraints
 
     def consecution(self, taken: Transition, property_: ir.Property, on_step: bool = False) -> SolverQuery | None:
         """Ask whether a step can violate the property. Return None if it writes nothing that the property reads."""

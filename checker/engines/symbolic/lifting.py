@@ -107,8 +107,8 @@ def _enumerate_optional(item: t.Type, value: v.SymOptional) -> Iterator[tuple[An
 
 
 def _enumerate_product(types: Iterable[t.Type], items: tuple[Value, ...]) -> Iterator[tuple[tuple[Any, ...], Formula]]:
-    found = [list(enumerate_concrete(type_, item)) for type_, item in zip(types, items, strict=True)]
-    for combination in itertools.product(*found):
+    choices = [list(enumerate_concrete(type_, item)) for type_, item in zip(types, items, strict=True)]
+    for combination in itertools.product(*choices):
         guard = all_of(guard for _, guard in combination)
         if guard is not False:
             yield tuple(concrete for concrete, _ in combination), guard
@@ -134,10 +134,10 @@ def _enumerate_set(value: v.SymBitSet) -> Iterator[tuple[Any, Formula]]:
 
 
 def _enumerate_map(type_: t.Type, value: v.SymTable) -> Iterator[tuple[Any, Formula]]:
-    found = [
+    choices = [
         [(item, conj(value.has(k), g)) for item, g in enumerate_concrete(type_, each)] for k, each in value.of.items()
     ]
-    ways = [(*each, (_MISSING, neg(value.has(key)))) for key, each in zip(value.of, found, strict=True)]
+    ways = [(*each, (_MISSING, neg(value.has(key)))) for key, each in zip(value.of, choices, strict=True)]
     for combination in itertools.product(*ways):
         guard = all_of(guard for _, guard in combination)
         if guard is not False:
@@ -170,5 +170,5 @@ def sequence_items(value: v.SymSequence) -> list[tuple[Formula, Value]]:
 
     Slots that hold None are skipped: they are never occupied, even if the length formula does not fold to show it.
     """
-    found = ((has_index(value, i), item) for i, item in enumerate(value.items) if item is not None)
-    return [(present, item) for present, item in found if present is not False]
+    guarded = ((has_index(value, i), item) for i, item in enumerate(value.items) if item is not None)
+    return [(present, item) for present, item in guarded if present is not False]

@@ -147,8 +147,8 @@ def exists(variables: Sequence[z3.ExprRef], body: Formula) -> Formula:
     to instantiate.
     """
     left, solved = list(variables), body
-    while left and not isinstance(solved, bool) and (found := _find_definition(left, solved)) is not None:
-        variable, term = found
+    while left and not isinstance(solved, bool) and (definition := _find_definition(left, solved)) is not None:
+        variable, term = definition
         left = [each for each in left if not each.eq(variable)]
         solved = all_of(_fold_reflexive(each) for each in conjuncts(substitute(solved, [variable], [term])))
     if isinstance(solved, bool):

@@ -138,10 +138,10 @@ def _update_total(f: SymbolicFrame, base: v.SymTotalMap, more: Value) -> v.SymTo
             new += [(guard, key)] * (_has_key(f, base, key) is not True)
 
     def at(key: Value) -> Value:
-        found = base.at(key)
+        previous = base.at(key)
         for guard, own, value in entries:
-            found = choose(conj(guard, equal(own, key)), value, found)
-        return found
+            previous = choose(conj(guard, equal(own, key)), value, previous)
+        return previous
 
     return v.SymTotalMap(at, union(base.keys, v.SymListSet(tuple(new))) if new else base.keys)
 
@@ -154,12 +154,12 @@ def _has_key(f: SymbolicFrame, value: v.SymTotalMap, key: Value) -> Formula:
 def _map_item(f: SymbolicFrame, e: ir.MapItem) -> Value:
     value, key = f.value(e.value), f.value(e.key)
     if isinstance(value, v.SymTotalMap):
-        has, found = _has_key(f, value, key), value.at(key)
-        found = placeholder(f, e.type) if found is None else found
+        has, stored = _has_key(f, value, key), value.at(key)
+        stored = placeholder(f, e.type) if stored is None else stored
         if isinstance(e.value.type, t.DictT):
-            return v.SymOptional(conj(has, found.present), found.item)
+            return v.SymOptional(conj(has, stored.present), stored.item)
         f.fail_unless(has)
-        return found
+        return stored
     here = [(item, guard) for guard, item in _lookup(value, key) if guard is not False]
     f.fail_unless(any_of(guard for _, guard in here))
     return merge_values(here) if here else placeholder(f, e.type)

@@ -54,19 +54,19 @@ class StateMatcher:
     @cached_property
     def _quorums(self) -> list[tuple[z3.FuncDeclRef, Sequence[Any], Sequence[Collection[Any]]]]:
         """The membership relation, the members and the minimal quorums of each abstracted quorum system."""
-        found = list[tuple[z3.FuncDeclRef, Sequence[Any], Sequence[Collection[Any]]]]()
+        applications = list[tuple[z3.FuncDeclRef, Sequence[Any], Sequence[Collection[Any]]]]()
         for cluster in sorted(self.context.any_clusters):
             if len(refs := self._refs(cluster)) <= MAX_VOTERS:
                 majorities = list(combinations(refs, len(refs) // 2 + 1))
-                found.append((quorums.membership(cluster, z3.DeclareSort(cluster)), refs, majorities))
+                applications.append((quorums.membership(cluster, z3.DeclareSort(cluster)), refs, majorities))
         for method in quorums.quorum_methods(self.context):
             type_, protocol = quorums.member_type(method), self.system.new_view().protocol
             if len(members := self._symbols(type_)) <= MAX_VOTERS:
                 subsets = (frozenset(some) for size in range(len(members) + 1) for some in combinations(members, size))
                 accepted = [some for some in subsets if quorums.is_quorum(method, protocol, some)]
                 minimal = [some for some in accepted if not any(other < some for other in accepted)]
-                found.append((quorums.membership(method.name, self.context.sort(type_)), members, minimal))
-        return found
+                applications.append((quorums.membership(method.name, self.context.sort(type_)), members, minimal))
+        return applications
 
     @cached_property
     def _members(self) -> dict[z3.SortRef, list[z3.ExprRef]]:
@@ -122,15 +122,15 @@ class StateMatcher:
         context, shape = self.context, self.system.shape
         shared = dict(zip((each.name for each in shape.fields), state.shared, strict=True))
         compared = (each for each in context.program.shared if each.name not in ignored)
-        found = [self._cached(each.type, symbolic.shared[each.name], shared[each.name]) for each in compared]
+        matches = [self._cached(each.type, symbolic.shared[each.name], shared[each.name]) for each in compared]
         for ref, values in zip(self.system.refs, state.processes, strict=True):
             own = dict(zip((each.name for each in shape.shapes[ref.cluster].fields), values, strict=True))
             is_any = ref.cluster in context.any_clusters
             process = v.SymProcess(symbolic, _member(z3.DeclareSort(ref.cluster), ref) if is_any else v.constant(ref))
             fields = context.class_of(ref).fields
-            found += [self._cached(f.type, groups.read_field(process, f.name), own[f.name]) for f in fields]
-        found += self._network(symbolic.network, state)
-        return found + [self._fault(*pair) for pair in zip(symbolic.faults, state.faults, strict=True)]
+            matches += [self._cached(f.type, groups.read_field(process, f.name), own[f.name]) for f in fields]
+        matches += self._network(symbolic.network, state)
+        return matches + [self._fault(*pair) for pair in zip(symbolic.faults, state.faults, strict=True)]
 
     def _cached(self, type_: t.Type, value: Value, concrete: Any) -> Formula:
         if (key := (id(value), (type_, concrete))) not in self.known:
@@ -186,7 +186,7 @@ class StateMatcher:
         """Match the keys within the system's bounds. A dict has no other key."""
         if isinstance(value, v.SymTable):
             return all_of(self._entry(type_, value.has(k), value.of.get(k), concrete[k]) for k in concrete)
-        found = []
+        matches = []
         for key in enumerate_domain(self.context, type_.key):
             item, cases = value.at(key.item), [(self.value(type_.key, key.item, k), concrete[k]) for k in concrete]
             if isinstance(type_, t.DictT):
@@ -194,8 +194,8 @@ class StateMatcher:
             same = (
                 implies(test, self._entry(type_, contains(value.keys, key.item), item, each)) for test, each in cases
             )
-            found += [_bind(z3.ForAll, key.variables, each) for each in same]
-        return all_of(found)
+            matches += [_bind(z3.ForAll, key.variables, each) for each in same]
+        return all_of(matches)
 
     def _entry(self, type_: t.MapT, has: Formula, item: Value, concrete: Any) -> Formula:
         if isinstance(type_, t.DictT) and concrete is None:  # a missing key, which has two representations
@@ -203,7 +203,7 @@ class StateMatcher:
         return conj(has, self.value(type_.value, item, concrete))
 
     def _network(self, network: Any, state: State) -> Iterator[Formula]:
-        envelopes = list(self.system.carrier.contents(state.network))
+        envelopes = list(self.system.network_semantics.contents(state.network))
         if isinstance(network, UnorderedEncoding):
             if network.left is not None and isinstance(self.context.program.network, Bag) and self.context.refs:
                 yield _scalar(network.left, state.network[0])

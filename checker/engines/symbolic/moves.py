@@ -80,8 +80,8 @@ class TransitionRelation:
     def initial(self, blank: SymbolicState) -> Iterator[Transition]:
         """Yield the transitions that choose an initial state. They run no history methods."""
         unseen = TransitionRelation(self.context, ())
-        found = [unseen._protocol_action(name)(blank, "initial ") for name in self.context.program.initial]
-        for first in found or [unseen._complete(blank, blank, Effects(), VariableFactory(self.context))]:
+        transitions = [unseen._protocol_action(name)(blank, "initial ") for name in self.context.program.initial]
+        for first in transitions or [unseen._complete(blank, blank, Effects(), VariableFactory(self.context))]:
             yield replace(first, facts=[*first.facts, *self.parameter_facts])
 
     @cached_property
@@ -189,14 +189,14 @@ class TransitionRelation:
     ) -> Callable[[SymbolicState, str], Transition | None]:
         def take(before: SymbolicState, prefix: str) -> Transition | None:
             source, network = VariableFactory(self.context), before.network
-            found = (network.duplicate if kept else network.deliver)(route, source, f"{prefix}{route}")
-            if found is None:
+            delivered = (network.duplicate if kept else network.deliver)(route, source, f"{prefix}{route}")
+            if delivered is None:
                 return None
             blocked = disj(
                 faults.is_down(before.faults, route.target),
                 faults.is_partitioned(before.faults, route.source, route.target),
             )
-            payload, present, after = found
+            payload, present, after = delivered
             sender, receiver, message = groups.unpack(self.context, route, payload)
             arguments = [message, sender] if handler.takes_sender else [message]
             state = before if handler.keeps else replace(before, network=after)
@@ -212,10 +212,10 @@ class TransitionRelation:
     def _loss(self, route: Route) -> Callable[[SymbolicState, str], Transition | None]:
         def take(before: SymbolicState, prefix: str) -> Transition | None:
             source = VariableFactory(self.context)
-            found = before.network.lose(route, source, f"{prefix}{route}")
-            if found is None:
+            lost = before.network.lose(route, source, f"{prefix}{route}")
+            if lost is None:
                 return None
-            present, network = found
+            present, network = lost
             return self._complete(before, replace(before, network=network), Effects(enabled=present), source)
 
         return take
@@ -326,19 +326,19 @@ class TransitionRelation:
         result = dict(new)
         for each in declared:
             if new[each.name] is not old[each.name]:
-                found = check_domain(self.context, each.type, new[each.name])
-                result[each.name] = found.value
+                checks = check_domain(self.context, each.type, new[each.name])
+                result[each.name] = checks.value
                 if each.name in self._proof_ghosts:  # pruning would hide a step of the model from the proof
-                    found = found._replace(cut=False, failed=disj(found.cut, found.failed))
-                effects.failed = disj(effects.failed, conj(effects.enabled, found.failed))
-                effects.enabled = conj(effects.enabled, neg(found.cut))
+                    checks = checks._replace(cut=False, failed=disj(checks.cut, checks.failed))
+                effects.failed = disj(effects.failed, conj(effects.enabled, checks.failed))
+                effects.enabled = conj(effects.enabled, neg(checks.cut))
         return result
 
 
 def _can_raise(program: ir.Program, guards: Container[Place]) -> bool:
     """Return whether the guards at these places use an operation that raises for some values."""
-    found = (node for node in ir.walk(*program.functions.values()) if node.place in guards)
-    for node in walk_reachable(program, *found):
+    nodes = (node for node in ir.walk(*program.functions.values()) if node.place in guards)
+    for node in walk_reachable(program, *nodes):
         match node:
             case ir.Arithmetic(right=ir.Literal(value=divisor)) if divisor:
                 pass

@@ -82,12 +82,12 @@ class ObligationSolver:
     @cached_property
     def moves(self) -> dict[str, list[tuple[Move, Transition]]]:
         """The possible moves and their transitions, by step title."""
-        found: dict[str, list[tuple[Move, Transition]]] = {}
+        by_title: dict[str, list[tuple[Move, Transition]]] = {}
         for move in self.induction.kinds:
             taken = self.induction.encode_move(move)
             if taken is not None:
-                found.setdefault(move.title, []).append((move, taken))
-        return found
+                by_title.setdefault(move.title, []).append((move, taken))
+        return by_title
 
     def titles(self, property_: ir.Property) -> list[str]:
         """Return the titles of the steps that must preserve a property."""
@@ -104,8 +104,8 @@ class ObligationSolver:
     @property
     def weakened(self) -> tuple[Place, ...]:
         """The locations of omitted guards."""
-        found = (taken for same in self.moves.values() for _, taken in same)
-        return tuple(dict.fromkeys(place for taken in found for place in taken.weakened))
+        transitions = (taken for same in self.moves.values() for _, taken in same)
+        return tuple(dict.fromkeys(place for taken in transitions for place in taken.weakened))
 
     def is_easily_refuted(self, query: SolverQuery, budget: SolverBudget) -> bool:
         """Return whether the shortcut refutes a query. It applies only to those that assume the whole hypothesis."""

@@ -91,8 +91,8 @@ class Prover:
 
     def find_lemmas(self, names: Sequence[str]) -> tuple[ir.Property, ...]:
         """Look up lemmas by name. Raises: `ModelError` for an unknown name or a step invariant."""
-        found = self.find_properties(names)
-        for property_ in found:
+        lemmas = self.find_properties(names)
+        for property_ in lemmas:
             if property_ in self.program.step_invariants:
                 raise ModelError(
                     "no-lemma",
@@ -101,7 +101,7 @@ class Prover:
                     because="a lemma is assumed in the state before a step",
                     instead="name an invariant or a lemma",
                 )
-        return found
+        return lemmas
 
     def _find_property(self, name: str) -> ir.Property:
         if name not in self.properties:
@@ -334,7 +334,7 @@ class Prover:
             return build_cti(system, decision.states, obligation.property, assumed)
         problem = Problem(system, PropertyEvaluator(system, [obligation.property]), symmetry_of(system, wanted=False))
         *path, after = decision.states
-        finding = confirm_violation(system, problem.judge, path[-1] if path else None, after)
+        finding = confirm_violation(system, problem.evaluator, path[-1] if path else None, after)
         trace = reconstruct_trace(replace(finding, path=erase_loops(path)), problem)
         if finding.sort == "error":
             raise ModelFailed(trace, finding.cause, finding.name)

@@ -57,10 +57,10 @@ class RangeFacts:
         if isinstance(formula, bool):
             return []
         if formula.get_id() not in self._comparisons:
-            found = [part for part in conjuncts(formula) if _is_comparison(_atom(part))]
-            bounds = [bound for part in found for side in _atom(part).children() for bound in self._bounds(side)]
+            comparisons = [part for part in conjuncts(formula) if _is_comparison(_atom(part))]
+            bounds = [bound for part in comparisons for side in _atom(part).children() for bound in self._bounds(side)]
             # The entry keeps the formula alive, so that its number is not reused.
-            self._comparisons[formula.get_id()] = formula, found + bounds
+            self._comparisons[formula.get_id()] = formula, comparisons + bounds
         return self._comparisons[formula.get_id()][1]
 
     def _bounds(self, term: z3.ExprRef) -> Iterator[z3.BoolRef]:

@@ -55,11 +55,11 @@ def per_process(actor: v.SymProcess, function: Callable[[v.SymProcess], Value]) 
     """Apply `function` to each process that `actor` may be, and merge the results."""
     if not isinstance(actor.ref, v.Cases):
         return function(actor)
-    found: Value = None
+    selected: Value = None
     for ref, guard in actor.ref.of.items():
         result = function(v.SymProcess(actor.state, v.constant(ref)))
-        found = result if found is None else choose(guard, result, found)
-    return found
+        selected = result if selected is None else choose(guard, result, selected)
+    return selected
 
 
 def _parameter(f: SymbolicFrame, e: ir.Parameter) -> Value:
@@ -145,16 +145,16 @@ def _function(f: SymbolicFrame, e: ir.Call, actor: v.SymProcess) -> str:
 
 def _logic(f: SymbolicFrame, e: ir.Logic) -> Formula:
     absorbing = e.op is ir.LogicOp.OR
-    found: list[Formula] = []
+    formulas: list[Formula] = []
     outside = len(f.path)
     with f.under(True):
         for item in e.items:
-            found.append(f.value_if(item, f.path[outside:]))
-            if found[-1] is absorbing:
+            formulas.append(f.value_if(item, f.path[outside:]))
+            if formulas[-1] is absorbing:
                 break
             # Short-circuit: later operands are evaluated only if this one did not decide the result.
-            f.path = (*f.path, neg(found[-1]) if absorbing else found[-1])
-    return any_of(found) if absorbing else all_of(found)
+            f.path = (*f.path, neg(formulas[-1]) if absorbing else formulas[-1])
+    return any_of(formulas) if absorbing else all_of(formulas)
 
 
 def _conditional(f: SymbolicFrame, e: ir.Conditional) -> Value:
@@ -401,9 +401,9 @@ def placeholder(f: SymbolicFrame, type_: t.Type) -> Value:
 
 
 def _recast(f: SymbolicFrame, e: ir.Recast) -> Value:
-    found, wanted = split_variants(f.value(e.value), e.value.type), {record.cls for record in ir.variants(e.type)}
-    f.fail_unless(neg(is_one_of(found, (cls for cls in found if cls not in wanted))))
-    value = join_variants(found, e.type)
+    variants, wanted = split_variants(f.value(e.value), e.value.type), {record.cls for record in ir.variants(e.type)}
+    f.fail_unless(neg(is_one_of(variants, (cls for cls in variants if cls not in wanted))))
+    value = join_variants(variants, e.type)
     return placeholder(f, e.type) if value is None else value
 
 

@@ -19,14 +19,14 @@ class BmcSearch:
 
     protocol: Protocol
     program: ir.Program
-    judge: PropertyEvaluator
+    evaluator: PropertyEvaluator
     seed: int = 0
     statistics: Statistics = field(default_factory=Statistics)
     findings: list[Finding] = field(default_factory=list)
 
     def run(self, depth: int, seconds: float | None, progress: Progress) -> Stop:
         """Search for a violation within `depth` steps, and return the reason for stopping."""
-        names = frozenset(p.name for p in self.judge.properties)
+        names = frozenset(p.name for p in self.evaluator.properties)
         unrolled = Unroller(self.protocol, self.program, names, self.seed)
         try:
             for shown in run_forked(lambda: unrolled.search(depth), lambda: progress(self.statistics), seconds):
@@ -53,5 +53,5 @@ class BmcSearch:
             finding = confirm_failure(system, path[-1] if path else None)
         else:
             after = path.pop()
-            finding = confirm_violation(system, self.judge, path[-1] if path else None, after)
+            finding = confirm_violation(system, self.evaluator, path[-1] if path else None, after)
         self.findings.append(replace(finding, path=erase_loops(path)))

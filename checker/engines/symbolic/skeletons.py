@@ -176,7 +176,7 @@ def key_set(context: EncodingContext, type_: t.Type) -> v.Set:
 def enumerate_domain(context: EncodingContext, type_: t.Type) -> Iterator[v.GuardedItem]:
     """Yield guarded items that cover a type, with bound variables for its unbounded parts."""
     for skeleton in skeletons(context, type_):
-        found = tuple(holes(skeleton))
-        terms = tuple(z3.FreshConst(sort_of(context, hole.type), "any") for hole in found)
-        ranges = all_of(in_range(context, h.type, term) for h, term in zip(found, terms, strict=True))
+        constants = tuple(holes(skeleton))
+        terms = tuple(z3.FreshConst(sort_of(context, hole.type), "any") for hole in constants)
+        ranges = all_of(in_range(context, h.type, term) for h, term in zip(constants, terms, strict=True))
         yield v.GuardedItem(ranges, fill_holes(skeleton, iter(terms)), terms)

@@ -198,5 +198,5 @@ def _unsat_core(
             solver.add(z3.Implies(names[name], as_term(formula)))
     if solver.check(*names.values()) != z3.unsat:
         return None
-    found = {str(each) for each in solver.unsat_core()}
-    return frozenset(name for name, literal in names.items() if str(literal) in found)
+    core = {str(each) for each in solver.unsat_core()}
+    return frozenset(name for name, literal in names.items() if str(literal) in core)

@@ -31,8 +31,8 @@ class SymbolicState:
 
     def under_way(self, sent: t.SentT, skip: int = 0) -> v.Set:
         """Return the in-flight messages of a class, apart from the first `skip` of each queue."""
-        found: v.Set = self.network.under_way(sent, skip)
-        return found
+        messages: v.Set = self.network.under_way(sent, skip)
+        return messages
 
     def copy_for_write(self, owner: Ref[Any] | None) -> SymbolicState:
         """Return a copy in which the fields of `owner`, or the shared fields if it is None, can be assigned."""

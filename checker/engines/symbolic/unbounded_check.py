@@ -63,7 +63,7 @@ class UnboundedCheck:
         self._induction, self._k, self._seconds, self._optional = induction, k, seconds, optional
         self._context = induction.context
         self._matcher = cache(partial(StateMatcher, self._context, known={}))
-        self._judge = cache(lambda system: PropertyEvaluator(system, [p.name for p in induction.assumed]))
+        self._evaluator = cache(lambda system: PropertyEvaluator(system, [p.name for p in induction.assumed]))
         self._taken = cache(induction.encode_move)
         self._pinned = cache(self._pin)
         self._random = Random(0)
@@ -113,7 +113,7 @@ class UnboundedCheck:
     def _false_in(self, system: System, state: State) -> frozenset[str] | None:
         """Return the properties that a state violates, or None if one raises."""
         try:
-            return frozenset(each.name for each in self._judge(system).broken(state))
+            return frozenset(each.name for each in self._evaluator(system).broken(state))
         except PropertyFailed:
             return None
 
@@ -140,14 +140,16 @@ class UnboundedCheck:
                 first = (tried.state for _, tried in sample.system.attempts(None) if isinstance(tried, Outcome))
                 pools[sample.system] = list(islice(first, 1))
             pools[sample.system] += filter(None, (sample.before, sample.after))
-        found = list[tuple[System, State, frozenset[str]]]()
+        counterexamples = list[tuple[System, State, frozenset[str]]]()
         for sample in self._random.choices(samples, k=SPLICES) if samples else ():
             state = _splice(sample.after, self._random.choice(pools[sample.system]), self._random)
             with suppress(PropertyFailed):
                 if (false := self._false_in(sample.system, state)) and not sample.system.broken_assumption(state):
-                    found.append((sample.system, state, false))
-        while found := [(system, state, false & wanted) for system, state, false in found if false & wanted]:
-            system, state, false = max(found, key=lambda each: len(each[2]))
+                    counterexamples.append((sample.system, state, false))
+        while counterexamples := [
+            (system, state, false & wanted) for system, state, false in counterexamples if false & wanted
+        ]:
+            system, state, false = max(counterexamples, key=lambda each: len(each[2]))
             wanted -= false
             yield system, state, sorted(false)
 
@@ -174,8 +176,8 @@ class UnboundedCheck:
             # In a state that may be unreachable, whether something raises can depend on the order of a set.
             return pinned.admits([*facts, any_of([failed, all_of(taken)])])
 
-        found = (self._taken(move) for move in self._moves if self._is_move_of(matcher, move, step))
-        steps = [(each.enabled, each.failed, each.facts, each.state) for each in found if each]
+        transitions = (self._taken(move) for move in self._moves if self._is_move_of(matcher, move, step))
+        steps = [(each.enabled, each.failed, each.facts, each.state) for each in transitions if each]
         what = f"the unbounded encoding lacks the step {step.title} from {_describe(system, before)} to {after}"
         is_confirmed = _require((answer(*each) for each in steps), what)
         if self._k > 1:  # the earlier steps of a k-induction merge all moves

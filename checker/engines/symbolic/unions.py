@@ -23,10 +23,10 @@ def split_variants(value: Value, type_: ir.Type, present: Formula = True) -> ByC
         case ir.OptionalT(item=item):
             return split_variants(value.item, item, conj(present, value.present))
         case ir.UnionT(items=records):
-            found = (
+            variants = (
                 split_variants(each, ir.OptionalT(r), present) for r, each in zip(records, value.items, strict=True)
             )
-            return {cls: record for each in found for cls, record in each.items()}
+            return {cls: record for each in variants for cls, record in each.items()}
     assert isinstance(type_, ir.RecordT)
     return {type_.cls: v.SymOptional(present, value)}
 

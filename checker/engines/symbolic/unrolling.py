@@ -38,8 +38,8 @@ class UnrolledStep:
 
 def unroll_step(moves: TransitionRelation, state: SymbolicState, name: str) -> UnrolledStep:
     """Encode an arbitrary step. `name` prefixes its variables and must be unique to the step."""
-    found = ((move.is_crash, move.take(state, f"{name} {i} ")) for i, move in enumerate(moves.all()))
-    return _choose_transition(state, [(is_crash, taken) for is_crash, taken in found if taken], name)
+    transitions = ((move.is_crash, move.take(state, f"{name} {i} ")) for i, move in enumerate(moves.all()))
+    return _choose_transition(state, [(is_crash, taken) for is_crash, taken in transitions if taken], name)
 
 
 def unroll_initial(context: EncodingContext) -> UnrolledStep:

@@ -53,13 +53,13 @@ def constant(value: Any) -> Cases:
 
 def cases(pairs: Any) -> Cases:
     """Build a scalar from (value, guard) pairs, merging repeated values."""
-    found: dict[Any, list[Formula]] = {}
+    by_value: dict[Any, list[Formula]] = {}
     for value, guard in pairs:
         if guard is not False:
-            found.setdefault(value, []).append(guard)
-    if len(found) == 1:
-        return constant(next(iter(found)))
-    return Cases({value: any_of(guards) for value, guards in found.items()})
+            by_value.setdefault(value, []).append(guard)
+    if len(by_value) == 1:
+        return constant(next(iter(by_value)))
+    return Cases({value: any_of(guards) for value, guards in by_value.items()})
 
 
 @dataclass(frozen=True, slots=True)

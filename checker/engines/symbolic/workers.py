@@ -49,6 +49,6 @@ def _report_results(
     waiting = dict.fromkeys(work)
     while waiting:
         yield ProgressEvent(len(work) - len(waiting), len(work), next(iter(waiting)))
-        found = next(results)
-        del waiting[found.obligation]
-        yield found
+        outcome = next(results)
+        del waiting[outcome.obligation]
+        yield outcome

@@ -31,15 +31,15 @@ def locate_violation(trace: Trace) -> Place | None:
     This is the latest user-defined step, or override that changed the effect of a bundled step. The fallbacks are the
     class of the candidate change, then the last method of the bundled model.
     """
-    found = _BlameSearch(trace).place()
-    return found and replace(found, file=repository_path(found.file))
+    place = _BlameSearch(trace).place()
+    return place and replace(place, file=repository_path(place.file))
 
 
 def locate_step(system: System, step: Step) -> Place | None:
     """Return the location of the method that a step runs, or None for a fault that runs no model code."""
     method = _method(system, step)
-    found = method and _definition_line(method)
-    return replace(found, file=repository_path(found.file)) if found else None
+    line = method and _definition_line(method)
+    return replace(line, file=repository_path(line.file)) if line else None
 
 
 def repository_path(file: str) -> str:
@@ -110,11 +110,11 @@ def _method(system: System, step: Step) -> FunctionType | None:
     if step.kind not in _RUN_A_METHOD:
         return None
     if step.process is None:
-        found = getattr(type(system.protocol), step.name, None)
+        method = getattr(type(system.protocol), step.name, None)
     else:
         shape = system.shape.shapes[step.process.cluster]
-        found = getattr(shape.cls, shape.restart or "" if step.kind is Kind.CRASH else step.name, None)
-    return found if isinstance(found, FunctionType) else None
+        method = getattr(shape.cls, shape.restart or "" if step.kind is Kind.CRASH else step.name, None)
+    return method if isinstance(method, FunctionType) else None
 
 
 def _overrides(cls: type) -> Iterator[tuple[FunctionType, FunctionType]]:

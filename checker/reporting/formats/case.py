@@ -84,10 +84,10 @@ class ReportCase:
     @property
     def new_traces(self) -> list[tuple[str, Trace]]:
         """The counterexamples to save for replay, by property. A counterexample to induction shows no bug."""
-        found = self.found.violations if isinstance(self.found, Result) else ()
+        violations = self.found.violations if isinstance(self.found, Result) else ()
         if isinstance(self.found, Proof) and self.found.violation:
-            found = (self.found.violation,)
-        return [(each.name, each.found) for each in found if each.found]
+            violations = (self.found.violation,)
+        return [(each.name, each.found) for each in violations if each.found]
 
     @property
     def outcome(self) -> CaseOutcome:

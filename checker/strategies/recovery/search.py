@@ -100,12 +100,12 @@ class StuckSearch:
 
     def _outcome_of(self, enumeration: Result) -> Sample | None:
         """Return the stuck state or the limit that ended the enumeration, if one did. Raises: `ModelFailed`."""
-        found = enumeration.violations[0].found if enumeration.violations else None
+        trace = enumeration.violations[0].found if enumeration.violations else None
         if self._detector.failure is not None:
-            raise ModelFailed(found, self._detector.failure.cause, self._goal.name)
+            raise ModelFailed(trace, self._detector.failure.cause, self._goal.name)
         if enumeration.violations:
             untraced = Stop("the search stopped before it had the trace to a stuck state", enumeration.stop_reason)
-            return Sample(found, stop=COMPLETED if found else untraced)
+            return Sample(trace, stop=COMPLETED if trace else untraced)
         # If the states are undecided, a smaller cluster may still give an answer.
         goes_on = enumeration.exhaustive or self._is_spent or self._detector.has_given_up
         return None if goes_on else Sample(stop=Stop(enumeration.reason, enumeration.stop_reason))

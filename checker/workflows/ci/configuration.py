@@ -40,15 +40,15 @@ def load_configuration(folder: Path) -> Configuration:
     folder = folder.resolve()
     root = find_repository(folder)
     for each in (each for each in (folder, *folder.parents) if each.is_relative_to(root)):
-        found = find_documents(each)
-        if len(found) > 1:
+        documents = find_documents(each)
+        if len(documents) > 1:
             raise ModelError(
                 "two-configurations",
-                f"both {' and '.join(str(document.file) for document in found)} configure quorate",
+                f"both {' and '.join(str(document.file) for document in documents)} configure quorate",
                 instead="keep one of them",
             )
-        if found:
-            return Configuration(found[0].file, tuple(_parse_entries(found[0])))
+        if documents:
+            return Configuration(documents[0].file, tuple(_parse_entries(documents[0])))
     raise ModelError(
         "no-configuration",
         f"no configuration found in {' or '.join(CONFIG_FILES)}, in this folder or its parents within the repository",
@@ -63,8 +63,10 @@ def find_repository(folder: Path) -> Path:
 
 def find_documents(folder: Path) -> list[TomlDocument]:
     """Return the files in `folder` that configure quorate. Raises: `ModelError` if one cannot be read."""
-    found = [TomlDocument(folder / name, section) for name, section in CONFIG_FILES.items() if (folder / name).exists()]
-    return [document for document in found if document.table is not None]
+    documents = [
+        TomlDocument(folder / name, section) for name, section in CONFIG_FILES.items() if (folder / name).exists()
+    ]
+    return [document for document in documents if document.table is not None]
 
 
 def _parse_entries(document: TomlDocument) -> Iterator[ConfiguredCheck]:

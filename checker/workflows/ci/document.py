@@ -74,8 +74,8 @@ def _parse(file: Path, text: str) -> dict[str, Any]:
         raise ModelError("input-limit", f"{file} is nested deeper than the limit of {MAX_NESTING} levels") from error
     except tomllib.TOMLDecodeError as error:
         what, _, where = str(error).partition(" (at ")
-        found = re.match(r"line (\d+), column (\d+)", where)
-        place = Place(str(file), *map(int, found.groups())) if found else Place(str(file), max(1, text.count("\n")))
+        match = re.match(r"line (\d+), column (\d+)", where)
+        place = Place(str(file), *map(int, match.groups())) if match else Place(str(file), max(1, text.count("\n")))
         raise ModelError("no-toml", what[:1].lower() + what[1:], place=place) from error
     except ValueError as error:
         raise ModelError("input-limit", f"{file} has an integer with too many digits") from error

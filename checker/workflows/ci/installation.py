@@ -32,13 +32,13 @@ def source_folder() -> Path | None:
 
 def requirement(repository: Path) -> str | None:
     """Return a pip argument that installs this quorate in a fresh clone of `repository`, if there is one."""
-    origin, folder, found = _origin(), source_folder(), ""
+    origin, folder, argument = _origin(), source_folder(), ""
     if "vcs_info" in origin and origin["url"].startswith("https://") and "subdirectory" not in origin:
-        found = f"{origin['vcs_info']['vcs']}+{origin['url']}@{origin['vcs_info']['commit_id']}"
+        argument = f"{origin['vcs_info']['vcs']}+{origin['url']}@{origin['vcs_info']['commit_id']}"
     elif folder and folder.is_relative_to(repository) and _is_tracked(folder / "pyproject.toml", repository):
-        found = f"./{folder.relative_to(repository)}"
+        argument = f"./{folder.relative_to(repository)}"
     # The argument passes through YAML, GitHub's expressions and a shell; these characters are plain in all three.
-    return found if re.fullmatch(r"[\w@%+=:./~-]*[\w.]", found) else None
+    return argument if re.fullmatch(r"[\w@%+=:./~-]*[\w.]", argument) else None
 
 
 def _is_tracked(file: Path, repository: Path) -> bool:

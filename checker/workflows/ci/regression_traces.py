@@ -69,10 +69,10 @@ def _orphan_case(path: str, header: Header) -> ReportCase:
 def _replay_folder(entry: ConfiguredCheck, models: ModelResolver) -> Iterator[ReportCase]:
     for file in find_trace_files((entry.traces,)):
         started = time.monotonic()
-        found = _replay_file(file, models, entry.request.waive)
-        if found is not None:
+        case = _replay_file(file, models, entry.request.waive)
+        if case is not None:
             command = shlex.join(["quorate", "replay", str(file.path), *options_for(str(entry.asked))])
-            yield ReportCase(str(file.path), command, found, time.monotonic() - started, entry.known)
+            yield ReportCase(str(file.path), command, case, time.monotonic() - started, entry.known)
 
 
 def _replay_file(file: TracePath, models: ModelResolver, waived: Collection[str]) -> CaseResult | None:

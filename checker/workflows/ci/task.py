@@ -68,13 +68,13 @@ class CheckTask(NamedTuple):
         started = time.monotonic()
         try:
             with convert_model_errors():
-                found: CaseResult = self._prove(self.entry.proof, share) if self.entry.proof else self._result(share)
+                outcome: CaseResult = self._prove(self.entry.proof, share) if self.entry.proof else self._result(share)
         except ModelError as error:
-            found = self.entry.locate(error)
+            outcome = self.entry.locate(error)
         entry = self.entry
-        is_violated = isinstance(found, Result) and found.violations and (found.coverage or entry.known)
-        command = coverage_text.command(found) if isinstance(found, Result) and is_violated else entry.command
-        return serialise(ReportCase(entry.name, command, found, time.monotonic() - started, entry.known))
+        is_violated = isinstance(outcome, Result) and outcome.violations and (outcome.coverage or entry.known)
+        command = coverage_text.command(outcome) if isinstance(outcome, Result) and is_violated else entry.command
+        return serialise(ReportCase(entry.name, command, outcome, time.monotonic() - started, entry.known))
 
     def _prove(self, request: ProofRequest, share: ResourceShare) -> Proof:
         from ...pipeline.proof_driver import ProofDriver  # loads z3

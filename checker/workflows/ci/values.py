@@ -62,10 +62,10 @@ def _proved(value: object) -> bool | tuple[str, ...]:
 
 
 def _duration(value: object) -> float:
-    found = None if isinstance(value, bool) else parse_seconds(str(value))
-    if found is None:
+    seconds = None if isinstance(value, bool) else parse_seconds(str(value))
+    if seconds is None:
         raise InvalidConfigValue('a duration, such as 90, "5m" or "2h"')
-    return found
+    return seconds
 
 
 def _integer(minimum: int, maximum: int = 2**63 - 1) -> Callable[[object], int]:
@@ -78,10 +78,10 @@ def _integer(minimum: int, maximum: int = 2**63 - 1) -> Callable[[object], int]:
 
 
 def _memory(value: object) -> int:
-    found = parse_bytes(value) if isinstance(value, str) else None
-    if found is None:
+    size = parse_bytes(value) if isinstance(value, str) else None
+    if size is None:
         raise InvalidConfigValue('an amount of memory, such as "500M" or "2G"')
-    return found
+    return size
 
 
 def _engine(value: object) -> object:
@@ -100,13 +100,13 @@ def _expected(value: object) -> str:
     """Return the property expected to be violated, or an empty string for `holds`."""
     if value == "holds":
         return ""
-    found = re.fullmatch(r"violated:\s*(\w+)\s*", value) if isinstance(value, str) else None
-    if found is None:
+    match = re.fullmatch(r"violated:\s*(\w+)\s*", value) if isinstance(value, str) else None
+    if match is None:
         choices = ["holds", "violated: NAME"]
         raise InvalidConfigValue(
             '"holds" or "violated: NAME"', suggest_names(value, choices) if isinstance(value, str) else ""
         )
-    return found[1]
+    return match[1]
 
 
 KEYS: Mapping[str, Callable[[object], Any]] = {

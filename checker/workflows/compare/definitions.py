@@ -78,7 +78,9 @@ class Definitions:
             if any(isinstance(node, ir.Assert) for node in ir.walk(function)):
                 # The whole function counts: locals, branches and early returns all decide what is asserted.
                 assertions.setdefault(_source_name(function.name), set()).add(self._function(function.name))
-        yield from ((("assertion", name), _Definition(frozenset(found))) for name, found in assertions.items())
+        yield from (
+            (("assertion", name), _Definition(frozenset(definitions))) for name, definitions in assertions.items()
+        )
         fields = {process.type: process.fields for process in program.processes}
         for cluster in program.clusters:
             for field in fields[cluster.process]:

@@ -43,8 +43,8 @@ class Difference:
 
 def differences(lockstep: Lockstep, names: Sequence[str]) -> list[Difference]:
     """Return one difference for each diverging action, handler and fault, shortest first."""
-    found = [_difference(lockstep, divergence, names) for divergence in lockstep.divergences.values()]
-    return sorted(found, key=lambda difference: difference.length)
+    differences = [_difference(lockstep, divergence, names) for divergence in lockstep.divergences.values()]
+    return sorted(differences, key=lambda difference: difference.length)
 
 
 def _difference(lockstep: Lockstep, divergence: Divergence, names: Sequence[str]) -> Difference:

@@ -21,7 +21,7 @@ def fields_of(system: System) -> FieldNames:
     """Return the fields of a version's states and messages."""
     shape, protocol = system.shape, type(system.protocol)
     owners = {"": shape.fields, **{cluster: each.fields for cluster, each in shape.shapes.items()}}
-    stored = {owner: frozenset(named.name for named in found) for owner, found in owners.items()}
+    stored = {owner: frozenset(named.name for named in declared) for owner, declared in owners.items()}
     records = {each.cls.__name__: frozenset(each.field_names) for each in shape.resolver.records}
     faults, network = frozenset(f.title for f in protocol.faults), frozenset([type(protocol.network).__name__])
     return {**stored, **records, "faults": faults, "network": network}
@@ -34,8 +34,8 @@ def in_both(base: FieldNames, candidate: FieldNames) -> FieldNames:
 
 def only_in(version: FieldNames, other: FieldNames) -> tuple[str, ...]:
     """Return the qualified names of the fields that `version` has and `other` lacks."""
-    found = ((owner, name) for owner, names in version.items() for name in names - other.get(owner, frozenset()))
-    return tuple(sorted(f"{owner}.{name}".removeprefix(".") for owner, name in found))
+    extra = ((owner, name) for owner, names in version.items() for name in names - other.get(owner, frozenset()))
+    return tuple(sorted(f"{owner}.{name}".removeprefix(".") for owner, name in extra))
 
 
 class Encoder:
@@ -65,8 +65,8 @@ class Encoder:
     def _fields(self, owner: str, names: Iterable[NamedDomain], values: Any) -> Any:
         cached = self._field_cache.get((owner, values))
         if cached is None:
-            found = {each.name: self._value(value) for each, value in zip(names, values, strict=True)}
-            cached = self._field_cache[owner, values] = self._project(owner, found)
+            encoded = {each.name: self._value(value) for each, value in zip(names, values, strict=True)}
+            cached = self._field_cache[owner, values] = self._project(owner, encoded)
         return cached
 
     def _project(self, owner: str, found: Mapping[str, Any]) -> Any:
@@ -76,7 +76,7 @@ class Encoder:
     def _network(self, held: Any) -> Any:
         cached = self._networks.get(held)
         if cached is None:
-            cached = self._networks[held] = self._in_flight(self._system.carrier.contents(held))
+            cached = self._networks[held] = self._in_flight(self._system.network_semantics.contents(held))
         return cached
 
     def _in_flight(self, envelopes: Iterable[Envelope]) -> Any:

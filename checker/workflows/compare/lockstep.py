@@ -95,11 +95,11 @@ class Lockstep:
 
     def path_to(self, state: StatePair) -> Sequence[Edge]:
         """Return a shortest path to a state pair, starting with the choice of the initial state."""
-        found: list[Edge] = []
+        edges: list[Edge] = []
         while state in self._parents:
-            found.append(self._parents[state])
-            state = found[-1].before
-        return found[::-1]
+            edges.append(self._parents[state])
+            state = edges[-1].before
+        return edges[::-1]
 
     def _explore(self) -> None:
         level: list[StatePair] = [(None, None)]
@@ -119,13 +119,13 @@ class Lockstep:
 
     def _attempts(self, version: int, state: StatePair) -> dict[Any, Attempt]:
         """Return a version's attempts by encoded step, numbered because a message can be lost in several ways."""
-        found: dict[Any, Attempt] = {}
+        attempts: dict[Any, Attempt] = {}
         times = Counter[Any]()
         for step, outcome in self.systems[version].attempts(state[version]):
             name = self._encoders[version].step(step)
             times[name] += 1
-            found[name, times[name]] = Attempt(step, outcome)
-        return found
+            attempts[name, times[name]] = Attempt(step, outcome)
+        return attempts
 
     def _compare_step(self, here: Divergence) -> Iterator[StatePair]:
         """Record a divergence, or yield the successor if it is new."""

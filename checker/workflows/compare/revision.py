@@ -78,8 +78,8 @@ def record_opened_files() -> Iterator[list[Path]]:
 
 def revised(model: str) -> RevisionFile | None:
     """Parse `REVISION:FILE[:CLASS]`; return None if the model name has no revision."""
-    found = re.fullmatch(r"([^:-][^:]*):([^:]+\.py)((?::\w+)?)", model)
-    return RevisionFile(found[1], found[2], found[3]) if found else None
+    match = re.fullmatch(r"([^:-][^:]*):([^:]+\.py)((?::\w+)?)", model)
+    return RevisionFile(match[1], match[2], match[3]) if match else None
 
 
 def _copy_sources(top: Path, revision: str, folder: Path) -> list[str]:

@@ -86,8 +86,8 @@ class Versions:
     def seen(self, text: str) -> str:
         """Replace the paths of temporary copies in `text` by `REVISION:FILE`."""
         for side, model in (("base", self.base), ("candidate", self.candidate)):
-            found = revised(model)
-            text = text.replace(f"{self.folder / side}{os.sep}", f"{found.revision}:") if found else text
+            revision = revised(model)
+            text = text.replace(f"{self.folder / side}{os.sep}", f"{revision.revision}:") if revision else text
         return text
 
     @contextmanager
@@ -103,15 +103,15 @@ class Versions:
 
     def _load(self, model: str, candidates: tuple[str, ...], side: str) -> tuple[LoadedModel, ModuleScope]:
         """Load a model with its own module table, because the versions may have modules of the same name."""
-        imported, found = ModuleScope(), revised(model)
-        if not found:
+        imported, revision = ModuleScope(), revised(model)
+        if not revision:
             with imported.activate():
                 return load(model, candidates), imported
         folder = self.folder / side
         folder.mkdir()
-        model = found.check_out(folder)
+        model = revision.check_out(folder)
         with imported.activate(), record_opened_files() as opened:
             loaded = load(model, candidates)
         if not candidates:  # Substituted processes are meant to come from the working tree.
-            found.require_unchanged([*opened, *imported.files])
+            revision.require_unchanged([*opened, *imported.files])
         return loaded, imported

@@ -98,15 +98,15 @@ def measure_cost(protocol: Protocol, fixed: Collection[str] = (), model: str = "
     """
     name, protocol = model or type(protocol).__name__, with_retransmissions(protocol, is_on=False)
     try:
-        found = _CostAnalysis(protocol, CostBounds(protocol, fixed), model).measure(name, states)
+        cost = _CostAnalysis(protocol, CostBounds(protocol, fixed), model).measure(name, states)
     except StepFailed as failed:
         what = f"a step of {name} fails, {failed.step.title}: {failed.cause!r}"
         raise ModelError("step-failed", what, instead="run quorate check to get a trace of the failure") from failed
-    if found is None:
+    if cost is None:
         raise ModelError(
             "no-decision", f"no run of {name} was found that reaches a decision", instead="raise its bounds"
         )
-    return found
+    return cost
 
 
 class _CostAnalysis:
@@ -123,21 +123,21 @@ class _CostAnalysis:
         longest = next((each for each in ("everybody", "answer", "decision") if each in runs), None)
         if longest is None or (quorums := self._measure_quorums()) is None:
             return None
-        found = {each: self._measure_delay(*run) for each, run in runs.items()}
-        sent = count_traffic(found[longest].trace, found[longest].since)
-        return Cost(name, len(self._members), found, sent, quorums, self._measure_tolerance(*runs[longest], states))
+        delays = {each: self._measure_delay(*run) for each, run in runs.items()}
+        sent = count_traffic(delays[longest].trace, delays[longest].since)
+        return Cost(name, len(self._members), delays, sent, quorums, self._measure_tolerance(*runs[longest], states))
 
     @cached_property
     def _runs(self) -> dict[str, tuple[Stage, BestRun]]:
         """The witness run for each applicable latency."""
-        found = {
+        runs = {
             "decision": self._find_best_run(_serving, Milestone.DECISION),
             "answer": self._find_best_run(_serving, Milestone.ANSWER),
             "everybody": self._find_best_run(_serving, Milestone.EVERYBODY),
             "from_nothing": self._find_best_run(lambda stage: stage, Milestone.DECISION),
             "after_crash": self._find_best_run(_after_crash, Milestone.DECISION),
         }
-        return {name: run for name, run in found.items() if run}
+        return {name: run for name, run in runs.items() if run}
 
     def _measure_quorums(self) -> QuorumSizes | None:
         """Return the smallest quorums, each within the lowest bounds that have one."""
@@ -146,7 +146,7 @@ class _CostAnalysis:
 
     def _measure_quorum(self, needed: Callable[[Stage, list[Ref[Any]]], int | None]) -> int | None:
         stages = map(self._make_initial_stage, self._setting.protocols(times=len(self._members)))
-        return next((found for first in stages if (found := needed(first, self._members)) is not None), None)
+        return next((stage for first in stages if (stage := needed(first, self._members)) is not None), None)
 
     def _measure_tolerance(self, narrow: Stage, found: BestRun, states: int | None) -> Tolerance:
         """Inject crashes in and near a run, with bounds wide enough for each member to lead once."""
@@ -162,7 +162,7 @@ class _CostAnalysis:
         )
 
     def _find_blocked_run(self, wide: Stage, points: list[RunPrefix]) -> BlockedRun | None:
-        taken = {moment.step.title for _, found in self._runs.values() for moment in found.point.run()}
+        taken = {moment.step.title for _, best in self._runs.values() for moment in best.point.run()}
         adversary = Adversary(wide, self._members, taken)
         block = adversary.find_minimal_block(points)
         if block is None:
@@ -176,9 +176,9 @@ class _CostAnalysis:
         """Return the best run within the lowest bounds that have one."""
         for first in self._iterate_initial_stages():
             stage = begin(first)
-            found = stage and stage.find(milestone)
-            if stage and found:
-                return stage, found
+            best = stage and stage.find(milestone)
+            if stage and best:
+                return stage, best
         return None
 
     def _make_initial_stage(self, protocol: Protocol) -> Stage:

@@ -78,7 +78,7 @@ class CostBounds:
 
     def fit_capacity(self, system: System, states: Collection[State]) -> Protocol:
         """Return the protocol with just enough network capacity for `states`."""
-        limit = max(len(list(system.carrier.contents(state.network))) for state in states)
+        limit = max(len(list(system.network_semantics.contents(state.network))) for state in states)
         capacities = [name for name, role in self._roles.items() if role is ParameterRole.CAPACITY]
         return system.protocol.with_parameters(**dict.fromkeys(capacities, max(1, limit)))
 

@@ -99,8 +99,8 @@ class LatencyBound:
         self._tried += len(given) + 1
         if self._tried > MAX_DELIVERIES:
             raise _WorkLimitExceeded
-        found = [*moves.actions(number, fields), *(moves.receipt(number, fields, envelope) for envelope in given)]
-        yield from (move[1] for move in found if move and isinstance(move[1], Effect) and self._is_allowed(move))
+        effects = [*moves.actions(number, fields), *(moves.receipt(number, fields, envelope) for envelope in given)]
+        yield from (move[1] for move in effects if move and isinstance(move[1], Effect) and self._is_allowed(move))
 
     def _is_allowed(self, move: LocalTransition) -> bool:
         return move[0].kind is not Kind.ACTION or self._parts.allows(move[0], self._asked, self._failure_free)

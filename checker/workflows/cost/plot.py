@@ -81,8 +81,8 @@ class _PanelRenderer:
         self._curves: dict[Curve, list[str]] = {}
         self._models = list(dict.fromkeys(cost.model for cost in costs))
         for model in self._models:
-            found = ((cost.processes, panel.metric(cost)) for cost in costs if cost.model == model)
-            points = tuple(sorted((size, metric) for size, metric in found if metric is not None))
+            pairs = ((cost.processes, panel.metric(cost)) for cost in costs if cost.model == model)
+            points = tuple(sorted((size, metric) for size, metric in pairs if metric is not None))
             self._curves.setdefault(points, []).append(model)
         self._maximum = max((metric for points in self._curves for _, metric in points), default=1) or 1
 

@@ -76,9 +76,9 @@ class RecoverySearch:
 
     def _decides(self, state: State, path: tuple[Hashable, ...]) -> bool:
         """Return whether `state` is known to lead to a decision, and cache its path if so."""
-        if found := path[-1] in self._deciding or self._knows(self._stage.parts.in_state(state)):
+        if is_decided := path[-1] in self._deciding or self._knows(self._stage.parts.in_state(state)):
             self._deciding.update(path)
-        return found
+        return is_decided
 
     def _knows(self, holds: ProcessStatus) -> bool:
         part = CostRole.DECISION if self._stage.parts.learners else CostRole.ANSWER
@@ -91,7 +91,9 @@ class RecoverySearch:
         return tuple(state.processes[self._system.number(ref)] for ref in self._working), self._list_incoming(state)
 
     def _list_incoming(self, state: State) -> tuple[Envelope, ...]:
-        return tuple(e for e in self._system.carrier.contents(state.network) if e.target not in self._stage.down)
+        return tuple(
+            e for e in self._system.network_semantics.contents(state.network) if e.target not in self._stage.down
+        )
 
     def _expand_synchronously(self, lockstep: RoundSearch, state: State) -> Iterator[State]:
         for point in lockstep.expand(RunPrefix(state, self._list_incoming(state))):

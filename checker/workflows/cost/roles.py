@@ -33,8 +33,8 @@ class RequestRoles:
             )
 
     def _find_decorated_methods(self, part: CostRole) -> dict[str, str]:
-        found = {name: find_cost_method(cls, part) for name, cls in self._system.shape.classes.items()}
-        return {name: method for name, method in found.items() if method}
+        methods = {name: find_cost_method(cls, part) for name, cls in self._system.shape.classes.items()}
+        return {name: method for name, method in methods.items() if method}
 
     def _find_processes(self, part: CostRole) -> tuple[Ref[Any], ...]:
         return tuple(ref for ref in self._system.refs if ref.cluster in self._methods[part])

@@ -100,8 +100,8 @@ class Stage:
     def crash(self, crashed: Ref[Any]) -> Stage:
         """Return the stage after a permanent crash, taking the protocol's crash step if it has one."""
         steps = [(s, t) for s, t in self.system.attempts(self.start.state) if s.process == crashed]
-        found = (Moment(s, t.sent, t.state) for s, t in steps if isinstance(t, Outcome) and self.is_crash(s))
-        moments = [*found][:1]
+        crashes = (Moment(s, t.sent, t.state) for s, t in steps if isinstance(t, Outcome) and self.is_crash(s))
+        moments = [*crashes][:1]
         state = moments[0].state if moments else self.start.state
         assert state is not None
         waiting = (*self.start.waiting, *(envelope for moment in moments for envelope in moment.sent))
@@ -111,7 +111,7 @@ class Stage:
 
     def is_crash(self, step: Step) -> bool:
         """Return whether a step is a crash fault or, in a protocol without faults, a `@failure` action."""
-        return step.kind is Kind.CRASH if self.system.breakages else self.parts.is_part(CostRole.FAILURE, step)
+        return step.kind is Kind.CRASH if self.system.fault_semantics else self.parts.is_part(CostRole.FAILURE, step)
 
     def _search(self, milestone: Milestone, rounds: int, failure_free: bool) -> RunPrefix | None:
         goal = make_milestone_test(milestone, self.parts, self.down)

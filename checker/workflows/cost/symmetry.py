@@ -30,18 +30,23 @@ class ProcessSymmetry:
     def list_subsets(self, state: State, refs: Sequence[Ref[Any]], count: int) -> Iterable[tuple[Ref[Any], ...]]:
         """Return the subsets of size `count`, up to symmetry."""
         first = self._map_to_representatives(state, refs)
-        found: dict[tuple[int, ...], tuple[Ref[Any], ...]] = {}
+        subsets: dict[tuple[int, ...], tuple[Ref[Any], ...]] = {}
         for chosen in combinations(refs, count):
-            found.setdefault(tuple(sorted(refs.index(first[ref]) for ref in chosen)), chosen)
-        return found.values()
+            subsets.setdefault(tuple(sorted(refs.index(first[ref]) for ref in chosen)), chosen)
+        return subsets.values()
 
     def _map_to_representatives(self, state: State, refs: Iterable[Ref[Any]]) -> dict[Ref[Any], Ref[Any]]:
-        found: dict[Ref[Any], Ref[Any]] = {}
+        representatives: dict[Ref[Any], Ref[Any]] = {}
         for ref in refs:
-            found[ref] = next(
-                (other for other in dict.fromkeys(found.values()) if self._are_interchangeable(state, ref, other)), ref
+            representatives[ref] = next(
+                (
+                    other
+                    for other in dict.fromkeys(representatives.values())
+                    if self._are_interchangeable(state, ref, other)
+                ),
+                ref,
             )
-        return found
+        return representatives
 
     def _are_interchangeable(self, state: State, one: Ref[Any], other: Ref[Any]) -> bool:
         if one.cluster != other.cluster or one.cluster in self._asymmetric:

@@ -81,11 +81,11 @@ class Adversary:
     def find_minimal_block(self, points: Sequence[RunPrefix]) -> CrashTrial | None:
         """Return a trial with the fewest crashes after which no decision is found, or None."""
         size = len(self._members)
-        found = next(filter(None, (self._find_block(points[0], count) for count in range(size + 1))), None)
+        block = next(filter(None, (self._find_block(points[0], count) for count in range(size + 1))), None)
         for point in points[1:]:
-            while fewer := self._find_block(point, len(found.crashed) - 1 if found else size):
-                found = fewer
-        return found
+            while fewer := self._find_block(point, len(block.crashed) - 1 if block else size):
+                block = fewer
+        return block
 
     def apply_crashes(self, point: RunPrefix, crashed: Sequence[Ref[Any]]) -> RunPrefix:
         """Extend a run by the crash steps of `crashed`, where the protocol has them."""
@@ -104,7 +104,7 @@ class Adversary:
 
     def _get_surviving_state(self, point: RunPrefix, crashed: Sequence[Ref[Any]]) -> State:
         system = self._first.system
-        if not system.breakages:
+        if not system.fault_semantics:
             return self.apply_crashes(point, crashed).state
         if not system.shape.assumptions:  # Only an assumption can read a crashed process's fields.
             return point.state

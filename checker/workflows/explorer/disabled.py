@@ -49,13 +49,13 @@ def list_disabled_steps(walks: WalkNavigator, state: State) -> list[dict[str, An
     enabled = {(step.process, step.name) for step, _ in attempts if step.kind is Kind.ACTION}
     deliverable = {step.envelope for step, _ in attempts if step.kind is Kind.RECEIVE}
     system = walks.system
-    found = itertools.chain(
+    disabled = itertools.chain(
         (_explain_action(system, state, step) for step in _sample_disabled_actions(system, enabled)),
         (_explain_delivery(system, state, envelope) for envelope in _list_undeliverable(system, state, deliverable)),
         _explain_absent_messages(system, state),
         _explain_faults(system, state, {step for step, _ in attempts}),
     )
-    return _group_by_reason(found)
+    return _group_by_reason(disabled)
 
 
 def _group_by_reason(found: Iterable[DisabledEntry]) -> list[dict[str, Any]]:
@@ -130,8 +130,10 @@ def _explain_absent_messages(system: System, state: State) -> Iterator[DisabledE
 
 
 def _explain_faults(system: System, state: State, taken: Container[Step]) -> Iterator[DisabledEntry]:
-    for fault, breakage, fault_state in zip(type(system.protocol).faults, system.breakages, state.faults, strict=True):
-        left = [step for step, _ in breakage.steps(fault_state)]
+    for fault, semantics, fault_state in zip(
+        type(system.protocol).faults, system.fault_semantics, state.faults, strict=True
+    ):
+        left = [step for step, _ in semantics.steps(fault_state)]
         for step in left:
             if step not in taken:
                 yield _make_entry(fault.title, repr(step.process), explain_disabled(system, state, step))

@@ -45,8 +45,8 @@ class SearchLauncher:
             file.write_text(text, encoding="utf-8")
             resolved = [str(file) if argument == name else argument for argument in arguments]
             output, errors = self._run_command([*resolved, "--format", "json"], Path(folder), is_connected)
-        found = self._summarise(json.loads(output)) if output else {"said": errors, "walk": ""}
-        return {"command": shlex.join(["quorate", *arguments]), **found}
+        summary = self._summarise(json.loads(output)) if output else {"said": errors, "walk": ""}
+        return {"command": shlex.join(["quorate", *arguments]), **summary}
 
     def stop_all(self) -> None:
         """Stop all running searches."""

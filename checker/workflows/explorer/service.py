@@ -138,8 +138,8 @@ class ExplorerService:
     def _minimise_capacity(self, run: Trace) -> Trace:
         """Replay a run on the original protocol, raising its network capacity only as far as needed."""
         recorded = _strip_violation(replace(run, system=System(self._protocol)))
-        found = replay_with_room(recorded, type(self._protocol)).trace
-        return replace(run, system=found.system, moments=found.moments) if found else run
+        trace = replay_with_room(recorded, type(self._protocol)).trace
+        return replace(run, system=trace.system, moments=trace.moments) if trace else run
 
     def _parse(self, text: str) -> StepIndices:
         return self._walks.ensure_started(parse_walk(text))

@@ -32,7 +32,7 @@ class PropertyVerdict:
     why: tuple[Reason, ...] = ()
 
     @property
-    def sort(self) -> FindingKind:
+    def kind(self) -> FindingKind:
         """The kind of a trace that ends with this verdict."""
         if self.truth is PropertyStatus.FAILS:
             return "error"
@@ -52,16 +52,16 @@ class WalkEvaluator:
     def attach_violation(self, run: Trace) -> Trace:
         """Return the run labelled with the failure or violation at its end, if any."""
         if run.moments[-1].state is None:
-            sort, name = self._failure(run)
-            return explained(replace(run, kind=sort, violated=name))
+            kind, name = self._failure(run)
+            return explained(replace(run, kind=kind, violated=name))
         violations = (v for v in self.evaluate(run) if v.truth in (PropertyStatus.VIOLATED, PropertyStatus.FAILS))
-        return next((replace(run, kind=v.sort, violated=v.prop.name, why=v.why) for v in violations), run)
+        return next((replace(run, kind=v.kind, violated=v.prop.name, why=v.why) for v in violations), run)
 
     def _failure(self, run: Trace) -> tuple[FindingKind, str]:
         before, failed = (run.moments[-2].state if run.length else None), run.moments[-1].step
         tried = next(t for step, t in self._walks.attempts(before) if step == failed and isinstance(t, StepFailed))
-        found = failed_step(tried, before)
-        return found.sort, found.name
+        failure = failed_step(tried, before)
+        return failure.kind, failure.name
 
     def evaluate(self, run: Trace) -> tuple[PropertyVerdict, ...]:
         """Evaluate each property on the last state or step. Return nothing if that step failed."""
@@ -84,8 +84,8 @@ class WalkEvaluator:
             if prop.name in failed:
                 yield PropertyVerdict(prop, PropertyStatus.FAILS, explain_failure(failed[prop.name]))
             elif prop.name in broken:
-                found = PropertyVerdict(prop, PropertyStatus.VIOLATED)
-                yield replace(found, why=explained(replace(run, kind=found.sort, violated=prop.name)).why)
+                verdict = PropertyVerdict(prop, PropertyStatus.VIOLATED)
+                yield replace(verdict, why=explained(replace(run, kind=verdict.kind, violated=prop.name)).why)
             elif (prop.on_step and not run.length) or (witness and not witness.seen(view)):
                 yield PropertyVerdict(prop, PropertyStatus.VACUOUS)
             else:

@@ -73,7 +73,7 @@ class WalkNavigator:
 
     def numbers(self, trace: Trace) -> StepIndices:
         """Convert a trace of this system to a walk. Raises: `ModelError` if a step is unavailable."""
-        found: list[int] = []
+        numbers: list[int] = []
         before: State | None = None
         for position, moment in enumerate(trace.moments):
             steps = (number for number, each in enumerate(self.attempts(before)) if _matches(moment, *each))
@@ -82,9 +82,9 @@ class WalkNavigator:
                 raise _make_walk_error(
                     position, "it does not begin in an initial state" if not position else "it is not enabled"
                 )
-            found.append(number)
+            numbers.append(number)
             before = moment.state
-        return tuple(found)
+        return tuple(numbers)
 
     def find_delivery(self, state: State) -> StepIndices | None:
         """Return the shortest walk from `state` that ends in a delivery, or None within the search limit."""

@@ -30,16 +30,16 @@ def list_recovery_steps(system: System, goal: RecoveryGoal) -> list[list[Recover
     Raises: `ModelError` if the goal has a probe and no action accepts one.
     """
     shape = system.shape
-    found = [list(_classify(shape.classes[ref.cluster], _process_steps(system, ref), goal)) for ref in system.refs]
-    found.append(list(_classify(type(system.protocol), system.protocol_steps, goal)))
-    if goal.probe and not any(each.is_probe for steps in found for each in steps):
+    by_process = [list(_classify(shape.classes[ref.cluster], _process_steps(system, ref), goal)) for ref in system.refs]
+    by_process.append(list(_classify(type(system.protocol), system.protocol_steps, goal)))
+    if goal.probe and not any(each.is_probe for steps in by_process for each in steps):
         raise ModelError(
             "recovery-goal",
             f"the goal {goal.name} has probe=True, but no action accepts requests",
             place=place_of(goal.method),
             instead="mark the action that accepts a client's request with @from_client",
         )
-    return [[each for each in steps if system.takes(each.step.title)] for steps in found]
+    return [[each for each in steps if system.takes(each.step.title)] for steps in by_process]
 
 
 def _process_steps(system: System, ref: Ref[Any]) -> Iterator[Step]:

@@ -55,7 +55,7 @@ class Local(NamedTuple):
     status: Status
 
 
-class Mail(NamedTuple):
+class Pending(NamedTuple):
     """A message. It `carries_request` if it was sent for a request that has not changed any field yet."""
 
     envelope: Envelope
@@ -111,7 +111,7 @@ class RecoverySystem:
         self._copies = None if self.is_ordered or copies is None else count(copies, 1)[0]
         self.pruned: set[str] = set()
         self.has_idle_request = False
-        self.locals, self.messages = _Interned[Local](), _Interned[Mail]()
+        self.locals, self.messages = _Interned[Local](), _Interned[Pending]()
         self._shared = len(self.system.refs)
         self._initial = [self.system.shape.shapes[ref.cluster].initial for ref in self.system.refs]
         self._ends = cache(self._find_ends)
@@ -137,8 +137,8 @@ class RecoverySystem:
         # Nothing depends on the fields of a process that is down, so resetting them merges many start states.
         blank = {self.system.number(ref) for ref in down}
         node = tuple(self._blank(i) if i in blank else n for i, n in enumerate(node))
-        held = self.system.carrier.contents(state.network) if self.keeps_messages else ()
-        return node, self.normalise(tuple(self.messages[Mail(each)] for each in held if each.target not in down))
+        held = self.system.network_semantics.contents(state.network) if self.keeps_messages else ()
+        return node, self.normalise(tuple(self.messages[Pending(each)] for each in held if each.target not in down))
 
     def translate(self, point: tuple[Node, Queue], other: RecoverySystem) -> tuple[Node, Queue]:
         """Return a state of a system with less headroom as a state of this one."""
@@ -158,8 +158,8 @@ class RecoverySystem:
     def decode(self, node: Node) -> State:
         """Return the state of a node, with no messages and no faults."""
         *processes, shared = (self.locals.value[local].fields for local in node)
-        faults = tuple(each.fresh() for each in self.system.breakages)
-        return State(shared, tuple(processes), self.system.carrier.empty(), faults, frozenset())
+        faults = tuple(each.fresh() for each in self.system.fault_semantics)
+        return State(shared, tuple(processes), self.system.network_semantics.empty(), faults, frozenset())
 
     def down(self, node: Node) -> list[Ref[Any]]:
         """Return the processes that stay down."""
@@ -204,7 +204,7 @@ class RecoverySystem:
 
     def _run_actions(self, local: int) -> Actions:
         number, fields, status = self.locals.value[local]
-        found: Actions = []
+        actions: Actions = []
         for each in () if status is Status.DOWN else self.steps[number]:
             if each.is_probe and status in _BUSY:
                 continue
@@ -214,13 +214,13 @@ class RecoverySystem:
             if effect is None:
                 continue
             if not (each.is_probe and isinstance(effect, Effect)) or self._changes(number, fields, effect):
-                found.append((each, self._make_move(number, effect, Status.PROBED if each.is_probe else status)))
+                actions.append((each, self._make_move(number, effect, Status.PROBED if each.is_probe else status)))
                 continue
             self.has_idle_request = True
             if effect.sent:
                 relayed = Status.PROBED if status in _ACCEPTED else Status.RELAYED
-                found.append((each, self._make_move(number, effect, relayed, relays=True)))
-        return found
+                actions.append((each, self._make_move(number, effect, relayed, relays=True)))
+        return actions
 
     def _changes(self, number: int, fields: Locals, effect: Effect) -> bool:
         """Return whether a step of a process changes a field that is not a ghost."""
@@ -245,7 +245,7 @@ class RecoverySystem:
             return effect if isinstance(effect, Cut) else Cut(FAILED_STEP)
         if status in _BUSY and not self._takes_requests(number, effect.fields):
             status = _RELEASED[status]
-        sent = tuple([self.messages[Mail(envelope, relays)] for envelope in effect.sent])
+        sent = tuple([self.messages[Pending(envelope, relays)] for envelope in effect.sent])
         local = self.locals[Local(number, effect.fields, status)]
         return Move(number, local, sent, tuple(map(self.system.number, effect.cut)))
 
@@ -257,7 +257,7 @@ class RecoverySystem:
         )
 
     def _protocol_actions(self, node: Node) -> Actions:
-        found: Actions = []
+        actions: Actions = []
         for each in self.steps[self._shared]:
             tried = self.system.run_protocol_step(self.decode(node), each.step)
             if isinstance(tried, Outcome):
@@ -266,10 +266,10 @@ class RecoverySystem:
                     self.has_idle_request = True
                 elif each.is_probe:
                     local = self._intern_shared(tried.state.shared, Status.SERVED)
-                found.append((each, Move(self._shared, local)))
+                actions.append((each, Move(self._shared, local)))
             elif tried is not None:
-                found.append((each, tried if isinstance(tried, Cut) else Cut(FAILED_STEP)))
-        return found
+                actions.append((each, tried if isinstance(tried, Cut) else Cut(FAILED_STEP)))
+        return actions
 
     def receipt(self, node: Node, message: int) -> Move | None:
         """Return the move that delivers a message, or None if it cannot be delivered."""
@@ -278,12 +278,12 @@ class RecoverySystem:
     def _run_handler(self, local: int, message: int) -> Move | Cut | None:
         number, fields, status = self.locals.value[local]
         envelope, relays = self.messages.value[message]
-        found = None if status is Status.DOWN else self.system.moves.receipt(number, fields, envelope)
-        if found is None or not self.system.takes(found[0].title):
+        effect = None if status is Status.DOWN else self.system.moves.receipt(number, fields, envelope)
+        if effect is None or not self.system.takes(effect[0].title):
             return None
-        if relays and isinstance(found[1], Effect) and self._changes(number, fields, found[1]):
+        if relays and isinstance(effect[1], Effect) and self._changes(number, fields, effect[1]):
             status, relays = _ACCEPTING.get(status, status), False
-        return self._make_move(number, found[1], status, relays=relays)
+        return self._make_move(number, effect[1], status, relays=relays)
 
     def _find_ends(self, message: int) -> tuple[int, int]:
         envelope = self.messages.value[message].envelope

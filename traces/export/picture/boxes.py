@@ -48,7 +48,7 @@ def build_boxes(trace: TraceData, columns: Columns, briefly: bool) -> Iterator[S
 
 
 def _wrap_notes(notes: list[str], characters: int) -> tuple[str, ...]:
-    found = [line for note in notes for line in wrap_lines(" ".join(note.split()), characters, _MAX_LINES_PER_ITEM)]
-    if len(found) > MAX_NOTE_LINES:
-        found[MAX_NOTE_LINES - 1 :] = [f"… and {len(found) - MAX_NOTE_LINES + 1} more lines"]
-    return tuple(found)
+    wrapped = [line for note in notes for line in wrap_lines(" ".join(note.split()), characters, _MAX_LINES_PER_ITEM)]
+    if len(wrapped) > MAX_NOTE_LINES:
+        wrapped[MAX_NOTE_LINES - 1 :] = [f"… and {len(wrapped) - MAX_NOTE_LINES + 1} more lines"]
+    return tuple(wrapped)

@@ -145,14 +145,14 @@ class _SpaceTimeDiagram:
             self._columns.right(column),
             self._columns.characters(column),
         )
-        found = [part for line in texts for part in wrap_lines(line, characters, 3)]
-        if not found:
+        wrapped = [part for line in texts for part in wrap_lines(line, characters, 3)]
+        if not wrapped:
             return
         group = add(parent, "g", class_=kind)
-        add(group, "rect", x=left, y=self._y, width=right - left, height=len(found) * LINE_HEIGHT + 9, rx=4)
-        for i, line in enumerate(found):
+        add(group, "rect", x=left, y=self._y, width=right - left, height=len(wrapped) * LINE_HEIGHT + 9, rx=4)
+        for i, line in enumerate(wrapped):
             add(group, "text", line, class_="change" if i else "title", x=left + 6, y=self._y + 14 + i * LINE_HEIGHT)
-        self._y += len(found) * LINE_HEIGHT + 9 + ROW_GAP
+        self._y += len(wrapped) * LINE_HEIGHT + 9 + ROW_GAP
 
 
 def _read_css() -> str:

@@ -36,20 +36,20 @@ def usable_nodes(poll: Callable[[], None] = lambda: None) -> list[ClusterNode]:
     asked = {node: task.options(**node.affinity).remote() for node in _live_nodes()}
     while asked and ray.wait(list(asked.values()), num_returns=len(asked), timeout=POLL_SECONDS)[1]:
         poll()
-    found = [node for node, answer in asked.items() if _has_answered(node, answer, ours)]
-    if not found:
+    usable = [node for node, answer in asked.items() if _has_answered(node, answer, ours)]
+    if not usable:
         instead = "start a worker, and wait until ray status shows it"
         raise ModelError("no-nodes", "the cluster has no node with CPUs", instead=instead)
-    return found
+    return usable
 
 
 def _live_nodes() -> list[ClusterNode]:
     """Return the live nodes that have CPUs. The head node often has none."""
     alive = (each for each in ray.nodes() if each["Alive"])  # type: ignore[no-untyped-call]  # Ray gives it no types
-    found = (
+    live = (
         ClusterNode(each["NodeID"], each["NodeManagerHostname"], int(each["Resources"].get("CPU", 0))) for each in alive
     )
-    return sorted(node for node in found if node.cores)
+    return sorted(node for node in live if node.cores)
 
 
 def _installation() -> Callable[[], str]:
@@ -60,10 +60,10 @@ def _installation() -> Callable[[], str]:
         from importlib.util import find_spec
         from pathlib import Path
 
-        found = find_spec("quorate")
-        if found is None or found.origin is None:
+        spec = find_spec("quorate")
+        if spec is None or spec.origin is None:
             return ""
-        packages = (Path(found.origin).with_name(package) for package in ("checker", "invariants", "models", "traces"))
+        packages = (Path(spec.origin).with_name(package) for package in ("checker", "invariants", "models", "traces"))
         files = (file for package in packages for file in package.rglob("*.py"))
         return sha256(b"".join(file.read_bytes() for file in sorted(files))).hexdigest()
 

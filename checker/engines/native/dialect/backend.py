@@ -38,10 +38,10 @@ EXIT_INVALID_IR = 4
 @cache
 def llvm() -> Any:
     """Import LLVM and initialise the host target. Raises: `ImportError`, `OSError`."""
-    found: Any = import_module("llvmlite.binding")  # llvmlite has no type stubs
-    found.initialize_native_target()
-    found.initialize_native_asmprinter()
-    return found
+    binding: Any = import_module("llvmlite.binding")  # llvmlite has no type stubs
+    binding.initialize_native_target()
+    binding.initialize_native_asmprinter()
+    return binding
 
 
 def compile_ir(module: str, optimise: Optimise) -> bytes:

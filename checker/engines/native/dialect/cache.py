@@ -43,13 +43,13 @@ class Cache:
         data = _read_trusted(path)
         if data is None:
             return None
-        found = _unpack(key, data)
+        object_file = _unpack(key, data)
         with contextlib.suppress(OSError):
-            if found is None:
+            if object_file is None:
                 path.unlink()
             else:
                 os.utime(path)  # record the access for LRU eviction
-        return found
+        return object_file
 
     def put(self, key: str, object_file: bytes) -> None:
         """Store an object; does nothing if the folder cannot be written."""
@@ -182,11 +182,11 @@ def _environment_digest() -> bytes:
 
 def _version() -> str:
     """Return text that identifies the llvmlite version."""
-    found = find_spec("llvmlite")
-    if found is None or found.origin is None:
+    spec = find_spec("llvmlite")
+    if spec is None or spec.origin is None:
         return ""
     with contextlib.suppress(OSError):
-        return Path(found.origin).with_name("_version.py").read_text()
+        return Path(spec.origin).with_name("_version.py").read_text()
     from importlib import metadata  # slow to import
 
     return metadata.version("llvmlite")

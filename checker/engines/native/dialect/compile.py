@@ -42,8 +42,8 @@ class Build:
 
     def load_cached(self, optimise: Optimise) -> MachineCode | None:
         """Load the cached code, if any."""
-        found = self._cache.get(f"{self._key}-{optimise}")
-        return None if found is None else MachineCode(found)
+        cached = self._cache.get(f"{self._key}-{optimise}")
+        return None if cached is None else MachineCode(cached)
 
     def compile(self, optimise: Optimise, compiler: CompilerProcess) -> MachineCode:
         """Compile and cache the code. Raises: the errors of `compile_module` and `CompilerProcess`."""

@@ -123,17 +123,17 @@ def store(p: Words, i: Word, x: Word) -> Word:
 
 def cas(p: Words, i: Word, old: Word, new: Word) -> Word:
     """Compare and swap atomically. Return the previous value."""
-    found = p[i]
-    if found == wrap(old):
+    previous = p[i]
+    if previous == wrap(old):
         p[i] = new
-    return found
+    return previous
 
 
 def fetch_add(p: Words, i: Word, x: Word) -> Word:
     """Add atomically. Return the previous value."""
-    found = p[i]
-    p[i] = found + x
-    return found
+    previous = p[i]
+    p[i] = previous + x
+    return previous
 
 
 def copy(dst: Words, src: Words, n: Word) -> Word:

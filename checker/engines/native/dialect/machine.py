@@ -32,10 +32,10 @@ class MachineCode:
     def address(self, name: str) -> int:
         """Return the address of an exported kernel. Raises: `KeyError`."""
         with _LOADING:
-            found: int = self._engine.get_function_address(mangle(name))
-        if not found:
+            address: int = self._engine.get_function_address(mangle(name))
+        if not address:
             raise KeyError(name)
-        return found
+        return address
 
     def function(self, name: str, n_args: int) -> Callable[..., int]:
         """Wrap an exported kernel as a Python function that releases the GIL.

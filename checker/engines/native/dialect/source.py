@@ -26,14 +26,14 @@ def source_of(*kernels: Callable[..., int]) -> str:
 
 def collect_globals(*kernels: Callable[..., int]) -> KernelGlobals:
     """Collect the global integers and tuples that kernels refer to."""
-    found: dict[str, object] = {}
+    referenced: dict[str, object] = {}
     for function in kernels:
         if isinstance(function, FunctionType):
             names = function.__globals__
-            found |= {name: names[name] for name in function.__code__.co_names if name in names}
+            referenced |= {name: names[name] for name in function.__code__.co_names if name in names}
     return KernelGlobals(
-        {name: x for name, x in found.items() if isinstance(x, int)},
-        {name: x for name, x in found.items() if isinstance(x, tuple)},
+        {name: x for name, x in referenced.items() if isinstance(x, int)},
+        {name: x for name, x in referenced.items() if isinstance(x, tuple)},
     )
 
 

@@ -97,7 +97,7 @@ class CoveringSearch(LevelSearch):
 
     def _item_state(self, item: list[int]) -> list[int]:
         """Convert a frontier item to a packed state."""
-        return [*self._arena.read(item[0] + CTRL_WORDS, self._model.code.mail), *item[1:]]
+        return [*self._arena.read(item[0] + CTRL_WORDS, self._model.code.messages_at), *item[1:]]
 
     def _enter(self, state: State) -> None:
         worker = self._workers[0]
@@ -158,13 +158,13 @@ class CoveringSearch(LevelSearch):
         items = self._frontier.path(item.block, worker.cells[POSITION])
         path = [self._model.code.decode(self._item_state(each)) for each in items]
         if code == VISIBLE_STUTTER:
-            require_stuttering(self._model.system, self._model.judge, path[-1])
+            require_stuttering(self._model.system, self._model.evaluator, path[-1])
         after = self._model.code.decode(worker.state(0)) if code == BAD_STATE else None
         before = path if after != path[-1] else path[:-1]
-        found = list(self._in_state(after, before) if after else self._on_steps(path[-1]))
-        for finding in found:
+        findings = list(self._in_state(after, before) if after else self._on_steps(path[-1]))
+        for finding in findings:
             self._findings.report(finding, lambda: map(self._model.representative, before))
-        if not found:
+        if not findings:
             raise disagreement_error("a violation", "none", path[-1])
         if code == BAD_STATE:
             worker.cells[KNOWN] |= worker.cells[VERDICT] >> STATES_AT
@@ -174,7 +174,7 @@ class CoveringSearch(LevelSearch):
     def _in_state(self, state: State, path: list[State]) -> Iterator[Finding]:
         """Yield the findings in `state`, which `path` leads to."""
         before, after = path[-1] if path else None, self._model.representative(state)
-        for finding in check_transition(self._model.system, self._model.judge, before, None, state):
+        for finding in check_transition(self._model.system, self._model.evaluator, before, None, state):
             yield replace(finding, after=after)
 
     def _on_steps(self, before: State) -> Iterator[Finding]:
@@ -186,7 +186,7 @@ class CoveringSearch(LevelSearch):
             elif isinstance(tried, Outcome):
                 form = self._model.representative
                 try:
-                    for p in self._model.judge.of_step(state, step, tried.state):
+                    for p in self._model.evaluator.of_step(state, step, tried.state):
                         yield Finding("step invariant", p.name, before, form(tried.state))
                 except PropertyFailed as failed:
                     yield Finding("error", failed.name, before, form(tried.state), failed.cause)

@@ -144,10 +144,10 @@ class CycleSearch:
             self._find_components(Pattern(EVERY, EVERY, 0, 0), self._any_fair)
         for open_in in (pattern.allowed, EVERY):
             raising = Pattern(EVERY, EVERY, pattern.trigger & open_in, pattern.entry & open_in)
-            found = self._find_prefix(raising, self._any_fair)
+            prefix = self._find_prefix(raising, self._any_fair)
             if self._control.cells[WAS_PENDING]:
                 break
-        return found >= 0
+        return prefix >= 0
 
     def _predecessors(self, item: int) -> list[int]:
         path = []

@@ -66,7 +66,7 @@ def _bad_step(event: _Event) -> None:
     step, outcome = event.model.step(event.before, event.number, Outcome)
     tag = event.worker.tag(event.cells[ENTRY])
     mask = tag >> STEPS_AT
-    broken = event.model.judge.of_step(event.before, step, outcome.state)
+    broken = event.model.evaluator.of_step(event.before, step, outcome.state)
     after = event.model.symmetry.canonical(outcome.state)
     claimed = None if tag & STEP_ERROR else names_in(mask, event.model.code.step_properties)
     event.confirm("step invariant", broken, after, claimed)
@@ -88,7 +88,7 @@ def _broken(event: _Event, after: State) -> Iterator[Property]:
     left_out = event.model.system.left_out(after)
     if event.cells[VERDICT] & ERROR:
         event.worker.enter(left_out)  # the kernel does not count a state whose evaluation raised
-    yield from event.model.judge.of_state(after)
+    yield from event.model.evaluator.of_state(after)
 
 
 def _deadlock(event: _Event) -> None:

@@ -84,12 +84,12 @@ class Frontier:
 
     def path(self, block: StateBlock, index: int) -> list[list[int]]:
         """Return the packed path to a state, or only the state if parents are not recorded."""
-        found = [self._state(block, index)]
+        states = [self._state(block, index)]
         while self._logged and (number := block.region.cells[self.trail + index]) >= 0:
             block = self._kept[bisect_right(self._kept, number, key=lambda b: b.first) - 1]
             index = number - block.first
-            found.append(self._state(block, index))
-        return found[::-1]
+            states.append(self._state(block, index))
+        return states[::-1]
 
     def _state(self, block: StateBlock, index: int) -> list[int]:
         return block.region.read(index * self._words, self._words)

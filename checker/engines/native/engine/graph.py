@@ -184,8 +184,8 @@ class NativeGraph(LabelledGraph):
         wanted = [(step, after) for step, after in attempts if after != before]
         for (label, _), (step, _) in zip(edges, wanted, strict=False):
             self.steps.setdefault(label, step)
-        found = [(self.steps.get(label), None if to == PRUNED else self.state(to)) for label, to in edges]
-        if [*map(_comparable, found)] != [*map(_comparable, wanted)]:
+        native = [(self.steps.get(label), None if to == PRUNED else self.state(to)) for label, to in edges]
+        if [*map(_comparable, native)] != [*map(_comparable, wanted)]:
             raise SelfCheckFailed(f"the machine code and the reference engine disagree on the steps from {before}")
 
     def mark(self, atom: Atom, nodes: range, bit: int, value: bool = True) -> int:

@@ -157,7 +157,7 @@ class LevelSearch(ABC):
         """Confirm the witness states on the reference evaluator, which alone decides vacuity."""
         for worker in self._workers:
             for words in worker.witnessed().values():
-                list(self._model.judge.of_state(self._model.code.decode(words)))
+                list(self._model.evaluator.of_state(self._model.code.decode(words)))
 
     def _work(self, level: list[WorkItem], do: Callable[[int, WorkItem], bool]) -> None:
         """Distribute a level across the threads."""

@@ -74,17 +74,17 @@ class NativeModel(Problem):
     def _step_flags(self, before: State, step: Step, outcome: Outcome) -> int:
         broken: list[str] = []
         try:
-            broken += (p.name for p in self.judge.of_step(before, step, outcome.state))
+            broken += (p.name for p in self.evaluator.of_step(before, step, outcome.state))
         except PropertyFailed:
             return STEP_ERROR
         return mask_of(broken, self.code.step_properties) << STEPS_AT
 
     def verdict(self, state: State) -> int:
-        """Evaluate a state on the reference engine, encoding the verdict as the `judge` kernel does."""
+        """Evaluate a state on the reference engine, encoding the verdict as the `state_verdict` kernel does."""
         broken: list[str] = []
         try:
             within = self.system.within(state)
-            broken += (p.name for p in self.judge.broken(state))
+            broken += (p.name for p in self.evaluator.broken(state))
         except PropertyFailed:
             return ERROR
         return (WITHIN if within else 0) | mask_of(broken, self.code.properties) << STATES_AT

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from typing import NamedTuple, cast
 
 from .. import contract
-from ..contract import CodeText, canon, judge, step
+from ..contract import CodeText, canon, state_verdict, step
 from ..dialect import MachineCode, compile_module, interpret, source_of
 from ..dialect.intrinsics import Words
 from . import control
@@ -121,7 +121,7 @@ _CONSTANTS = {
 _STUBS = {
     each.__name__: f"def {each.__name__}{inspect.signature(each)}:\n    return 0\n".replace("'", "")
     for each in (
-        *(canon, contract.move_mail, contract.spare, contract.still, contract.ready, contract.receive),
+        *(canon, contract.rename_message_set, contract.spare, contract.still, contract.ready, contract.receive),
         *(contract.fixed_move, contract.open_moves, contract.attempt),
         *(contract.changed_sections, contract.changed_fields),
     )
@@ -148,7 +148,7 @@ class NativeProgram:
     offsets: dict[str, int]
     rehash: Kernel
     step: Kernel
-    judge: Kernel
+    state_verdict: Kernel
     canon: Kernel
     expand: Kernel = _missing
     admit: Kernel = _missing
@@ -176,7 +176,7 @@ class NativeProgram:
         vars(self).update(vars(other))
 
 
-_FROM_MODEL: dict[str, Kernel] = {"step": step, "judge": judge, "canon": canon}
+_FROM_MODEL: dict[str, Kernel] = {"step": step, "state_verdict": state_verdict, "canon": canon}
 _PLAIN: dict[str, Kernel] = {
     **{"expand": search.expand, "admit": search.admit, "probe": search.probe, "probe_batch": search.probe_batch},
     **{"insert_initial": search.insert_initial, "rehash": table.rehash},
@@ -208,13 +208,13 @@ def _entry_points(code: CodeText, sharded: bool = False) -> dict[str, tuple[str,
     if sharded:
         kernels = {**_OF_SHARDS, "rehash": kernels["rehash"]}
     ours = {name: (_PREFIX + kernel.__name__, kernel) for name, kernel in kernels.items()}
-    found = {**ours, **{name: (name, function) for name, function in _FROM_MODEL.items()}}
-    return {name: (label, len(inspect.signature(each).parameters)) for name, (label, each) in found.items()}
+    entry_points = {**ours, **{name: (name, function) for name, function in _FROM_MODEL.items()}}
+    return {name: (label, len(inspect.signature(each).parameters)) for name, (label, each) in entry_points.items()}
 
 
 def is_unbounded(code: CodeText) -> bool:
     """Return whether the code models an unbounded network, and so uses subsumption."""
-    return code.mail < code.words
+    return code.messages_at < code.words
 
 
 def is_for_walks(code: CodeText) -> bool:
@@ -266,8 +266,8 @@ def program_source(code: CodeText, sharded: bool = False) -> ProgramSource:
 
 def sizes(code: CodeText) -> dict[str, int]:
     """Return the model-dependent sizes declared in `control`."""
-    mail, messages = code.mail, code.words - code.mail
-    head = control.CTRL_WORDS + mail
+    messages_at, messages = code.messages_at, code.words - code.messages_at
+    head = control.CTRL_WORDS + messages_at
     ctrl, item = head + messages, 1 + messages
     wanted = (code.out + 1) * (4 * item + 4 + contract.MAX_SENT + ctrl)
     nodes = min(_MAX_NODES, _MAX_NODE_CELLS // (control.NODE_HEAD + code.words)) if "def attempt(" in code.text else 0
@@ -279,7 +279,7 @@ def sizes(code: CodeText) -> dict[str, int]:
             "MAX_NODES": nodes,
         },
         **{"NODES": control.GOALS + 2 * nodes, "MARKS": control.GOALS + nodes * (2 + control.NODE_HEAD + code.words)},
-        **{"WORDS": code.words, "MESSAGES_AT": mail, "MESSAGE_WORDS": messages, "MAX_ENTRIES": code.out},
+        **{"WORDS": code.words, "MESSAGES_AT": messages_at, "MESSAGE_WORDS": messages, "MAX_ENTRIES": code.out},
         **{"ITEM": item, "SET": item, "CTRL": ctrl, "VISIT_CELLS": wanted, "CHUNK": max(control.MIN_CHUNK, 8 * wanted)},
         "TRIED": head,
         "OBSERVES": code.observes,

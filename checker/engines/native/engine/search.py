@@ -35,7 +35,7 @@ class BreadthFirstSearch(LevelSearch):
                 self._workers[0].enter(None)
             else:
                 self._initial.cut[left_out] += 1
-            for p in self._model.judge.of_state(state):
+            for p in self._model.evaluator.of_state(state):
                 self._report_initial(Finding("invariant", p.name, None, state))
 
     def _insert(self, state: State) -> list[int]:

@@ -116,7 +116,7 @@ class _Comparison:
         self._compare_state(before, before)
         with suppress(StepFailed):
             if self._has_few_images(before):
-                self._model.symmetry.check(before, self._model.judge)
+                self._model.symmetry.check(before, self._model.evaluator)
             if self._model.reduction:
                 self._model.reduction.check(self._model.system, before)
         self.compare_steps(before, words)
@@ -132,13 +132,13 @@ class _Comparison:
         for j, (step, tried) in enumerate(attempts):
             if count < 0 and self._tags.cells[j] == -1:
                 break  # from here on the machine code defers to the reference engine
-            found = self._entry(j, words)
-            if title in (None, step.title, self._name(found[0])):
-                self._compare_entry(before, step, j, self._model.entry(before, step, tried), found)
+            native = self._entry(j, words)
+            if title in (None, step.title, self._name(native[0])):
+                self._compare_entry(before, step, j, self._model.entry(before, step, tried), native)
                 if isinstance(tried, Outcome) and title is None:
                     self._compare_state(before, tried.state)
                 elif isinstance(tried, Outcome):
-                    last = tried.state, found[1]
+                    last = tried.state, native[1]
         if last:
             self._compare_verdict(before, *last)
 
@@ -161,9 +161,9 @@ class _Comparison:
         _require_equal("the canonical form", forms[1], forms[0], before)
 
     def _compare_verdict(self, before: State, state: State, words: list[int]) -> None:
-        found = self._on(words, self._model.program.judge)
-        if not found & UNSURE and (wanted := self._model.verdict(state)) != found:
-            _require_equal(f"the verdict for {state}", self._verdict(wanted), self._verdict(found), before)
+        verdict = self._on(words, self._model.program.state_verdict)
+        if not verdict & UNSURE and (wanted := self._model.verdict(state)) != verdict:
+            _require_equal(f"the verdict for {state}", self._verdict(wanted), self._verdict(verdict), before)
 
     def _name(self, tag: int) -> str:
         return (self._code.bounds if tag & KIND == CUT else self._code.titles)[tag >> NUMBER_AT & NUMBER]

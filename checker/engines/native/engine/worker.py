@@ -125,15 +125,15 @@ class KernelWorker:
         if SAMPLES not in code.constants or not self.cells[flag := scratch + code.constants[SAMPLES]]:
             return []
         self.cells[flag] = 0
-        found, size = [], SAMPLE_HEAD + code.words
+        samples, size = [], SAMPLE_HEAD + code.words
         for probe, row in enumerate(range(flag + 1, scratch + code.scratch, size)):
             if self.cells[row]:
                 title, spot, *words = self.region.read(row, size)
                 if spot:
                     word, bit = divmod(spot - 1, 64)
-                    words[code.mail + word] |= signed(1 << bit)
-                found.append(CoverageSample(probe, code.titles[title - 1], words))
-        return found
+                    words[code.messages_at + word] |= signed(1 << bit)
+                samples.append(CoverageSample(probe, code.titles[title - 1], words))
+        return samples
 
     def witnessed(self) -> dict[int, list[int]]:
         """Map the index of each satisfied witness to the first state that satisfied it."""
@@ -193,8 +193,8 @@ class SearchWorker(KernelWorker):
             self._full += self._span(self._block)
             if self._since and not self._frontier.trail:
                 self._block = None
-        found, self._full = self._full, []
-        return found
+        blocks, self._full = self._full, []
+        return blocks
 
     def _span(self, block: StateBlock) -> list[WorkItem]:
         start, self._since = self._since, self.cells[FILLED]
@@ -204,8 +204,8 @@ class SearchWorker(KernelWorker):
 
 
 def _counter(names: Sequence[str], counts: Sequence[int]) -> Counter[str]:
-    found: Counter[str] = Counter()
+    totals: Counter[str] = Counter()
     for name, count in zip(names, counts, strict=True):
         if count:
-            found[name] += count
-    return found
+            totals[name] += count
+    return totals

@@ -94,8 +94,8 @@ class Packing:
     """Mapping between a state's cells and its packed words.
 
     `places` has each cell's bit field and `records` each cluster's position. Unused bits are 0, so two states are equal
-    exactly when their words are. If the envelopes are listed, the words from index `mail` onwards hold only the message
-    set.
+    exactly when their words are. If the envelopes are listed, the words from index `messages_at` onwards hold only the
+    message set.
 
     Raises: `NoLayout` if the state is too large.
     """
@@ -112,14 +112,14 @@ class Packing:
         first, behind = network.base, network.base + network.cells
         if layout.envelopes.listed is None:
             self.places = (*places, *allocator.cells(ranges[layout.shared :]))
-            self.mail = self.words = max(1, len(allocator.used))  # A zero-bit state still takes one word.
+            self.messages_at = self.words = max(1, len(allocator.used))  # A zero-bit state still takes one word.
         else:
             others = allocator.cells([*ranges[layout.shared : first], *ranges[behind:]])
-            self.mail = max(1, len(allocator.used))
-            mail = enumerate(ranges[first:behind], self.mail)
-            alone = [BitField(word, 0, (hi - lo).bit_length(), lo) for word, (lo, hi) in mail]
+            self.messages_at = max(1, len(allocator.used))
+            message_words = enumerate(ranges[first:behind], self.messages_at)
+            alone = [BitField(word, 0, (hi - lo).bit_length(), lo) for word, (lo, hi) in message_words]
             self.places = (*places, *others[: first - layout.shared], *alone, *others[first - layout.shared :])
-            self.words = self.mail + network.cells
+            self.words = self.messages_at + network.cells
 
     @property
     def bits(self) -> int:

@@ -41,7 +41,7 @@ class Code(PortableCode):
 def lower_model(
     program: ir.Program,
     system: System,
-    judge: PropertyEvaluator,
+    evaluator: PropertyEvaluator,
     symmetry: Symmetry | None = None,
     slots: int = 16,
     reduction: Reduction | None = None,
@@ -60,7 +60,7 @@ def lower_model(
     layout = StateLayout(system, program, slots, reduction.envelopes if reduction else None)
     packing = Packing(layout)
     context = Context(program, system, layout, compact=walks)
-    asked = collect_properties(program, judge)
+    asked = collect_properties(program, evaluator)
     if walks:
         asked = replace(asked, witnesses=())
     try:
@@ -80,7 +80,7 @@ def lower_model(
     moves = {FIXED_MOVES: len(steps.fixed)} if isinstance(steps, MoveBuilder) else {}
     return Code(
         packing.words,
-        packing.mail,
+        packing.messages_at,
         reduction is not None and reduction.observed != 0,
         max(1, steps.most),
         context.probes.row(2 * len(steps.titles), packing.words),

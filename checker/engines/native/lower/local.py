@@ -100,7 +100,7 @@ class _LocalMoves:
         """Emit a move for each way in which the cluster's processes can crash, and return the next move's number."""
         context, writer = self._context, self._f.writer
         shape = context.system.shape.shapes[cluster]
-        changes = [change for fault in context.system.breakages for _, change in fault.steps(fault.fresh())]
+        changes = [change for fault in context.system.fault_semantics for _, change in fault.steps(fault.fresh())]
         ways = sorted({(c.loses_disk, c.restarts) for c in changes if c.crashed and c.crashed.cluster == cluster})
         restart = lower_restart(context, f"restart_{cluster}", process.restart, cluster) if process.restart else None
         for number, (loses_disk, restarts) in enumerate(ways, move):

@@ -36,9 +36,9 @@ class LoweredProperties:
     witnesses: tuple[ir.Property, ...]
 
 
-def collect_properties(program: ir.Program, judge: PropertyEvaluator) -> LoweredProperties:
+def collect_properties(program: ir.Program, evaluator: PropertyEvaluator) -> LoweredProperties:
     """Look up the selected properties in the IR. Raise `NotNative` if there are too many for one run."""
-    wanted = [p.name for p in judge.properties]
+    wanted = [p.name for p in evaluator.properties]
     invariants = {p.name: p for p in (*program.invariants, *program.lemmas)}
     on_steps = {p.name: p for p in program.step_invariants}
     chosen = [*(invariants.get(n) or on_steps[n] for n in wanted)]
@@ -68,7 +68,7 @@ class _Predicate:
 
 
 def property_kernels(context: Context, packing: Packing, result: LoweredProperties) -> Iterator[str]:
-    """Generate one kernel per property, and the entry points `judge`, `outside`, `witness`, `ready` and `on_step`."""
+    """Generate one kernel per property, and `state_verdict`, `outside`, `witness`, `ready` and `on_step`."""
     assert packing.words <= context.layout.cells + 1, "the memo has no room for a state"
     for n, name in enumerate(context.program.constraints):
         yield from _predicate_kernel(context, f"constraint{n}", name, (0,)).lines
@@ -84,7 +84,7 @@ def property_kernels(context: Context, packing: Packing, result: LoweredProperti
     bounds = [context.cut(name) - CUT for name in context.system.shape.constraints]
     on_states, on_steps = context.memo, context.memo + 1 + packing.words
     recall = _recall(invariants, "stale_invariants", on_states, packing.words)
-    yield from _judge(invariants, len(invariants) + len(result.witnesses), bounds, recall, on_states)
+    yield from _state_verdict(invariants, len(invariants) + len(result.witnesses), bounds, recall, on_states)
     yield from _outside(bounds)
     yield from _witness(len(result.on_states), len(result.witnesses))
     yield from _ready(context, _recall(laws, "stale_laws", on_steps, packing.words))
@@ -136,14 +136,14 @@ def _ready(context: Context, recall: Sequence[str]) -> Iterator[str]:
     yield from (*recall, "    return 0", "", "")
 
 
-def _judge(
+def _state_verdict(
     invariants: Sequence[_Predicate], others: int, bounds: Sequence[int], recall: Sequence[str], memo: int
 ) -> Iterator[str]:
-    """Generate `judge(s, m)`, which reports the violated invariants and whether the constraints hold.
+    """Generate `state_verdict(s, m)`, which reports the violated invariants and whether the constraints hold.
 
     A predicate that overflows is reported by number: invariants come first, then witnesses, then bounds.
     """
-    yield "def judge(s: Words, m: Words) -> Word:"
+    yield "def state_verdict(s: Words, m: Words) -> Word:"
     yield from recall
     if not bounds and recall and all(each.cells is not None for each in invariants):
         yield f"    if m[{memo}] == {(1 << len(invariants)) - 1}:"

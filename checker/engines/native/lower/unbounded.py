@@ -108,7 +108,7 @@ def _remove_dead(context: Context, packing: Packing, number: int, masks: Sequenc
     yield f"r = row{number}(k)"
     yield "if r >= 0:"
     for n, cell in enumerate(concerned):
-        yield f"    s[{packing.mail + cell}] &= {alive}[r * {len(concerned)} + {n}]"
+        yield f"    s[{packing.messages_at + cell}] &= {alive}[r * {len(concerned)} + {n}]"
 
 
 def process_lookup_key(words: Sequence[int], factor: int = HASH_MULTIPLIER) -> int:

@@ -130,9 +130,9 @@ class Candidates:
             if cost == DECLARED_COST:
                 others = (name for name in self._invariants if name not in self.dropped)
                 yield from (name for name in others if not self._is_true(name, view) and self.holds_in_samples(name))
-            found = (each for each in self._clauses(view, cost, rows) if each.text not in self.dropped)
+            remaining = (each for each in self._clauses(view, cost, rows) if each.text not in self.dropped)
             rivals, postponed = postponed, []
-            for clause in itertools.islice(found, RIVALS):
+            for clause in itertools.islice(remaining, RIVALS):
                 # A variable that no literal mentions is one more condition in disguise.
                 (rivals if clause.uses_all_variables else postponed).append(clause)
             for clause in sorted(rivals, key=lambda each: each.size):
@@ -140,8 +140,8 @@ class Candidates:
                 yield clause.text
         # Unconnected clauses often hold by coincidence, and so come last.
         for cost in range(1, MAX_UNCONNECTED_LITERALS + 2):
-            found = (each for each in self._clauses(view, cost, rows, False) if each.text not in self.dropped)
-            for clause in sorted(itertools.islice(found, RIVALS), key=lambda each: each.size):
+            remaining = (each for each in self._clauses(view, cost, rows, False) if each.text not in self.dropped)
+            for clause in sorted(itertools.islice(remaining, RIVALS), key=lambda each: each.size):
                 self.clauses[clause.text] = clause
                 yield clause.text
         for clause in postponed:
@@ -156,9 +156,9 @@ class Candidates:
                 if template not in rows:
                     rows[template] = template.rows(view.protocol)
                 for row in rows[template]:
-                    found = template.separate(row, length, self._tables, connected)
+                    clauses = template.separate(row, length, self._tables, connected)
                     # A seed has broken once, so try a cautious guard first: `is not LEADER` before `is FOLLOWER`.
-                    yield from sorted(itertools.islice(found, RIVALS), key=_positives) if template.fixed else found
+                    yield from sorted(itertools.islice(clauses, RIVALS), key=_positives) if template.fixed else clauses
 
 
 def _positives(clause: Clause) -> int:

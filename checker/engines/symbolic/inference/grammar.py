@@ -115,7 +115,7 @@ class Grammar:
     @cached_property
     def _useful_functions(self) -> list[ir.Function]:
         """The pure methods that compute something that no atom over fields says."""
-        program, found = self.program, []
+        program, useful = self.program, []
         entries = {*program.steps, *(each.function for each in program.properties)}
         for function in reachable_functions(program, *program.steps, *(p.function for p in program.invariants)):
             nodes = list(walk_reachable(program, *function.body))
@@ -132,28 +132,28 @@ class Grammar:
                 and any(isinstance(node, ir.ReadField | ir.Identity) for node in nodes)
                 and not any(isinstance(node, banned) for node in nodes)
             ):
-                found.append(function)
-        return found
+                useful.append(function)
+        return useful
 
     def _terms(self, loops: Sequence[Loop], follow: bool) -> list[Term]:
         """Return the terms under some quantifiers. With `follow`, include the processes that a variable refers to."""
-        found = [part for loop in loops for each in loop.terms for part in self._components(each)]
-        owned = {each.text for each in found if isinstance(each.type, ir.ProcessT)}
-        keys = [each for each in found if not (each.parts and each.parts[0].text in owned and each.form != "{0}.id")]
+        terms = [part for loop in loops for each in loop.terms for part in self._components(each)]
+        owned = {each.text for each in terms if isinstance(each.type, ir.ProcessT)}
+        keys = [each for each in terms if not (each.parts and each.parts[0].text in owned and each.form != "{0}.id")]
         for key in keys if follow else ():
             if isinstance(key.type, ir.RefT) and key.form != "{0}.id" and (cluster := self._cluster(key.type)):
-                found += self._components(term("{0}[{1}]", cluster.process, self._own(cluster.name, ir.Never()), key))
-        found += self._global_terms
-        for each in list(found):
+                terms += self._components(term("{0}[{1}]", cluster.process, self._own(cluster.name, ir.Never()), key))
+        terms += self._global_terms
+        for each in list(terms):
             if isinstance(each.type, ir.MapT):
                 form = "{0}.get({1})" if isinstance(each.type, ir.DictT) else "{0}[{1}]"
                 for key in _matching(keys, each.type.key) if not getattr(each.type, "boxed", False) else ():
-                    found += self._components(term(form, each.type.value, each, key))
-        return found
+                    terms += self._components(term(form, each.type.value, each, key))
+        return terms
 
     def _cluster(self, ref: ir.RefT) -> ir.ClusterOf | None:
-        found = [each for each in self.program.clusters if issubclass(each.process.classes[0], ref.cls)]
-        return found[0] if len(found) == 1 else None
+        clusters = [each for each in self.program.clusters if issubclass(each.process.classes[0], ref.cls)]
+        return clusters[0] if len(clusters) == 1 else None
 
     def _components(self, whole: Term) -> Iterator[Term]:
         """Yield a term and the terms that select its parts."""
@@ -204,12 +204,12 @@ class Grammar:
     def _blanks(self) -> set[tuple[object, object]]:
         """The integers that mean "none yet", with their families. Other constants would fit a clause to the bounds."""
         starts = ((field.type, node) for field in self._fields for node in ir.walk(field.default))
-        found = {
+        blanks = {
             (_family(type_), node.value)
             for type_, node in starts
             if isinstance(node, ir.Literal) and isinstance(type_, ir.Int)
         }
-        return found | {(family, 0) for family in self._lengths}
+        return blanks | {(family, 0) for family in self._lengths}
 
     @property
     def _fields(self) -> tuple[ir.Field, ...]:
@@ -281,7 +281,7 @@ class Grammar:
 
     def _quorums(self, terms: list[Term], parts: list[Term]) -> Iterator[Term]:
         """Yield quorum tests of stored sets, and of the processes that a global set relates to other terms."""
-        judges = [each for each in terms if isinstance(each.type, ir.ProcessT) and each.type in self._counting]
+        receivers = [each for each in terms if isinstance(each.type, ir.ProcessT) and each.type in self._counting]
         sets = [each for each in terms if isinstance(each.type, ir.SetT)]
         voters = [each for each in sets if isinstance(ir.parts(each.type)[0], ir.RefT)]
         for relation in (each for each in sets if each.variables == {SELF.text}):
@@ -294,9 +294,9 @@ class Grammar:
                     for rest in _combinations(parts, item.items[1:])
                 ]
         for each in voters:
-            # Quorum rules rarely differ within a class, so one process of each judges.
-            for judge in {judge.type: judge for judge in reversed(judges)}.values():
-                yield atom("{0}.is_quorum({1})", "", judge, each)
+            # Quorum rules rarely differ within a class, so one process of each is asked.
+            for receiver in {receiver.type: receiver for receiver in reversed(receivers)}.values():
+                yield atom("{0}.is_quorum({1})", "", receiver, each)
 
     @cached_property
     def _counting(self) -> set[ir.Type | None]:

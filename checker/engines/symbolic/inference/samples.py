@@ -63,14 +63,14 @@ class Sampler:
 
     def sample(self, steps: int, starts: Sequence[State] = ()) -> list[View]:
         """Walk for about this many steps from `starts`, by default the initial states, and return the new states."""
-        starts, found = starts or self.initial, list[State]()
+        starts, states = starts or self.initial, list[State]()
         while starts and steps > 0:
             walk = list(itertools.islice(self._walk(self.random.choice(starts)), WALK_STEPS))
             new = [state for state in dict.fromkeys(walk) if state not in self._seen]
             self._seen.update(new)
-            found += new
+            states += new
             steps -= len(walk) if new else WALK_STEPS  # end sooner if the state space is small
-        return list(map(self.view, found))
+        return list(map(self.view, states))
 
     def _walk(self, state: State | None) -> Iterator[State]:
         weights: dict[object, float] = {}
@@ -108,14 +108,14 @@ class Sampler:
 
     def _network_steps(self, state: State) -> Iterator[Step]:
         system = self.system
-        duplicates = system.carrier.kept(state.network) is not None
-        for envelope in system.carrier.deliverable(state.network):
+        duplicates = system.network_semantics.kept(state.network) is not None
+        for envelope in system.network_semantics.deliverable(state.network):
             number = system.number(envelope.target)
             if move := system.moves.receipt(number, state.processes[number], envelope):
                 yield move[0]
                 if duplicates:
                     yield move[0]._replace(kind=Kind.DUPLICATE)
-        for envelope, _ in system.carrier.losses(state.network):
+        for envelope, _ in system.network_semantics.losses(state.network):
             yield Step(Kind.LOSE, "lose", None, (), envelope)
 
 

@@ -73,8 +73,8 @@ def search_lemmas(
             yield None
             return
         kept = [*goals, *search.inductive_seeds()]
-        yield (found := search.result(kept))
-        if found.keys() - {NO_FAILURE} <= known.keys():
+        yield (inferred := search.result(kept))
+        if inferred.keys() - {NO_FAILURE} <= known.keys():
             return
         search.minimize(kept)
         yield (known := search.result(kept))
@@ -160,10 +160,10 @@ class _Search:
 
     def _closure(self, goals: Iterable[str]) -> list[str]:
         """Return the goals and the lemmas that they need, as far as known, in breadth-first order."""
-        found = list(goals)
-        for name in found:
-            found += [each for each in self._needs.get(name, ()) if each not in found]
-        return found
+        closure = list(goals)
+        for name in closure:
+            closure += [each for each in self._needs.get(name, ()) if each not in closure]
+        return closure
 
     def _justify(self, name: str) -> bool:
         """Look for lemmas under which every step preserves a goal. Return False if there are none."""

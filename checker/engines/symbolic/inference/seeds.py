@@ -30,12 +30,12 @@ Conjunct = tuple[tuple[ast.comprehension, ...], ast.expr]
 
 def split_seed(function: Callable[..., bool], grammar: Grammar, compile_: Compiler) -> list[Template]:
     """Return a template for each conjunct of a lemma, whose clauses contain the body of that conjunct."""
-    found = []
+    templates = []
     whole = _returned(function, grammar)
     for generators, body in _conjuncts((), whole, grammar) if whole else ():
         with suppress(ModelError):  # the lemma may use an interface that is not the protocol itself
-            found.append(_template(generators, body, grammar, compile_))
-    return found
+            templates.append(_template(generators, body, grammar, compile_))
+    return templates
 
 
 def _returned(function: Callable[..., Any], grammar: Grammar) -> ast.expr | None:

@@ -44,9 +44,9 @@ class StepSolver:
         self._breaks: dict[str, int] = {}
         start = induction.hypothesis()
         self._before = before = start.states[0]
-        found = [(move, taken) for i, move in enumerate(induction.kinds) if (taken := move.take(before, f"{i} "))]
-        which = VariableFactory(induction.context).one_of(range(len(found) + 1), "move").of
-        self._moves = [(which[i], move, taken) for i, (move, taken) in enumerate(found)]
+        transitions = [(move, taken) for i, move in enumerate(induction.kinds) if (taken := move.take(before, f"{i} "))]
+        which = VariableFactory(induction.context).one_of(range(len(transitions) + 1), "move").of
+        self._moves = [(which[i], move, taken) for i, (move, taken) in enumerate(transitions)]
         self._after = before
         for chosen, _, taken in self._moves:
             self._after = _merge_changes(self._after, chosen, before, taken.state)
@@ -100,8 +100,8 @@ class StepSolver:
         if z3.Z3_solver_check_assumptions(context, solver, len(assumed), terms) != z3.Z3_L_FALSE:
             return None
         core = self._solver.unsat_core()
-        found = {z3.Z3_ast_vector_get(context, core.vector, i).value for i in range(len(core))}
-        return {number for number in assumed if self._literals[number].ast.value in found}
+        ids = {z3.Z3_ast_vector_get(context, core.vector, i).value for i in range(len(core))}
+        return {number for number in assumed if self._literals[number].ast.value in ids}
 
     def support(self, goal: Goal, lemmas: Sequence[ir.Property]) -> list[ir.Property] | None:
         """Return some of the lemmas under which no step violates the goal, or None if there is a CTI."""

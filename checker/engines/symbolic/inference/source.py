@@ -136,9 +136,9 @@ def _method(name: str, clause: Clause, users: Sequence[str]) -> str:
 
 def globals_used(source: str, names: Namespace) -> dict[str, Any]:
     """Return the global names that some source reads."""
-    found = [node for node in ast.walk(ast.parse(source)) if isinstance(node, ast.Name)]
-    local = {node.id for node in found if isinstance(node.ctx, ast.Store)} | {"self", "__builtins__"}
-    return {name: names.values[name] for name in sorted({node.id for node in found} - local) if name in names.values}
+    nodes = [node for node in ast.walk(ast.parse(source)) if isinstance(node, ast.Name)]
+    local = {node.id for node in nodes if isinstance(node.ctx, ast.Store)} | {"self", "__builtins__"}
+    return {name: names.values[name] for name in sorted({node.id for node in nodes} - local) if name in names.values}
 
 
 def _import_comments(used: Mapping[str, Any], cls: type) -> str:
@@ -153,5 +153,5 @@ def _import_comments(used: Mapping[str, Any], cls: type) -> str:
         home = next((each for each in homes if getattr(sys.modules.get(each), own, None) is value), None)
         if home is not None:
             modules.setdefault(home, []).append(name if own == name else f"{own} as {name}")
-    lines = [f"#   from {module} import {', '.join(found)}" for module, found in sorted(modules.items())]
+    lines = [f"#   from {module} import {', '.join(imported)}" for module, imported in sorted(modules.items())]
     return "\n".join(["# These members need:", *lines]) if lines else ""

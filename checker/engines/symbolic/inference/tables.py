@@ -68,9 +68,9 @@ class Table:
         """Return the rows in which an atom is defined and has a truth value, as a bit mask."""
         if atom not in self._truths:
             codes, values = self._compute(atom)
-            found = (np.array([value is each for value in values], bool)[codes] for each in (False, True))
+            masks = (np.array([value is each for value in values], bool)[codes] for each in (False, True))
             self._truths[atom] = [
-                int.from_bytes(np.packbits(each, bitorder="little").tobytes(), "little") for each in found
+                int.from_bytes(np.packbits(each, bitorder="little").tobytes(), "little") for each in masks
             ]
         return self._truths[atom][truth]
 

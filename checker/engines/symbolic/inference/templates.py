@@ -120,8 +120,8 @@ class Template:
         late: list[int] = []
         searches = [(length, defined & ~fixed & ~(self._rich * (length > RICH_LENGTH)))]
         searches += [(length - 1, defined & ~fixed)] * (length - 1 > RICH_LENGTH)
-        found = (_hitting_sets(differences, size, allowed, fixed, self._rich, late) for size, allowed in searches)
-        for chosen in itertools.chain.from_iterable(found):
+        separators = (_hitting_sets(differences, size, allowed, fixed, self._rich, late) for size, allowed in searches)
+        for chosen in itertools.chain.from_iterable(separators):
             literals = tuple((self.atoms[bit.bit_length() - 1], not row.true & bit) for bit in _bits(chosen))
             clause = Clause(self.loops, literals)
             binding = next(filter(None, (table.counterexample(clause) for table in samples)), None)

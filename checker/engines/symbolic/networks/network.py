@@ -122,9 +122,9 @@ def _route_send(
     context: EncodingContext, source: Ref[Any], sending: GuardedSend
 ) -> tuple[list[RoutedMessage], Formula, Formula]:
     """Route one send. Return the messages and the conditions under which the step is pruned or fails."""
-    found = check_domain(context, sending.type, sending.message)
+    checks = check_domain(context, sending.type, sending.message)
     routed: list[RoutedMessage] = []
-    failed = conj(sending.guard, found.failed)
+    failed = conj(sending.guard, checks.failed)
     if isinstance(sending.to, v.Cases):
         targets = list(v.guard_cases(sending.to, sending.guard))
     else:
@@ -135,15 +135,15 @@ def _route_send(
             failed = disj(failed, guard)
         elif guard is not False:
             route = Route(source, target, handled[sending.type.cls])
-            payload = pack(context, route, identity(context, source), sending.to, found.value)
+            payload = pack(context, route, identity(context, source), sending.to, checks.value)
             routed.append(RoutedMessage(guard, route, payload, sending.variables))
-    return routed, exists(sending.variables, conj(sending.guard, found.cut)), exists(sending.variables, failed)
+    return routed, exists(sending.variables, conj(sending.guard, checks.cut)), exists(sending.variables, failed)
 
 
 def only_family(messages: v.Set) -> v.GuardedItem | None:
     """Return the guarded item that covers a set, if one does. With its variables left free, it is any one member."""
-    found = list(islice(set_items(messages), 2))
-    return found[0] if len(found) == 1 else None
+    families = list(islice(set_items(messages), 2))
+    return families[0] if len(families) == 1 else None
 
 
 def require_finitely_many(routed: Sequence[RoutedMessage], context: EncodingContext) -> None:

@@ -79,21 +79,21 @@ class QueueEncoding(SymbolicNetwork):
 
     def under_way(self, sent: t.SentT, skip: int = 0) -> v.SymListSet:
         assert isinstance(sent.message, t.RecordT)
-        found: list[tuple[Formula, Value]] = []
+        members: list[tuple[Formula, Value]] = []
         for (source, target), queue in self.held.items():
             for present, item in sequence_items(queue)[skip:]:
                 is_one, message = self._read(target, item, sent.message)
                 if is_one is not False:
                     ends = (v.constant(source), v.constant(target))
-                    found.append((conj(present, is_one), v.SymTuple((*ends, message))))
-        return v.SymListSet(tuple(found))
+                    members.append((conj(present, is_one), v.SymTuple((*ends, message))))
+        return v.SymListSet(tuple(members))
 
     def _read(self, target: Ref[Any], item: v.SymTuple, message: t.RecordT) -> tuple[Formula, Value]:
         """Return the condition that an item has the given message type, and its payload."""
         kind, *messages = item.items
         pairs = zip(self._message_types(target), messages, strict=True)
-        found = next((value for known, value in pairs if known.cls is message.cls), None)
-        return kind.of.get(message.cls, False), found
+        stored = next((value for known, value in pairs if known.cls is message.cls), None)
+        return kind.of.get(message.cls, False), stored
 
     def deliver(self, route: Route, source: VariableFactory, name: str) -> Delivery | None:
         """Deliver the head of the queue if it has the route's message type."""
@@ -158,9 +158,9 @@ class QueueEncoding(SymbolicNetwork):
     def envelopes(self, decoder: ModelDecoder) -> Iterator[Envelope]:
         for (source, target), queue in self.held.items():
             for item in _decode_items(queue, decoder):
-                found = ((self._read(target, item, kind), kind) for kind in self._message_types(target))
+                envelopes = ((self._read(target, item, kind), kind) for kind in self._message_types(target))
                 message = next(
-                    decoder.concrete(kind, value) for (is_one, value), kind in found if decoder.is_true(is_one)
+                    decoder.concrete(kind, value) for (is_one, value), kind in envelopes if decoder.is_true(is_one)
                 )
                 yield Envelope(source, target, message)
 

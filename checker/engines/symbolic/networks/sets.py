@@ -61,8 +61,8 @@ class SetEncoding(UnorderedEncoding):
         return self.context.sparse and self.context.has_more_values_than(route.message, MAX_DENSE_MESSAGES)
 
     def messages(self, route: Route) -> v.Set:
-        found: v.Set = self.held[route]
-        return found
+        messages: v.Set = self.held[route]
+        return messages
 
     def without(self, route: Route, message: Value, name: str) -> Self:
         if self.receipt is DeliveryEffect.KEEPS:

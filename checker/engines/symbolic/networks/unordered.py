@@ -51,11 +51,11 @@ class UnorderedEncoding(SymbolicNetwork):
 
     def under_way(self, sent: t.SentT, skip: int = 0) -> v.Set:
         assert isinstance(sent.message, t.RecordT)
-        found = [(route, self.messages(route)) for route in self.held if route.message.cls is sent.message.cls]
-        known = [(route, present) for route, present in found if isinstance(present, v.SymBitSet)]
-        if len(known) < len(found):
-            every = _predicate(self.context, found)
-            is_finite = not any(isinstance(present, v.SymPredicateSet) for _, present in found)
+        by_route = [(route, self.messages(route)) for route in self.held if route.message.cls is sent.message.cls]
+        known = [(route, present) for route, present in by_route if isinstance(present, v.SymBitSet)]
+        if len(known) < len(by_route):
+            every = _predicate(self.context, by_route)
+            is_finite = not any(isinstance(present, v.SymPredicateSet) for _, present in by_route)
             return v.SymListSet(tuple((each.guard, each.item) for each in every.elements())) if is_finite else every
         pairs = {Sent(*w.ends, concrete): guard for w, present in known for concrete, guard in present.of.items()}
         return v.SymBitSet(pairs, lifter(self.context, sent))

@@ -20,13 +20,13 @@ from ...contract import (
     UNSURE,
     WITHIN,
     canon,
-    judge,
-    move_mail,
     observed,
     outside,
     ready,
     receive,
+    rename_message_set,
     spare,
+    state_verdict,
     step,
     still,
 )
@@ -123,7 +123,7 @@ def evaluate_ctrl(worker: Words, arena: Words, ctrl: Word, messages: Words) -> W
     assemble_state(arena, ctrl, messages, s)
     if still(s, at(worker, SCRATCH)) == 0:
         return VISIBLE_STUTTER
-    verdict = judge(s, at(worker, SCRATCH))
+    verdict = state_verdict(s, at(worker, SCRATCH))
     worker[VERDICT] = verdict
     if verdict & UNSURE:
         return GAVE_UP
@@ -169,7 +169,7 @@ def reevaluate(worker: Words, arena: Words, ctrl: Word, messages: Words) -> Word
     assemble_state(arena, ctrl, messages, s)
     note_evaluated(worker, arena, ctrl, messages)
     copy(at(worker, STATES), s, WORDS)
-    worker[VERDICT] = judge(s, at(worker, SCRATCH))
+    worker[VERDICT] = state_verdict(s, at(worker, SCRATCH))
     if worker[VERDICT] & UNSURE:
         return GAVE_UP
     if worker[VERDICT] & ERROR or lshr(worker[VERDICT], STATES_AT) & ~worker[KNOWN]:
@@ -287,7 +287,7 @@ def cache_transition(worker: Words, table: Words, mask: Word, arena: Words, ctrl
     worker[NEW_TRANSITION_CELLS] += 2
     new[1] = r << EXTRA_AT | intern_ctrl(worker, table, mask, arena, s)
     if r:
-        move_mail(sent, at(s, MESSAGES_AT), r)
+        rename_message_set(sent, at(s, MESSAGES_AT), r)
         copy(sent, at(s, MESSAGES_AT), MESSAGE_WORDS)
     new[0] = required | intern_messages(worker, arena, sent)
     return 0

@@ -5,7 +5,7 @@ Only the maximal message sets of each control state are explored. Send-only step
 
 from __future__ import annotations
 
-from ...contract import canon, move_mail
+from ...contract import canon, rename_message_set
 from ...dialect.intrinsics import Word, Words, at, cells, copy, fetch_add, kernel, load, prefetch, store
 from ..control import (
     ADDRESS,
@@ -159,7 +159,7 @@ def prefetch_targets(arena: Words, first: Word) -> Word:
 def permute_messages(messages: Words, renamed: Words, r: Word) -> Word:
     """Apply permutation `r` to a message set."""
     if r:
-        move_mail(messages, renamed, r)
+        rename_message_set(messages, renamed, r)
     else:
         copy(renamed, messages, MESSAGE_WORDS)
     return 0

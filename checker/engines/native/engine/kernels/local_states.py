@@ -12,10 +12,10 @@ LOCAL_FIELDS = LOCAL_OUTBOX = LOCAL_SENT = 0
 """Placeholders for the model's addresses in scratch memory: the process's fields, its outbox, and the codes sent."""
 
 MAX_STATES = 2**16
-MAX_MAIL = 2**12
+MAX_INCOMING = 2**12
 """Maximum number of messages to one process, and from it."""
 MAX_EDGES = 2**23
-LIVE_WORDS = MAX_MAIL // 64
+LIVE_WORDS = MAX_INCOMING // 64
 SPREAD = 0x9E3779B97F4A7C15 - 2**64
 
 # Results of `explore_locally`.
@@ -29,7 +29,7 @@ PROCESS = 0
 FIELD_CELLS = 1
 MOVE_COUNT = 2
 STATE_COUNT = 3
-MAIL_COUNT = 4
+INCOMING_COUNT = 4
 SENT_COUNT = 5
 EDGE_COUNT = 6
 BUDGET = 7
@@ -38,11 +38,11 @@ CURRENT = 8
 """The state at which the kernel stopped and continues."""
 ANSWER = 9
 """One more than the status of the undecided move, if the driver has put its effects in scratch memory."""
-MAIL = 10
+INCOMING = 10
 """The codes of the messages to the process. SENT_CODES has those that it has sent, and SENT_TABLE each plus one."""
-SENT_CODES = MAIL + MAX_MAIL
-SENT_TABLE = SENT_CODES + MAX_MAIL
-STATE_TABLE = SENT_TABLE + 2 * MAX_MAIL
+SENT_CODES = INCOMING + MAX_INCOMING
+SENT_TABLE = SENT_CODES + MAX_INCOMING
+STATE_TABLE = SENT_TABLE + 2 * MAX_INCOMING
 """Hash table of state numbers plus one."""
 PROGRESS = STATE_TABLE + 2 * MAX_STATES
 """Per state, the number of moves tried. Actions and crashes come before deliveries."""
@@ -60,7 +60,7 @@ def explore_locally(graph: Words, m: Words) -> Word:
     """Try every untried move in the states from CURRENT on, including the new ones. Return a result code."""
     while graph[CURRENT] < graph[STATE_COUNT]:
         state = graph[CURRENT]
-        while graph[PROGRESS + state] < graph[MOVE_COUNT] + graph[MAIL_COUNT]:
+        while graph[PROGRESS + state] < graph[MOVE_COUNT] + graph[INCOMING_COUNT]:
             result = try_locally(graph, m, state, graph[PROGRESS + state])
             if result != CLOSED:
                 return result
@@ -86,7 +86,7 @@ def try_locally(graph: Words, m: Words, state: Word, move: Word) -> Word:
         copy(after, before, size)
         m[LOCAL_OUTBOX] = 0
         m[LOCAL_SENT] = 0
-        code = graph[MAIL + message] if message >= 0 else 0
+        code = graph[INCOMING + message] if message >= 0 else 0
         status = local_move(m, graph[PROCESS], move if message < 0 else -1, code)
     if status == LOCAL_UNSURE:
         return UNDECIDED
@@ -98,7 +98,7 @@ def try_locally(graph: Words, m: Words, state: Word, move: Word) -> Word:
     if status != LOCAL_DONE:
         return CLOSED
     for i in range(m[LOCAL_SENT]):
-        if graph[SENT_COUNT] == MAX_MAIL:
+        if graph[SENT_COUNT] == MAX_INCOMING:
             return TOO_LARGE
         note_sent(graph, m[LOCAL_SENT + 1 + i])
     if moved:
@@ -124,14 +124,14 @@ def fields_differ(one: Words, other: Words, size: Word) -> Word:
 @kernel
 def note_sent(graph: Words, code: Word) -> Word:
     """Add a code to the sent ones."""
-    slot = lshr(mul(code, SPREAD), 40) & (2 * MAX_MAIL - 1)
+    slot = lshr(mul(code, SPREAD), 40) & (2 * MAX_INCOMING - 1)
     while graph[SENT_TABLE + slot] != code + 1:
         if graph[SENT_TABLE + slot] == 0:
             graph[SENT_TABLE + slot] = code + 1
             graph[SENT_CODES + graph[SENT_COUNT]] = code
             graph[SENT_COUNT] += 1
         else:
-            slot = (slot + 1) & (2 * MAX_MAIL - 1)
+            slot = (slot + 1) & (2 * MAX_INCOMING - 1)
     return 0
 
 

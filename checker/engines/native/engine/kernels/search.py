@@ -20,8 +20,8 @@ from ...contract import (
     UNSURE,
     WITHIN,
     canon,
-    judge,
     outside,
+    state_verdict,
     step,
     witness,
 )
@@ -226,7 +226,7 @@ def process_entry(worker: Words, block: Words, table: Words, mask: Word, j: Word
 def add_state(worker: Words, block: Words, s: Words) -> Word:
     """Evaluate a new state and queue it if it satisfies the constraints."""
     worker[FRESH] += 1
-    verdict = judge(s, at(worker, SCRATCH))
+    verdict = state_verdict(s, at(worker, SCRATCH))
     worker[VERDICT] = verdict
     if verdict & UNSURE:
         return GAVE_UP

@@ -21,11 +21,11 @@ from ...contract import (
     UNSURE,
     WITHIN,
     canon,
-    judge,
     outside,
     ready,
     receive,
     spare,
+    state_verdict,
     step,
     still,
 )
@@ -199,7 +199,7 @@ def take_sends(worker: Words, s: Words, first: Word) -> Word:
 @kernel
 def evaluate_state(worker: Words, s: Words) -> Word:
     """Evaluate properties and witnesses. Return DONE if there is no new violation."""
-    verdict = judge(s, at(worker, SCRATCH))
+    verdict = state_verdict(s, at(worker, SCRATCH))
     worker[VERDICT] = verdict
     if verdict & (UNSURE | ERROR):
         return GAVE_UP if verdict & UNSURE else BAD_STATE

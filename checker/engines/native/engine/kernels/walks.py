@@ -22,8 +22,8 @@ from ...contract import (
     attempt,
     changed_fields,
     changed_sections,
-    judge,
     ready,
+    state_verdict,
     step,
 )
 from ...dialect.intrinsics import Word, Words, at, copy, fetch_add, kernel, load, lshr
@@ -134,7 +134,7 @@ def start_walk(worker: Words, starts: Words, path: Words, archive: Words, table:
         return DONE
     worker[ENTRY] = draw(worker, worker[STARTS])
     s = at(starts, worker[ENTRY] * WORDS)
-    return arrive(worker, s, path, table, mask, judge(s, at(worker, SCRATCH)))
+    return arrive(worker, s, path, table, mask, state_verdict(s, at(worker, SCRATCH)))
 
 
 @kernel
@@ -182,7 +182,7 @@ def try_moves(worker: Words, here: Words) -> Word:
                 return 0
             if worker[ENTRY] >= 0:
                 return 1
-            if worker[VERDICT] != -1:  # `judge` has overwritten the state
+            if worker[VERDICT] != -1:  # `state_verdict` has overwritten the state
                 ready(here, m)
         total -= withdraw_move(worker, position, worker[ENTRIES] == 0)
     return 0
@@ -217,7 +217,7 @@ def weigh(worker: Words, here: Words, j: Word) -> Word:
     if tag & SAME:
         return -1 if is_violating(tag, WITHIN) else 0
     s = at(worker, STATES + j * WORDS)
-    verdict = judge(s, at(worker, SCRATCH))
+    verdict = state_verdict(s, at(worker, SCRATCH))
     worker[VERDICT] = verdict
     if is_violating(tag, verdict):
         return -1

@@ -131,7 +131,7 @@ def _check_fields(kernel: Kernel, owner: str, fields: Sequence[NamedDomain], rec
 
 def _check_outbox(kernel: Kernel) -> None:
     if kernel.sends:
-        bad = kernel.writer.variable(call("check_mail", "m"))
+        bad = kernel.writer.variable(call("check_outbox", "m"))
         with kernel.writer.nest(f"if {bad}:"):
             kernel.writer.emit(f"return {bad}")
 

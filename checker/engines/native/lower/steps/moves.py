@@ -80,15 +80,15 @@ class MoveBuilder(StepBuilder):
         if self._can_lose():
             with self._open_move("lose"):
                 self._losses()
-        for fault, breakage in zip(self._context.layout.faults, self._context.system.breakages, strict=True):
+        for fault, semantics in zip(self._context.layout.faults, self._context.system.fault_semantics, strict=True):
             if fault.times:
                 crashes = isinstance(fault, CrashLayout)
-                titles = [step.title for step, _ in breakage.steps((1, frozenset()))] if crashes else ["partition"]
+                titles = [step.title for step, _ in semantics.steps((1, frozenset()))] if crashes else ["partition"]
                 heals = f" | m[{fault.side}]" if isinstance(fault, PartitionLayout) else ""
                 allowed = [title for title in (*titles[:1], *["heal"] * bool(heals)) if self._is_included(title)]
                 if allowed:
                     with self._open_move(allowed[0], f"m[{fault.left}]{heals}"):
-                        self._fault(fault, breakage)
+                        self._fault(fault, semantics)
         self._f.writer.emit("return n")
         self._menu.writer.emit("return n")
 

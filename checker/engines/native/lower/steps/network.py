@@ -24,7 +24,7 @@ from ..status import DONE, FAILED, FALLBACK
 def network_kernels(context: Context) -> Iterator[str]:
     """Generate the network kernels.
 
-    - `check_mail(m)` validates the outbox.
+    - `check_outbox(m)` validates the outbox.
     - `post(m, sender)` sends the outbox in receiver order.
     - `take(m, at)` removes a delivered message from slot or channel `at`.
     - `keep(m, at)` leaves it in flight and decrements the duplication budget.
@@ -58,7 +58,7 @@ def outbox_kernels(context: Context, sent: int) -> Iterator[str]:
 
 def _stub_kernels(context: Context) -> Iterator[str]:
     """Generate stubs for a model with no deliverable messages. The reference engine diagnoses any send."""
-    yield "def check_mail(m: Words) -> Word:"
+    yield "def check_outbox(m: Words) -> Word:"
     yield f"    return {FALLBACK} if m[{context.outbox}] != 0 else {DONE}"
     yield from ("", "", "def post(m: Words, sender: Word) -> Word:", f"    return {DONE}", "", "")
 
@@ -88,7 +88,7 @@ def _each_kind(f: InlineFrame, at: str) -> Iterator[int]:
 
 def _check_outbox(context: Context) -> list[str]:
     kernel = new_kernel(context, writes=True)
-    f = new_frame(kernel, "check_mail")
+    f = new_frame(kernel, "check_outbox")
     to, at = _open_outbox_loop(f)
     f.writer.stop_unless(compare(load("m", add(at, 1)), "<", context.layout.envelopes.kinds), FAILED)
     for kind in _each_kind(f, at):
@@ -98,7 +98,7 @@ def _check_outbox(context: Context) -> list[str]:
             f.writer.stop_unless(test_bit(f.writer, make_bit_set(handled, bit_cells(count)), to), FAILED)
         cls = context.layout.envelopes.messages[kind].cls
         check(f, context.system.shape.resolver.record(cls), _outbox_message(f, at, kind))
-    return render_kernel(kernel, "check_mail", ())
+    return render_kernel(kernel, "check_outbox", ())
 
 
 def _handles(context: Context, number: int, kind: int) -> bool:

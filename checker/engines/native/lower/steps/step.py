@@ -122,8 +122,8 @@ class StepBuilder:
         self._deliveries()
         if self._can_lose():
             self._losses()
-        for fault, breakage in zip(context.layout.faults, context.system.breakages, strict=True):
-            self._fault(fault, breakage)
+        for fault, semantics in zip(context.layout.faults, context.system.fault_semantics, strict=True):
+            self._fault(fault, semantics)
         writer.emit("return n")
 
     def _protocol_actions(self) -> None:
@@ -361,9 +361,9 @@ class StepBuilder:
             self._outcome(str(DONE), self._title("lose"), self._network)
         self.most += slots
 
-    def _fault(self, fault: CrashLayout | PartitionLayout, breakage: FaultSemantics) -> None:
+    def _fault(self, fault: CrashLayout | PartitionLayout, semantics: FaultSemantics) -> None:
         system = self._context.system
-        first = [step for step, _ in breakage.steps((1, frozenset()))]
+        first = [step for step, _ in semantics.steps((1, frozenset()))]
         if isinstance(fault, CrashLayout) and fault.times and self._is_included(first[0].title):
             self._crashes(fault, first[0].title, [system.number(step.process) for step in first if step.process])
         elif isinstance(fault, PartitionLayout) and fault.times:

@@ -16,7 +16,14 @@ from ..errors import NotNative
 from ..kernel.context import Context
 from ..kernel.writer import Writer
 from .image import image_kernel
-from .messages import MAX_RANK, RANK_KERNEL, envelope_kernel, mail_kernel, mail_kernel_name, permutation_rank
+from .messages import (
+    MAX_RANK,
+    RANK_KERNEL,
+    envelope_kernel,
+    message_set_kernel,
+    message_set_kernel_name,
+    permutation_rank,
+)
 from .order import less_kernel
 from .permutation import OrbitPermutation
 from .signatures import build_signature
@@ -118,7 +125,7 @@ def _canon(context: Context, perms: Sequence[OrbitPermutation]) -> Iterator[str]
 
 
 def _permute_messages_kernel(context: Context, perms: Sequence[OrbitPermutation]) -> Iterator[str]:
-    """Generate `move_mail(u, v, r)`, which applies the permutation `r` from `canon` to the message set `u`."""
+    """Generate `rename_message_set(u, v, r)`, which applies the permutation `r` from `canon` to the message set `u`."""
     if math.prod(math.factorial(perm.count) for perm in perms) > MAX_RANK:
         largest = max(perms, key=lambda perm: perm.count)
         what = f"{largest.count} interchangeable members of {largest.orbit.name} are too many for an unbounded network"
@@ -126,14 +133,14 @@ def _permute_messages_kernel(context: Context, perms: Sequence[OrbitPermutation]
     yield from RANK_KERNEL.splitlines()
     w, source = Writer(), "u"
     for perm in perms:
-        yield from mail_kernel(perm)
+        yield from message_set_kernel(perm)
         target = "v" if perm is perms[-1] else f"between{perm.number}"
         if target != "v":
             w.emit(f"{target} = cells({context.layout.network.cells})")
-        w.emit(f"{mail_kernel_name(perm)}({source}, {target}, urem(r, {math.factorial(perm.count)}))")
+        w.emit(f"{message_set_kernel_name(perm)}({source}, {target}, urem(r, {math.factorial(perm.count)}))")
         w.emit(f"r = udiv(r, {math.factorial(perm.count)})")
         source = target
-    yield from w.text("def move_mail(u: Words, v: Words, r: Word) -> Word:")
+    yield from w.text("def rename_message_set(u: Words, v: Words, r: Word) -> Word:")
     yield ""
 
 

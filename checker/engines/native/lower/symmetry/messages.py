@@ -114,12 +114,12 @@ def _permute_bits(w: Writer, perm: OrbitPermutation, store: BitStore, code: str)
 
 
 def _permute_listed(w: Writer, perm: OrbitPermutation, store: BitStore) -> None:
-    w.emit(f"{mail_kernel_name(perm)}(at(u, {store.base}), at(v, {store.base}), {permutation_rank(perm)})")
+    w.emit(f"{message_set_kernel_name(perm)}(at(u, {store.base}), at(v, {store.base}), {permutation_rank(perm)})")
 
 
-def mail_kernel_name(perm: OrbitPermutation) -> str:
+def message_set_kernel_name(perm: OrbitPermutation) -> str:
     """Return the name of the kernel that permutes a set of listed envelopes."""
-    return f"canon_mail{perm.number}"
+    return f"canon_messages{perm.number}"
 
 
 def permutation_rank(perm: OrbitPermutation) -> str:
@@ -148,7 +148,7 @@ def _swaps(count: int, rank: int) -> Iterator[tuple[int, int]]:
         yield i, i - digit
 
 
-def mail_kernel(perm: OrbitPermutation) -> Iterator[str]:
+def message_set_kernel(perm: OrbitPermutation) -> Iterator[str]:
     """Generate a kernel `(u, v, r)`, which applies the permutation of rank `r` to a set of listed envelopes.
 
     Its table maps bit addresses, `cell * 64 + bit`.
@@ -176,7 +176,7 @@ def mail_kernel(perm: OrbitPermutation) -> Iterator[str]:
             for i in range(1, 2 if count <= MAX_TABULATED else count):
                 w.emit(f"k = {table}[o{i} + k]")
             w.emit("v[k >> 6] |= 1 << (k & 63)")
-    yield from w.text(f"def {mail_kernel_name(perm)}(u: Words, v: Words, r: Word) -> Word:")
+    yield from w.text(f"def {message_set_kernel_name(perm)}(u: Words, v: Words, r: Word) -> Word:")
 
 
 def _compose(maps: Sequence[Sequence[int]]) -> Sequence[int]:
