@@ -7,7 +7,7 @@ import os
 from typing import NamedTuple
 
 from quorate.checker import prove
-from quorate.checker.pipeline.inference import infer_lemmas
+from quorate.checker.pipeline.proving.inference import infer_lemmas
 from quorate.models.language import Protocol
 from quorate.models.paxos import Paxos
 from quorate.models.raft import Raft

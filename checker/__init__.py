@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from .core import Limits, ModelFailed, Result, Scale, SelfCheckFailed, Verdict, Violation
     from .core.proof import Answer, Proof, ProofOutcome
     from .pipeline.api import check, check_for, simulate
-    from .pipeline.proofs import bmc, prove
+    from .pipeline.proving.api import bmc, prove
     from .runtime.stop import StopReason
     from .strategies.replay import replay
     from .strategies.shrinking import shrink

@@ -5,7 +5,8 @@ import time
 import pytest
 
 from quorate.checker.cli import watchdog
-from quorate.checker.pipeline import budget, explosion, phases, recovery
+from quorate.checker.pipeline import budget, phases, recovery
+from quorate.checker.pipeline.diagnosis import explosion
 from quorate.checker.pipeline.recovery import is_checked_by_default
 from quorate.checker.runtime.deadline import Deadline
 from quorate.checker.strategies import shrinking

@@ -15,8 +15,8 @@ from pathlib import Path
 
 from quorate.checker import ir
 from quorate.checker.loading.model import load
-from quorate.checker.pipeline.proof_goal import choose_goal
-from quorate.checker.pipeline.proof_request import ProofRequest
+from quorate.checker.pipeline.proving.goal import choose_goal
+from quorate.checker.pipeline.proving.request import ProofRequest
 from quorate.models.language import Place
 
 from .cases import ProofCase

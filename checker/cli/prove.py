@@ -81,7 +81,7 @@ def command(
 
     def search(protocol: Protocol, progress: ProgressMeter) -> ProofReport:
         from .. import prove
-        from ..pipeline.proof_scope import without_presets
+        from ..pipeline.proving.scope import without_presets
 
         started = time.monotonic()
 

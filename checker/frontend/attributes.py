@@ -14,13 +14,13 @@ from ...models.language.fields import FieldDeclaration
 from ...models.language.parameters import parameter_type
 from .. import ir
 from . import dicts
+from .aliasing.origins import Operation
 from .compare import check_order, check_positions
 from .convert import convert, enum_table
 from .errors import suggest_name
 from .evaluation import may_fail
 from .inheritance import is_super, resolve_super
 from .ordered import as_tuple
-from .origins import Operation
 from .scope import LocalScope
 from .static import MISSING, lower_global, resolve_static, unsupported_error
 from .symbols import find_method, is_builtin, is_property

@@ -16,6 +16,7 @@ from ...models.language.aliases import resolve_keywords
 from ...models.language.records import is_named_tuple
 from .. import ir
 from . import build, dicts
+from .aliasing.origins import Operation
 from .arguments import ITEM, MAX_ARGUMENTS, check_arguments, split_key
 from .closures import lower_next
 from .collections import copy_of
@@ -33,7 +34,6 @@ from .generators import flatten_generator
 from .iterators import as_generator, lower_map_or_filter, lower_pairwise, selecting
 from .operators import lower_condition
 from .ordered import needs_key, order_key
-from .origins import Operation
 from .scope import LocalScope
 from .selections import combinations, free_clauses, permutations
 from .sorting import lower_sorted

@@ -16,6 +16,7 @@ from ...models.language.records import is_named_tuple, is_record_like
 from .. import ir
 from ..ir.printer import show_expr
 from . import build
+from .aliasing.objects import PLAIN, declared
 from .arguments import check_arguments, check_not_starred, expand_starred
 from .attributes import call_methods, call_value_method, value_classes, wrap_method
 from .builtins import BUILTINS, lower_replace
@@ -24,7 +25,6 @@ from .collections import lower_collection_method
 from .errors import suggest_name
 from .evaluation import may_fail
 from .inheritance import is_super, resolve_super
-from .objects import PLAIN, declared
 from .ordered import as_tuple, member_with_value
 from .scope import LocalScope, Signature
 from .static import MISSING, evaluate_annotation, evaluate_type, lower_constant, resolve_static, unsupported_error

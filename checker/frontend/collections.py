@@ -9,12 +9,12 @@ from types import MappingProxyType
 
 from .. import ir
 from . import build, dicts
+from .aliasing.origins import Operation
 from .arguments import check_arguments, check_not_starred
 from .compare import as_key, check_comparable, check_positions
 from .convert import convert
 from .errors import suggest_name
 from .operators import combine_sets
-from .origins import Operation
 from .scope import LocalScope, WideningNeeded
 from .static import bound_to_dict, unsupported_error
 from .types import dict_type

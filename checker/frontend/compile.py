@@ -18,6 +18,7 @@ from ...models.semantics.shape import action_names, methods_with_role
 from .. import ir
 from ..ir.facts import record_facts
 from ..ir.verify import verify
+from .aliasing.objects import declared as declared_value
 from .blame import blame_overrides
 from .collect import DeclarationCollector, declared_fields, handled_messages
 from .constants import DefaultTranslator
@@ -40,9 +41,8 @@ from .functions import FunctionCompiler, has_interface
 from .ghosts import check_ghosts
 from .guards import check_guards
 from .identities import symmetric_names
+from .iteration_order.analysis import check_order_free
 from .nesting import too_deep
-from .objects import declared as declared_value
-from .order import check_order_free
 from .proofs import check_premises, check_proof_histories
 from .scope import CompilationAborted
 from .source import SourceIndex, is_bundled_file, name_place

@@ -11,10 +11,10 @@ from ...models.language import Process
 from ...models.language.records import is_named_tuple
 from .. import ir
 from . import build, dicts
+from .aliasing.origins import Operation
 from .convert import apply_hint, convert
 from .operators import infer_narrowing, lower_condition
 from .ordered import as_tuple
-from .origins import Operation
 from .scope import LocalScope
 from .selections import free_clauses
 from .static import unsupported_error

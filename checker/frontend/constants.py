@@ -13,9 +13,9 @@ from ...models.language.literals import expand_literal
 from ...models.language.records import is_named_tuple
 from ...models.language.values import MapDefault
 from .. import ir
+from .aliasing.objects import ITEMS, PLAIN, Value, part
 from .convert import convert, dict_entry, literal
 from .errors import make_error
-from .objects import ITEMS, PLAIN, Value, part
 from .symbols import SymbolTable, user_classes
 from .types import Annotations
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from .. import ir
 from . import build
+from .aliasing.origins import Operation
 from .convert import convert, dict_entry, present_items
 from .evaluation import may_fail, with_callees
-from .origins import Operation
 from .scope import LocalScope
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 
 from .. import ir
-from .loops import pattern_names
+from .iteration_order.loops import pattern_names
 
 
 def with_callees(functions: Mapping[str, ir.Function], *nodes: ir.Node) -> Iterator[ir.Node]:

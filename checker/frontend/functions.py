@@ -18,14 +18,14 @@ from ...models.language.hints import type_hints
 from ...models.semantics.properties import interface
 from .. import ir
 from ..ir.callgraph import direct_callees
-from .aliasing import AliasAnalysis
+from .aliasing.analysis import AliasAnalysis
+from .aliasing.origins import Origins
 from .assignments import widen_binding
 from .desugar import desugar
 from .errors import make_error, suggest_name
 from .expressions import lower
 from .narrowing import reads_local
 from .nesting import MAX_NESTING, nesting_depth, too_deep
-from .origins import Origins
 from .scope import CompilationAborted, CompilationUnit, LocalScope, Signature, WideningNeeded
 from .source import SourceIndex, name_place, place_of
 from .statements import always_returns, lower_block

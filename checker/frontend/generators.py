@@ -7,7 +7,7 @@ import copy
 
 from .. import ir
 from .evaluation import deferred_parts, free_variables, may_fail, with_callees
-from .loops import find_exits
+from .iteration_order.loops import find_exits
 from .scope import LocalScope
 
 

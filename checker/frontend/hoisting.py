@@ -11,8 +11,8 @@ from collections.abc import Iterator, Sequence
 
 from ...models.language import require
 from . import build
+from .aliasing.links import follow_links
 from .evaluation import read_names
-from .links import follow_links
 from .mutation import is_mutator
 from .scope import LocalScope
 from .static import MISSING, resolve_static, unsupported_error

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from ...models.language import Process
 from .. import ir
 from ..ir.callgraph import walk_reachable
-from .loops import pattern_names
+from .iteration_order.loops import pattern_names
 
 _PROJECTIONS = (ir.RecordItem, ir.TupleItem, ir.SeqItem, ir.MapItem, ir.MapValues, ir.MapPairs, ir.Recast)
 

@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from .. import ir
 from .evaluation import may_fail, with_callees
-from .loops import assigned_locals, pattern_names
+from .iteration_order.loops import assigned_locals, pattern_names
 
 _MIRRORED = {ir.OrderOp.GREATER: ir.OrderOp.LESS, ir.OrderOp.GREATER_EQUAL: ir.OrderOp.LESS_EQUAL}
 _COMMUTATIVE = (ir.ArithmeticOp.ADD, ir.ArithmeticOp.MULTIPLY, *(set(ir.SetOp) - {ir.SetOp.DIFFERENCE}))

@@ -7,10 +7,10 @@ from collections.abc import Callable
 
 from .. import ir
 from . import build
+from .aliasing.origins import Operation
 from .arguments import check_arguments, split_key
 from .comprehensions import lower_generator, lower_iterable
 from .evaluation import deferred_parts, may_fail, with_callees
-from .origins import Operation
 from .scope import LocalScope
 from .static import resolve_static, unsupported_error
 

@@ -8,10 +8,10 @@ from dataclasses import dataclass, replace
 
 from .. import ir
 from . import build, dicts
+from .aliasing.objects import ITEMS, Path
+from .aliasing.origins import Change
 from .assignments import lower_target, resolve_field
 from .convert import convert
-from .objects import ITEMS, Path
-from .origins import Change
 from .scope import LocalScope, WideningNeeded
 from .static import bound_to_dict, unsupported_error
 from .types import dict_type

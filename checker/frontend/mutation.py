@@ -13,6 +13,7 @@ from types import MappingProxyType
 
 from .. import ir
 from . import build, dicts
+from .aliasing.origins import Change, Operation
 from .arguments import check_arguments
 from .attributes import slice_bounds
 from .collections import find_index, other_set
@@ -32,7 +33,6 @@ from .locations import (
     unbounded_type,
 )
 from .operators import combine, combine_sets
-from .origins import Change, Operation
 from .scope import LocalScope
 from .sorting import lower_sorted
 from .static import unsupported_error

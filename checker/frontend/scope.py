@@ -10,11 +10,11 @@ from typing import Protocol, TypeVar
 
 from ...models.language import ModelError, Place
 from .. import ir
+from .aliasing.origins import Change, Operation, Origins
 from .convert import convert
 from .errors import make_error
 from .evaluation import with_callees
 from .narrowing import reads_fields, reads_local
-from .origins import Change, Operation, Origins
 from .source import place_of
 from .symbols import SymbolTable
 from .types import Annotations

@@ -15,7 +15,7 @@ from typing import TypeVar
 from .. import ir
 from . import build
 from .interchange import is_symmetric
-from .loops import assigned_locals, pattern_names
+from .iteration_order.loops import assigned_locals, pattern_names
 from .scope import LocalScope
 
 Clause = TypeVar("Clause", ir.Generator, ir.For)

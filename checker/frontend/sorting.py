@@ -8,13 +8,13 @@ from contextlib import suppress
 from ...models.language import ModelError
 from .. import ir
 from . import build
+from .aliasing.origins import Operation
 from .arguments import split_key
 from .compare import check_order
-from .order import source_text
+from .iteration_order.analysis import source_text
+from .iteration_order.ties import may_tie
 from .ordered import sort_by_key, sort_items
-from .origins import Operation
 from .scope import LocalScope
-from .ties import may_tie
 
 
 def lower_sorted(scope: LocalScope, node: ast.Call, items: ir.Expr, keywords: dict[str, ast.expr]) -> ir.Expr:

@@ -12,6 +12,8 @@ from ...models.language import ModelError, require
 from ...models.language.loop_limit import MAX_ITERATIONS
 from .. import ir
 from . import build
+from .aliasing.inlining import inline_helper
+from .aliasing.links import find_links, index_loop, lasting_links, redirect_change
 from .arguments import expand_starred
 from .assignments import declare, is_simple_unpacking, lower_annotated, lower_assign, lower_augmented, widen_binding
 from .closures import define_function, lambda_definition
@@ -19,12 +21,10 @@ from .comprehensions import bind_pattern, lower_loop_source
 from .evaluation import may_fail, with_callees
 from .generators import inline_generator
 from .hoisting import Hoister, has_assignment, split_condition
-from .inlining import inline_helper
-from .links import find_links, index_loop, lasting_links, redirect_change
-from .loops import find_exits
+from .iteration_order.loops import find_exits
+from .iteration_order.orderings import is_unordered, walk_statements
 from .mutation import lower_delete, lower_item_assignment, lower_method
 from .operators import infer_narrowing, lower_condition
-from .orderings import is_unordered, walk_statements
 from .patterns import rewrite_cases, rewrite_unpacking, split_subject
 from .raising import lower_raise
 from .scope import CompilationAborted, LocalScope

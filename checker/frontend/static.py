@@ -17,13 +17,13 @@ from ...models.language.parameters import parameter_type
 from ...models.language.records import is_record_like
 from .. import ir
 from . import build
+from .aliasing.objects import PLAIN, declared, field_hints
+from .aliasing.operations import check_stored
+from .aliasing.origins import Operation
 from .build import BUILTIN_PREFIX
 from .constants import constant_type
 from .convert import literal
 from .errors import suggest_name
-from .objects import PLAIN, declared, field_hints
-from .operations import check_stored
-from .origins import Operation
 from .scope import LocalScope
 from .types import dict_type
 

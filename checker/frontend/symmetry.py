@@ -9,8 +9,8 @@ from .. import ir
 from .constants import names_in
 from .errors import make_error
 from .identities import possible_names, symmetric_names
-from .order import OrderAnalysis, analyse_function, find_dependences
-from .skipping import find_skips
+from .iteration_order.analysis import OrderAnalysis, analyse_function, find_dependences
+from .iteration_order.skipping import find_skips
 
 
 def record_asymmetries(program: ir.Program) -> ir.Program:

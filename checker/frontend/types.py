@@ -13,8 +13,8 @@ from ...models.language import Range as Bounds
 from ...models.language.hints import expand_aliases, type_hints
 from ...models.language.records import MESSAGES, is_frozen_dataclass, is_record_like, record_fields
 from .. import ir
+from .aliasing.objects import PLAIN, declared
 from .errors import make_error
-from .objects import PLAIN, declared
 
 Hint = Any
 """An annotation as returned by `typing.get_type_hints`."""

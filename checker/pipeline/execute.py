@@ -26,7 +26,7 @@ from ..strategies.witnesses import confirm_precondition
 from .caveats import list_caveats
 from .combine import Ranking, combine
 from .commands import follow_up_arguments
-from .explosion import diagnose
+from .diagnosis.explosion import diagnose
 from .phases import Phase, PhaseKind, PhaseResult, is_due, narrow, plan
 from .plan import Plan, SearchPlan, plan_searches
 from .recovery import plan_budget, plan_enumeration

@@ -8,11 +8,12 @@ import pytest
 
 from quorate.checker import Answer, ModelFailed, Proof, ProofOutcome, check, prove
 from quorate.checker.loading.model import ModelSpec
-from quorate.checker.pipeline import proof_driver, proof_search
-from quorate.checker.pipeline.inference import Inferred
-from quorate.checker.pipeline.proof_goal import ProofModel, choose_goal
-from quorate.checker.pipeline.proof_request import ProofRequest
-from quorate.checker.pipeline.proof_scope import Scopes, disabled_faults, fixed_limits, without_presets
+from quorate.checker.pipeline.proving import driver as proof_driver
+from quorate.checker.pipeline.proving import search as proof_search
+from quorate.checker.pipeline.proving.goal import ProofModel, choose_goal
+from quorate.checker.pipeline.proving.inference import Inferred
+from quorate.checker.pipeline.proving.request import ProofRequest
+from quorate.checker.pipeline.proving.scope import Scopes, disabled_faults, fixed_limits, without_presets
 from quorate.models.language import (
     Bag,
     Crash,

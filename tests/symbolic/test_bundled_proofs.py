@@ -12,9 +12,9 @@ from quorate.checker.core.proof import Obligation
 from quorate.checker.engines.symbolic.context import EncodingContext
 from quorate.checker.engines.symbolic.induction import Induction
 from quorate.checker.engines.symbolic.obligations import ObligationSolver
-from quorate.checker.pipeline.proof_goal import choose_goal
-from quorate.checker.pipeline.proof_request import ProofRequest
-from quorate.checker.pipeline.proof_scope import Scopes
+from quorate.checker.pipeline.proving.goal import choose_goal
+from quorate.checker.pipeline.proving.request import ProofRequest
+from quorate.checker.pipeline.proving.scope import Scopes
 from quorate.models.language import ModelError
 from quorate.models.language.proofs import declared_proof, lemmas_of, proof_classes, used_lemmas, with_proof
 from quorate.models.language.protocol import with_explicit

@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from quorate.checker import prove
 from quorate.checker.engines.symbolic.inference.templates import _hitting_sets
 from quorate.checker.loading.importing import import_file
-from quorate.checker.pipeline.inference import infer_lemmas
+from quorate.checker.pipeline.proving.inference import infer_lemmas
 from quorate.models.language import (
     AtMost,
     Bag,

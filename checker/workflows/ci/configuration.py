@@ -13,7 +13,7 @@ from ....models.language import ModelError, Place
 from ....models.language.errors import suggest_names
 from ...loading.model import ModelSpec
 from ...pipeline.plan import validate
-from ...pipeline.proof_request import ProofRequest
+from ...pipeline.proving.request import ProofRequest
 from ...pipeline.request import CheckRequest
 from ..saved_traces import read_trace_prefix
 from .document import CHECKS_KEY, ROOT_TABLE, TomlDocument

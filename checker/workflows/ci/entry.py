@@ -15,7 +15,7 @@ from ...loading.model import ModelSpec
 from ...loading.model_errors import convert_model_errors
 from ...pipeline.commands import to_arguments
 from ...pipeline.plan import choose_bounds
-from ...pipeline.proof_request import ProofRequest
+from ...pipeline.proving.request import ProofRequest
 from ...pipeline.request import BoundsMode, CheckRequest
 from .values import PROOF_KEYS
 

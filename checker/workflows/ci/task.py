@@ -18,7 +18,7 @@ from ...core import Result
 from ...core.proof import Proof
 from ...loading.model_errors import convert_model_errors
 from ...pipeline.execute import run_check
-from ...pipeline.proof_request import ProofRequest
+from ...pipeline.proving.request import ProofRequest
 from ...reporting import coverage_text
 from ...reporting.formats import CaseResult, ReportCase
 from ...runtime.serialisation import serialise
@@ -77,8 +77,8 @@ class CheckTask(NamedTuple):
         return serialise(ReportCase(entry.name, command, outcome, time.monotonic() - started, entry.known))
 
     def _prove(self, request: ProofRequest, share: ResourceShare) -> Proof:
-        from ...pipeline.proof_driver import ProofDriver  # loads z3
-        from ...pipeline.proof_scope import without_presets
+        from ...pipeline.proving.driver import ProofDriver  # loads z3
+        from ...pipeline.proving.scope import without_presets
 
         protocol, request = (
             without_presets(self.protocol, self.entry.asked),

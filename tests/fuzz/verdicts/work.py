@@ -7,7 +7,8 @@ from functools import cache, partial
 
 import pytest
 
-from quorate.checker.pipeline import budget, execute, proof_goal
+from quorate.checker.pipeline import budget, execute
+from quorate.checker.pipeline.proving import goal as proof_goal
 from quorate.checker.strategies import exhaustive, problem, shrinking
 from quorate.checker.strategies.auto_bounds import jobs, search
 from quorate.models.semantics import shape

@@ -7,14 +7,14 @@ from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
 
-from ...models.language import Bag, ModelError
-from ...models.semantics import PropertyFailed, System
-from ..core import ANY, LimitExceeded, Result, StopReason
-from ..core.diagnosis import Diagnosis
-from ..runtime.supervisor import ForkedWorker, WorkerLost
-from ..strategies.problem import CompiledProblem
+from ....models.language import Bag, ModelError
+from ....models.semantics import PropertyFailed, System
+from ...core import ANY, LimitExceeded, Result, StopReason
+from ...core.diagnosis import Diagnosis
+from ...runtime.supervisor import ForkedWorker, WorkerLost
+from ...strategies.problem import CompiledProblem
+from ..plan import Plan
 from .optimisations import find_disabled
-from .plan import Plan
 from .value_counts import count_values
 
 LIMITS = (StopReason.TIME, StopReason.MEMORY, StopReason.DISK, StopReason.STATES, StopReason.DEPTH)

@@ -8,19 +8,19 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any, NamedTuple
 
-from ...models.language import Protocol
-from ...models.language.parameters import dependent_parameters, without_derived
-from ...models.language.parsing import parse_python, register_source
-from ...models.language.proofs import with_lemmas
-from ...models.language.protocol import explicit_parameters, model_globals
-from .. import ir
-from ..frontend.collect import DeclarationCollector
-from ..frontend.compile import ProgramBuilder
-from ..frontend.functions import FunctionCompiler
-from ..frontend.scope import CompilationAborted
-from ..frontend.source import SourceIndex
-from ..frontend.types import Annotations
-from ..runtime.pool import run_forked
+from ....models.language import Protocol
+from ....models.language.parameters import dependent_parameters, without_derived
+from ....models.language.parsing import parse_python, register_source
+from ....models.language.proofs import with_lemmas
+from ....models.language.protocol import explicit_parameters, model_globals
+from ... import ir
+from ...frontend.collect import DeclarationCollector
+from ...frontend.compile import ProgramBuilder
+from ...frontend.functions import FunctionCompiler
+from ...frontend.scope import CompilationAborted
+from ...frontend.source import SourceIndex
+from ...frontend.types import Annotations
+from ...runtime.pool import run_forked
 
 
 @dataclass(frozen=True)
@@ -85,13 +85,13 @@ def _drafts(
 ) -> Iterator[_Draft | None]:
     """Yield better and better results. None withdraws the earlier ones."""
     # z3 takes a third of a second to load, which no other command should pay
-    from ..engines.symbolic.context import EncodingContext
-    from ..engines.symbolic.inference import source
-    from ..engines.symbolic.inference.candidates import Candidates
-    from ..engines.symbolic.inference.grammar import Grammar
-    from ..engines.symbolic.inference.search import search_lemmas
-    from ..engines.symbolic.inference.slicing import sliced
-    from ..engines.symbolic.inference.terms import Namespace
+    from ...engines.symbolic.context import EncodingContext
+    from ...engines.symbolic.inference import source
+    from ...engines.symbolic.inference.candidates import Candidates
+    from ...engines.symbolic.inference.grammar import Grammar
+    from ...engines.symbolic.inference.search import search_lemmas
+    from ...engines.symbolic.inference.slicing import sliced
+    from ...engines.symbolic.inference.terms import Namespace
 
     cls = type(protocol)
     names = Namespace(model_globals(cls))

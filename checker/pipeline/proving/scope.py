@@ -5,19 +5,19 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 from itertools import chain, combinations, islice
 
-from ...models.language import Bag, Fifo, Protocol
-from ...models.language.arithmetic import evaluate_bound, names_in
-from ...models.language.domains import Bound
-from ...models.language.parameters import Derived, dependent_parameters
-from ...models.language.proofs import declared_proof
-from ...models.language.protocol import explicit_parameters, with_explicit
-from ..frontend import compile_model
-from ..ir import Program
-from ..ir.roles import ParameterRole, classify_parameters, constrained_parameters
-from ..loading.model import ModelSpec
-from ..strategies.bounds import Bounds
-from .proof_goal import ProofModel
-from .proof_request import ProofRequest
+from ....models.language import Bag, Fifo, Protocol
+from ....models.language.arithmetic import evaluate_bound, names_in
+from ....models.language.domains import Bound
+from ....models.language.parameters import Derived, dependent_parameters
+from ....models.language.proofs import declared_proof
+from ....models.language.protocol import explicit_parameters, with_explicit
+from ...frontend import compile_model
+from ...ir import Program
+from ...ir.roles import ParameterRole, classify_parameters, constrained_parameters
+from ...loading.model import ModelSpec
+from ...strategies.bounds import Bounds
+from .goal import ProofModel
+from .request import ProofRequest
 
 Scope = tuple[str, ...]
 """The parameters whose bounds are lifted."""

@@ -7,16 +7,16 @@ import copy
 from collections.abc import Sequence
 from types import FunctionType
 
-from .. import ir
-from . import build
-from .evaluation import read_names
+from ... import ir
+from .. import build
+from ..evaluation import read_names
+from ..scope import LocalScope
+from ..source import SourceIndex
+from ..static import bound_names, resolve_static
+from ..symbols import find_method
+from ..variables import Closure
 from .links import is_linked, is_read_later, stable_location
 from .origins import Change
-from .scope import LocalScope
-from .source import SourceIndex
-from .static import bound_names, resolve_static
-from .symbols import find_method
-from .variables import Closure
 
 _BINDERS = (ast.FunctionDef, ast.Lambda, ast.Match, ast.Nonlocal, ast.Global)
 """The constructs with names that `_rename` does not handle."""

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
 
-from ...models.language import Protocol
-from ..core import FinishedRun, Progress, Result
-from ..core.proof import Obligation, Proof
-from ..strategies.problem import compile_problem
-from .proof_request import ProofRequest
+from ....models.language import Protocol
+from ...core import FinishedRun, Progress, Result
+from ...core.proof import Obligation, Proof
+from ...strategies.problem import compile_problem
+from .request import ProofRequest
 
 
 def prove(
@@ -46,7 +46,7 @@ def prove(
     Raises: `ModelError` if the model cannot be encoded or has no initial state; `ModelFailed` if a reachable step
     raises; `SelfCheckFailed` if the encoding and the reference engine disagree, which is an internal error.
     """
-    from .proof_driver import ProofDriver  # z3 takes a third of a second to load, which no other command should pay
+    from .driver import ProofDriver  # z3 takes a third of a second to load, which no other command should pay
 
     request = ProofRequest(
         invariants=None if invariants is None else tuple(invariants),
@@ -79,7 +79,7 @@ def bmc(
 
     Raises: as `prove`.
     """
-    from ..engines.symbolic.search import BmcSearch
+    from ...engines.symbolic.search import BmcSearch
 
     program, problem, warnings = compile_problem(protocol, properties)
     search = BmcSearch(protocol, program, problem.evaluator, seed)

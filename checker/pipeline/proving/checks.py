@@ -8,15 +8,15 @@ from dataclasses import replace
 from random import Random
 from typing import TypeVar
 
-from ...models.language import Protocol
-from ...models.semantics import Outcome, State, Step, StepFailed, System
-from ..core import ModelFailed, SelfCheckFailed, Violation
-from ..core.proof import Proof, UnboundedChecks
-from ..engines.reference.coverage import CoverageTarget, CoverageTargets
-from ..engines.reference.sampling import Survey
-from ..engines.symbolic.prove import Prover
-from ..engines.symbolic.unbounded_check import Sample
-from .proof_search import SEARCH_TRANSITIONS, ViolationSearch
+from ....models.language import Protocol
+from ....models.semantics import Outcome, State, Step, StepFailed, System
+from ...core import ModelFailed, SelfCheckFailed, Violation
+from ...core.proof import Proof, UnboundedChecks
+from ...engines.reference.coverage import CoverageTarget, CoverageTargets
+from ...engines.reference.sampling import Survey
+from ...engines.symbolic.prove import Prover
+from ...engines.symbolic.unbounded_check import Sample
+from .search import SEARCH_TRANSITIONS, ViolationSearch
 
 T = TypeVar("T")
 

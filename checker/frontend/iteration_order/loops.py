@@ -7,9 +7,9 @@ from collections.abc import Iterable, Iterator, Sequence, Set
 from functools import partial
 from typing import NamedTuple
 
-from ...models.language import Fifo
-from .. import ir
-from ..ir.callgraph import walk_reachable
+from ....models.language import Fifo
+from ... import ir
+from ...ir.callgraph import walk_reachable
 from .accumulate import (
     Key,
     LoopState,

@@ -7,20 +7,20 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cached_property
 
-from ...models.language import ModelError, Protocol
-from ...models.language.aliases import is_bundled
-from ...models.language.proofs import proof_ghosts
-from ...traces import Trace
-from ..core import Limits, ModelFailed, SelfCheckFailed, reconstruct_trace
-from ..core.proof import Answer, Obligation, ObligationResult, Proof
-from ..engines.reference.sampling import survey
-from ..engines.symbolic.houdini import drop_reasons, prove_with_candidates
-from ..engines.symbolic.prove import ProofOptions, Prover
-from ..strategies.problem import build_problem
-from .api import check
-from .proof_checks import check_above_bounds
-from .proof_goal import ProofGoal, ProofModel, add_proof_classes
-from .proof_search import ViolationSearch
+from ....models.language import ModelError, Protocol
+from ....models.language.aliases import is_bundled
+from ....models.language.proofs import proof_ghosts
+from ....traces import Trace
+from ...core import Limits, ModelFailed, SelfCheckFailed, reconstruct_trace
+from ...core.proof import Answer, Obligation, ObligationResult, Proof
+from ...engines.reference.sampling import survey
+from ...engines.symbolic.houdini import drop_reasons, prove_with_candidates
+from ...engines.symbolic.prove import ProofOptions, Prover
+from ...strategies.problem import build_problem
+from ..api import check
+from .checks import check_above_bounds
+from .goal import ProofGoal, ProofModel, add_proof_classes
+from .search import ViolationSearch
 
 REFUTATION_LIMITS = Limits(states=100_000, seconds=10.0)
 """Limits of the explicit search that refutes candidate lemmas."""

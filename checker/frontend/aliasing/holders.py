@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Sequence
 from typing import TypeVar
 
-from ...models.language import ModelError
-from .. import ir
+from ....models.language import ModelError
+from ... import ir
+from ..errors import make_error, unsupported
 from . import objects as ob
-from .errors import make_error, unsupported
 from .objects import PLAIN, Object, Value
 
 T = TypeVar("T")

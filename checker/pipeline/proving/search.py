@@ -9,10 +9,10 @@ from dataclasses import dataclass, replace
 from functools import cached_property, reduce
 from typing import NamedTuple
 
-from ...models.language import ModelError
-from ...models.language.parameters import dependent_parameters, without_derived
-from ...models.semantics import PropertyEvaluator, System
-from ..core import (
+from ....models.language import ModelError
+from ....models.language.parameters import dependent_parameters, without_derived
+from ....models.semantics import PropertyEvaluator, System
+from ...core import (
     Limits,
     ModelFailed,
     NotSymmetric,
@@ -24,18 +24,18 @@ from ..core import (
     reconstruct_trace,
     symmetry_of,
 )
-from ..engines.reference.coverage import CoverageTarget
-from ..engines.reference.sampling import Survey, survey
-from ..ir.roles import ParameterRole
-from ..runtime.deadline import Deadline
-from ..runtime.resources import available_memory
-from ..strategies.auto_bounds.search import AutoBoundsSearch
-from ..strategies.bounds import Bounds
-from ..strategies.exhaustive import explore
-from ..strategies.problem import CompiledProblem
-from ..strategies.query import SearchQuery
-from ..strategies.shrinking import shrink_result
-from .proof_goal import ProofGoal
+from ...engines.reference.coverage import CoverageTarget
+from ...engines.reference.sampling import Survey, survey
+from ...ir.roles import ParameterRole
+from ...runtime.deadline import Deadline
+from ...runtime.resources import available_memory
+from ...strategies.auto_bounds.search import AutoBoundsSearch
+from ...strategies.bounds import Bounds
+from ...strategies.exhaustive import explore
+from ...strategies.problem import CompiledProblem
+from ...strategies.query import SearchQuery
+from ...strategies.shrinking import shrink_result
+from .goal import ProofGoal
 
 WIDENINGS = (1, 2, 4, 8)
 """The amounts by which the surveys raise the bounds."""

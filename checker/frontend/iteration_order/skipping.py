@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from .. import ir
-from ..ir.callgraph import fields_written, walk_reachable
-from .evaluation import may_fail
+from ... import ir
+from ...ir.callgraph import fields_written, walk_reachable
+from ..evaluation import may_fail
 from .loops import assigned_locals, find_exits
 from .updates import extreme_arguments, is_same, strip
 

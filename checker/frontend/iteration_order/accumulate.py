@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import NamedTuple
 
-from .. import ir
+from ... import ir
 from .updates import COMMUTATIVE, extreme_arguments, is_same, shape, split_start, strip
 
 Key = tuple[type, str]

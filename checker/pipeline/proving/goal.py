@@ -6,16 +6,16 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 from functools import reduce
 
-from ...models.language import ModelError, Protocol
-from ...models.language.proofs import declared_proof, has_property, proof_classes, with_proof, with_proofs_defining
-from ...models.language.protocol import as_instance_of
-from ...models.language.recovery import recovery_goals
-from ...models.language.temporal import temporal_declarations
-from ...models.semantics.retransmissions import with_retransmissions
-from ..core.proof import LeftOut
-from ..frontend import check_unused, compile_model
-from ..ir import Program
-from .proof_request import ProofRequest
+from ....models.language import ModelError, Protocol
+from ....models.language.proofs import declared_proof, has_property, proof_classes, with_proof, with_proofs_defining
+from ....models.language.protocol import as_instance_of
+from ....models.language.recovery import recovery_goals
+from ....models.language.temporal import temporal_declarations
+from ....models.semantics.retransmissions import with_retransmissions
+from ...core.proof import LeftOut
+from ...frontend import check_unused, compile_model
+from ...ir import Program
+from .request import ProofRequest
 
 
 @dataclass(frozen=True)

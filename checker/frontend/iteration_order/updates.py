@@ -10,10 +10,10 @@ from collections.abc import Callable, Sequence
 from itertools import pairwise
 from typing import NamedTuple
 
-from ...models.language import Map
-from .. import ir
-from ..ir.callgraph import walk_reachable
-from . import build
+from ....models.language import Map
+from ... import ir
+from ...ir.callgraph import walk_reachable
+from .. import build
 
 HasEffects = Callable[[ir.Expr], bool]
 

@@ -12,15 +12,15 @@ import copy
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
 
-from ...models.language import ModelError
-from .. import ir
-from . import build
+from ....models.language import ModelError
+from ... import ir
+from .. import build
+from ..evaluation import read_names
+from ..iteration_order.orderings import walk_statements
+from ..locations import Location, locate
+from ..mutation import MUTATORS
+from ..scope import LocalScope
 from . import objects as ob
-from .evaluation import read_names
-from .locations import Location, locate
-from .mutation import MUTATORS
-from .orderings import walk_statements
-from .scope import LocalScope
 
 _OPERATORS = {
     ("list", ast.Add): "extend",

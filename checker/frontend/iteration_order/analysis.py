@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 
-from ...models.language import ModelError
-from .. import ir
-from .errors import make_error
-from .identities import symmetric_names, unexpected_senders
+from ....models.language import ModelError
+from ... import ir
+from ..errors import make_error
+from ..identities import symmetric_names, unexpected_senders
 from .loops import (
     assigned_locals,
     assigned_once,

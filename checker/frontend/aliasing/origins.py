@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple, TypeVar
 
-from .. import ir
+from ... import ir
 from .objects import Path
 
 N = TypeVar("N", bound=ir.Node)

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ...models.language import ModelError
-from .. import ir
+from ....models.language import ModelError
+from ... import ir
+from ..errors import make_error, unsupported
+from ..iteration_order.analysis import source_text
 from . import objects as ob
-from .errors import make_error, unsupported
 from .objects import ITEMS, NOTHING, PLAIN, Value
-from .order import source_text
 
 Operands = Sequence[tuple[ir.Expr, Value]]
 

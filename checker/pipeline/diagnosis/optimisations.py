@@ -4,22 +4,22 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from ...models.language import Fifo, Place, Protocol
-from ...models.language.errors import place_of_attribute
-from ...models.language.protocol import source_class
-from ...models.semantics import Outcome
-from .. import ir
-from ..core import Result, symmetry_of
-from ..core.diagnosis import DisabledOptimisation
-from ..core.reduction import STUTTER
-from ..core.warning import WarningKind, select_warnings
-from ..ir.callgraph import walk_reachable
-from ..reduction.abstraction import abstract_network
-from ..reduction.network_reads import find_network_reads
-from ..strategies.problem import CompiledProblem
-from ..strategies.unbounded_network import has_messages
-from .plan import Plan
-from .request import BoundsMode
+from ....models.language import Fifo, Place, Protocol
+from ....models.language.errors import place_of_attribute
+from ....models.language.protocol import source_class
+from ....models.semantics import Outcome
+from ... import ir
+from ...core import Result, symmetry_of
+from ...core.diagnosis import DisabledOptimisation
+from ...core.reduction import STUTTER
+from ...core.warning import WarningKind, select_warnings
+from ...ir.callgraph import walk_reachable
+from ...reduction.abstraction import abstract_network
+from ...reduction.network_reads import find_network_reads
+from ...strategies.problem import CompiledProblem
+from ...strategies.unbounded_network import has_messages
+from ..plan import Plan
+from ..request import BoundsMode
 
 
 def find_disabled(plan: Plan, compiled: CompiledProblem, result: Result) -> tuple[DisabledOptimisation, ...]:

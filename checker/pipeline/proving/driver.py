@@ -8,20 +8,20 @@ from dataclasses import replace
 from functools import partial
 from typing import NamedTuple
 
-from ...models.language import ModelError, Protocol
-from ...models.language.parameters import dependent_parameters
-from ...models.language.proofs import declared_proof, proof_ghosts
-from ..core import ModelFailed, SelfCheckFailed, Violation
-from ..core.proof import Answer, Proof
-from ..engines.symbolic.prove import Progress, ProofOptions
-from ..frontend.overrides import specification_warnings
-from ..runtime.resources import available_cpus
+from ....models.language import ModelError, Protocol
+from ....models.language.parameters import dependent_parameters
+from ....models.language.proofs import declared_proof, proof_ghosts
+from ...core import ModelFailed, SelfCheckFailed, Violation
+from ...core.proof import Answer, Proof
+from ...engines.symbolic.prove import Progress, ProofOptions
+from ...frontend.overrides import specification_warnings
+from ...runtime.resources import available_cpus
+from .goal import ProofModel, choose_goal, describe_error, has_own_lemmas, left_out
+from .induction import ProofAttempt
 from .inference import infer_lemmas
-from .proof_goal import ProofModel, choose_goal, describe_error, has_own_lemmas, left_out
-from .proof_induction import ProofAttempt
-from .proof_request import ProofRequest
-from .proof_scope import Scope, Scopes, disabled_faults, fixed_limits
-from .proof_search import ViolationSearch
+from .request import ProofRequest
+from .scope import Scope, Scopes, disabled_faults, fixed_limits
+from .search import ViolationSearch
 
 INFERENCE_SECONDS = 300.0
 """The time for lemma inference unless the user sets a limit."""

@@ -12,10 +12,10 @@ from collections.abc import Iterable, Iterator, Mapping
 from functools import cache, reduce
 from typing import Any, NamedTuple
 
-from ...models.language import Map
-from ...models.language.hints import type_hints
-from ...models.language.records import is_record_like, record_fields
-from .. import ir
+from ....models.language import Map
+from ....models.language.hints import type_hints
+from ....models.language.records import is_record_like, record_fields
+from ... import ir
 
 
 class Object(NamedTuple):

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Set
 
-from ...models.language import Map
-from .. import ir
+from ....models.language import Map
+from ... import ir
 
 AccessPath = tuple[str | int, ...]
 """A local variable followed by a path of field names and indices."""

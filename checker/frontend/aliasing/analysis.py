@@ -10,17 +10,17 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
-from ...models.language import ModelError
-from .. import ir
+from ....models.language import ModelError
+from ... import ir
+from ..errors import make_error
+from ..evaluation import deferred_parts, free_variables, with_callees
+from ..iteration_order.loops import assigned_locals, current_key, pattern_names
+from ..symbols import SymbolTable
 from . import objects as ob
 from . import operations as op
-from .errors import make_error
-from .evaluation import deferred_parts, free_variables, with_callees
 from .holders import LOOP, OPERAND, OUTBOX, Frame, Holder, Holders, shared_error
-from .loops import assigned_locals, current_key, pattern_names
 from .objects import ITEMS, NOTHING, PLAIN, Object, Value
 from .origins import Change, Operation, Origins
-from .symbols import SymbolTable
 
 _OUTBOX: Holder = (None, OUTBOX)
 _HISTORY: Holder = (None, "a message in the network")

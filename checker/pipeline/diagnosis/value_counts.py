@@ -11,12 +11,12 @@ from functools import cache
 from itertools import islice
 from random import Random
 
-from ...models.language.errors import place_of
-from ...models.language.fields import StorageClass
-from ...models.semantics import Outcome, State, System
-from ...models.semantics.walks import swarm_weights
-from ..core.diagnosis import Diagnosis, ValueCount
-from ..ir import Program
+from ....models.language.errors import place_of
+from ....models.language.fields import StorageClass
+from ....models.semantics import Outcome, State, System
+from ....models.semantics.walks import swarm_weights
+from ...core.diagnosis import Diagnosis, ValueCount
+from ...ir import Program
 
 WALK_STEPS = 60
 """The maximum length of a walk."""

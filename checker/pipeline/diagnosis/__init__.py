@@ -1,0 +1,1 @@
+"""Likely causes of state explosion, for a search that a limit ended."""

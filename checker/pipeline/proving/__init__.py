@@ -1,0 +1,1 @@
+"""The driver of `prove`: its goal, scope, searches and lemma inference."""
