@@ -26,7 +26,7 @@ else:
         "strategies.test_generation": ("Tour", "tour"),
         "pipeline.api": ("check", "check_for", "simulate"),
         "runtime.stop": ("StopReason",),
-        "pipeline.proofs": ("bmc", "prove"),
+        "pipeline.proving.api": ("bmc", "prove"),
         "core": ("Limits", "ModelFailed", "Result", "Scale", "SelfCheckFailed", "Verdict", "Violation"),
         "core.proof": ("Answer", "Proof", "ProofOutcome"),
     }
