@@ -336,7 +336,7 @@ class Prover:
         *path, after = decision.states
         finding = confirm_violation(system, problem.evaluator, path[-1] if path else None, after)
         trace = reconstruct_trace(replace(finding, path=erase_loops(path)), problem)
-        if finding.sort == "error":
+        if finding.kind == "error":
             raise ModelFailed(trace, finding.cause, finding.name)
         return trace
 
