@@ -137,7 +137,7 @@ def test_limits_apply_while_the_model_loads(spawn: Spawn, folder: Path, limit: t
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("command", ["check", "simulate"])
 def test_enumerating_initial_states_can_be_interrupted(spawn: Spawn, command: str) -> None:
-    process = spawn(command, "starts.py")
+    process = spawn(command, "starts.py", "-v")
     assert wait_for("stderr", process).startswith("starts.py  ")
     process.send_signal(signal.SIGTERM)
     out, _ = process.communicate()
