@@ -34,6 +34,8 @@ _ADDED_PROPERTIES = frozenset({"votes_safe", "appends_come_from_the_leader", "in
 
 _ADDED_WITNESSES = frozenset({"_some_manager_committed", "_some_site_committed"})
 
+_RELEASED_REASONS = {"the result may depend on their order": "the result depends on their order"}
+
 _RELEASED_NAMES = {
     "_acknowledgement_in_flight": "_somebody_acknowledges",
     "_command_executed": "_somebody_executed",
@@ -120,6 +122,11 @@ def text_digest(program: Program) -> str:
     program = program.replaced(
         invariants=tuple(p.replaced(witness=None) if p.witness in _ADDED_WITNESSES else p for p in program.invariants),
         functions={name: each for name, each in program.functions.items() if name not in _ADDED_WITNESSES},
+        notices=tuple(
+            each.replaced(why=_RELEASED_REASONS.get(each.why, each.why))
+            for each in program.notices
+            if not each.hides_failure
+        ),
     )
     library = {each.__name__ for each in (*program.cls.invariants, *program.cls.lemmas) if is_bundled(each)}
     added = library & _ADDED_PROPERTIES
