@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from ..models.language import Cluster, Map, Process, Protocol, Ref, Sent, Symbol
+from ..models.language.parameters import format_parameter_value
 from ..models.language.records import is_named_tuple, record_fields
 
 
@@ -47,13 +48,6 @@ def printable(text: str) -> str:
 def format_keyword_call(name: str, arguments: Iterable[tuple[str, Any]]) -> str:
     """Format a record, message or action call: `Vote(term=1, granted=True)`."""
     return f"{name}({', '.join(f'{n}={show(v)}' for n, v in arguments)})"
-
-
-def format_parameter_value(value: object) -> str:
-    """Format a value in the syntax of `-p`."""
-    if isinstance(value, bool):
-        return str(value).lower()
-    return value.name if isinstance(value, Enum) else str(value)
 
 
 def format_bounds(parameters: Mapping[str, object], format_value: Callable[[Any], str] = format_parameter_value) -> str:

@@ -8,9 +8,10 @@ from typing import Any
 
 import click
 
+from ...models.language.parameters import format_parameter_value
 from ...traces.changes import FieldChange, diff_states
 from ...traces.formatting import format_encoded, format_encoded_message, format_encoded_step
-from ...traces.show import format_bounds, format_parameter_value, pluralise
+from ...traces.show import format_bounds, pluralise
 from ..core import Result, Verdict
 from ..reporting import coverage_text
 from ..reporting.text import format_labelled_rows

@@ -8,8 +8,7 @@ from typing import Any
 
 import click
 
-from ...models.language.parameters import Derived
-from ...traces.show import format_parameter_value
+from ...models.language.parameters import Derived, format_parameter_value
 from ..loading import bundled
 from ..loading.parameters import defaults, parameter_to_json
 from ..reporting.console import print_stdout

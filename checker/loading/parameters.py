@@ -7,8 +7,7 @@ from collections.abc import Mapping
 from enum import Enum
 
 from ...models.language import ModelError, Protocol
-from ...models.language.parameters import Derived
-from ...traces.show import format_parameter_value
+from ...models.language.parameters import Derived, format_parameter_value
 from .suggestions import did_you_mean
 
 

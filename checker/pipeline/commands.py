@@ -6,8 +6,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 from ...models.language.never import NEVER_PREFIX
-from ...models.language.parameters import without_derived
-from ...traces.show import format_parameter_value
+from ...models.language.parameters import format_parameter_value, without_derived
 from ..core import ANY, Result
 from ..loading.parameters import defaults
 from .plan import Plan, message_parameters

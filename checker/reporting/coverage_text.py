@@ -5,7 +5,8 @@ from __future__ import annotations
 import shlex
 from collections.abc import Callable, Iterator, Mapping, Sequence
 
-from ...traces.show import format_bounds, format_parameter_value
+from ...models.language.parameters import format_parameter_value
+from ...traces.show import format_bounds
 from ..core import ANY, Coverage, Result
 from ..loading.model import WITH
 

@@ -12,8 +12,9 @@ from itertools import groupby
 
 import click
 
+from ...models.language.parameters import format_parameter_value
 from ...traces import Trace
-from ...traces.show import format_parameter_value, pluralise
+from ...traces.show import pluralise
 from ..core.proof import Answer, Obligation, ObligationResult, Proof, ProofOutcome
 from ..core.result import Violation, describe_assumptions
 from ..runtime.exit_status import ExitStatus

@@ -5,6 +5,7 @@ from __future__ import annotations
 import typing
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
+from enum import Enum
 from typing import Any
 
 from .arithmetic import evaluate_bound, names_in
@@ -148,3 +149,10 @@ def _domain_error(model: type[Any], name: str, value: object, wanted: str) -> Mo
         "parameter-domain",
         f"{name}={value!r} is outside the domain of this parameter of {model.__name__}: it must be {wanted}",
     )
+
+
+def format_parameter_value(value: object) -> str:
+    """Format a value in the syntax of `-p`."""
+    if isinstance(value, bool):
+        return str(value).lower()
+    return value.name if isinstance(value, Enum) else str(value)

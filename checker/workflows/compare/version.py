@@ -9,9 +9,8 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from ....models.language import ModelError, Protocol
-from ....models.language.parameters import without_derived
+from ....models.language.parameters import format_parameter_value, without_derived
 from ....models.semantics.retransmissions import takes_retransmissions, with_retransmissions
-from ....traces.show import format_parameter_value
 from ...frontend import ModelErrors, compile_model
 from ...ir.roles import protocol_constants
 from ...loading.importing import ModuleScope
