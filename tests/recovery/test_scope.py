@@ -1,4 +1,4 @@
-"""What counts as recovery: ignored requests, bounds that prune no step, and steps that are left out."""
+"""Recovery with ignored requests, bounds that prune no step, and omitted steps."""
 
 from __future__ import annotations
 

@@ -281,7 +281,7 @@ def test_message_set_is_its_own_history():
 class OutsideTheLanguage(Pinging):
     @invariant
     def silent(self) -> bool:
-        return not getattr(self, "sent")(Ping)  # noqa: B009
+        return not getattr(self, "sent")(Ping)  # noqa: B009  # the call must be outside the subset
 
 
 def test_call_that_cannot_be_compiled_raises():

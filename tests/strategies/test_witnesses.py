@@ -1,4 +1,4 @@
-"""What a search on the unbounded network reaches counts only if the protocol's own network can reach it too."""
+"""Confirmation, on the protocol's own network, of the witnesses that the unbounded network reaches."""
 
 from __future__ import annotations
 

@@ -222,7 +222,7 @@ class Auction(Protocol):
 class GuardedAuction(Auction):
     most: int = 1
 
-    def bid(self) -> None:  # type: ignore[override]
+    def bid(self) -> None:
         require(not self.leads and self.price < self.most)
         self.price += 1
         self.leads = True

@@ -29,7 +29,7 @@ class Survey:
     """The step from its parent to each state."""
     drawn: dict[str, tuple[State | None, Step, State]] = field(default_factory=dict)
     targets: list[set[CoverageTarget]] = field(default_factory=list)
-    """What each of `transitions` covers."""
+    """The steps and branches covered by each of `transitions`."""
     tried: int = 0
 
     def stop_at(self, finding: Finding) -> Survey:

@@ -86,7 +86,7 @@ class TransitionRelation:
 
     @cached_property
     def parameter_facts(self) -> list[Formula]:
-        """What is assumed of the symbolic parameters: defaults are within their bounds, and maps keep a key."""
+        """The assumptions on the symbolic parameters: defaults are within their bounds, and maps keep a key."""
         context, program = self.context, self.context.program
         if not context.symbolic:
             return []

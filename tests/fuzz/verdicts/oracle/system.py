@@ -214,7 +214,9 @@ class System:
         lost = ("volatile", "durable") if isinstance(fault, LostDisk) else ("volatile",)
         for number, (ref, cls) in enumerate(self.classes.items()):
             if state.budgets[index] and issubclass(cls, fault.of) and ref not in state.down:
-                values = zip(self.storage[number].values(), self.initial.fields[number], state.fields[number])  # noqa: B905
+                values = zip(
+                    self.storage[number].values(), self.initial.fields[number], state.fields[number], strict=True
+                )
                 fields = tuple(default if field.kind in lost else value for field, default, value in values)
                 after = _spend(state, index)._replace(fields=_replaced(state.fields, number, fields))
                 if fault.stays_down:
