@@ -16,6 +16,7 @@ import click
 from ...models.language import ModelError
 from ..loading.model import ModelSpec
 from ..reporting.console import print_stderr, print_stdout
+from ..runtime.job_control import forward_suspension
 from ..workflows.explorer import ExplorerServer, ExplorerService, SearchLauncher
 from ..workflows.saved_traces import read_trace_prefix
 from . import options
@@ -51,6 +52,7 @@ def command(spec: ModelSpec, begin: str | None, watched: tuple[str, ...], walk: 
         print_stdout(f"{address}\nPress Ctrl-C to stop")
         if opens:
             webbrowser.open(stack.enter_context(_redirect_to(address)))
+        forward_suspension()  # the server's threads start the searches
         # Ctrl-C and closing the terminal are the normal ways to stop the server.
         with suppress(KeyboardInterrupt), handle_signals({signal.SIGHUP: signal.default_int_handler}):
             server.serve_forever()

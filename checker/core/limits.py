@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-import resource
-import sys
 import time
 from dataclasses import dataclass, replace
 
+from ..runtime.resources import memory_used, peak_memory
 from ..runtime.stop import LimitExceeded, Stop
 from .statistics import Statistics
 
@@ -43,19 +42,5 @@ class Limits:
         if self.seconds is not None and time.monotonic() - since >= self.seconds:
             raise LimitExceeded(Stop.at_time(self.seconds))
         # Peak usage is cheaper to read than current usage.
-        if self.memory is not None and _peak_memory() >= self.memory and memory_used() >= self.memory:
+        if self.memory is not None and peak_memory() >= self.memory and memory_used() >= self.memory:
             raise LimitExceeded(Stop.at_memory(self.memory))
-
-
-def memory_used() -> int:
-    """Return the resident memory of this process in bytes, or its peak if the current value is unavailable."""
-    try:
-        with open("/proc/self/statm", "rb", buffering=0) as statm:
-            return int(statm.read().split()[1]) * resource.getpagesize()
-    except OSError:
-        return _peak_memory()
-
-
-def _peak_memory() -> int:
-    peak = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
-    return peak if sys.platform == "darwin" else peak * 1024

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-import multiprocessing
+import os
 import time
 from collections.abc import Callable, Generator, Iterable, Iterator, Sequence
 from contextlib import ExitStack, suppress
@@ -16,6 +16,8 @@ T = TypeVar("T")
 R = TypeVar("R")
 
 HEARTBEAT_SECONDS = 0.1
+
+_INDEX_BYTES = 8
 
 CLEANUP_SECONDS = 5.0
 """Time for a background worker to release its cluster."""
@@ -49,17 +51,23 @@ def run_forked(
 
 def map_unordered(function: Callable[[T], R], items: Sequence[T], workers: int) -> Generator[R]:
     """Apply `function` to the items in parallel. Raises: as `run_forked`."""
-    cursor = multiprocessing.get_context("fork").Value("q", 0)
+    # The workers pass the next index through a pipe. A shared counter would need a lock in a writable /dev/shm.
+    take, put = os.pipe()
 
     def work() -> Iterator[R]:
         while True:
-            with cursor.get_lock():
-                index, cursor.value = cursor.value, cursor.value + 1
+            index = int.from_bytes(os.read(take, _INDEX_BYTES))
+            os.write(put, (index + 1).to_bytes(_INDEX_BYTES))
             if index >= len(items):
                 return
             yield function(items[index])
 
-    yield from run_forked(work, workers=min(workers, len(items)))
+    try:
+        os.write(put, bytes(_INDEX_BYTES))
+        yield from run_forked(work, workers=min(workers, len(items)))
+    finally:
+        os.close(take)
+        os.close(put)
 
 
 def _ready(workers: Sequence[ForkedWorker[T]]) -> list[ForkedWorker[T]]:

@@ -1,17 +1,31 @@
-"""The CPUs and memory available to this process, including container (cgroup) limits."""
+"""The CPUs and memory available to this process, including container (cgroup) limits.
+
+Without /proc, as on macOS, the figures come from the programs `ps` and `vm_stat`.
+"""
 
 from __future__ import annotations
 
 import math
 import os
 import re
+import resource
+import subprocess
 import sys
+import time
 from collections.abc import Iterator
 from contextlib import suppress
+from functools import lru_cache
 from pathlib import Path
+from typing import NamedTuple
 
 PROC = Path("/proc")
 MEMORY_SHARE = 0.8  # leaves room for the interpreter and for other processes
+
+WORKER_MEMORY = 2**28
+"""Bytes that a worker needs for its searches, beyond what it inherits from its parent."""
+
+SAMPLE_SECONDS = 0.25
+"""Time for which a figure from `ps` is reused, since limits are checked far more often than a program can run."""
 
 
 def available_cpus() -> int:
@@ -23,6 +37,60 @@ def available_cpus() -> int:
 def available_memory() -> int:
     """Return the default memory budget in bytes: 80% of what the machine and all enclosing cgroups have left."""
     return max(1, int(MEMORY_SHARE * min([_host_memory(), *map(_memory_left, _cgroups("memory"))])))
+
+
+def memory_used() -> int:
+    """Return the resident memory of this process in bytes, or its peak if the current value is unavailable."""
+    with suppress(OSError), open(f"{PROC}/self/statm", "rb", buffering=0) as statm:
+        return int(statm.read().split()[1]) * resource.getpagesize()
+    return _sample_memory(os.getpid(), time.monotonic() // SAMPLE_SECONDS) or peak_memory()
+
+
+@lru_cache(maxsize=1)
+def _sample_memory(pid: int, period: float) -> int:
+    kibibytes = _output("ps", "-o", "rss=", "-p", str(pid))
+    return int(kibibytes) * 1024 if kibibytes.isdigit() else 0
+
+
+def peak_memory() -> int:
+    """Return the highest resident memory of this process so far, in bytes."""
+    peak = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
+    return peak if sys.platform == "darwin" else peak * 1024
+
+
+class MemoryShare(NamedTuple):
+    """A number of forked workers, and the memory limit of each in bytes."""
+
+    workers: int
+    each: int
+
+
+def divide_memory(limit: int | None, workers: int, at_least: int = 1) -> MemoryShare:
+    """Divide a memory limit, or the available memory, among as many of `workers` as it suffices for.
+
+    `at_least` workers get a share in any case. A worker's limit also covers the memory that it inherits.
+    """
+    inherited = memory_used()
+    total, counted = (available_memory(), 0) if limit is None else (limit, inherited)
+    workers = max(at_least, min(workers, total // (counted + WORKER_MEMORY)))
+    return MemoryShare(workers, inherited - counted + total // workers)
+
+
+class ProcessEntry(NamedTuple):
+    """The IDs of a process, of its parent and of its process group."""
+
+    pid: int
+    parent: int
+    group: int
+
+
+def list_processes() -> list[ProcessEntry]:
+    """Return the visible processes."""
+    stats = {folder.name: _read(folder / "stat") for folder in PROC.glob("[0-9]*")}
+    rows = [[pid, *stat.rpartition(")")[2].split()[1:3]] for pid, stat in stats.items() if stat]
+    if not rows:
+        rows = [line.split() for line in _output("ps", "-A", "-o", "pid=", "-o", "ppid=", "-o", "pgid=").splitlines()]
+    return [ProcessEntry(*map(int, row)) for row in rows]
 
 
 def _cgroups(controller: str) -> Iterator[Path]:
@@ -66,8 +134,22 @@ def _memory_left(group: Path) -> int:
 
 
 def _host_memory() -> int:
-    match = re.search(r"MemAvailable:\s*(\d+)", _read(PROC / "meminfo"))
-    return int(match[1]) * 1024 if match else os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES")
+    if match := re.search(r"MemAvailable:\s*(\d+)", _read(PROC / "meminfo")):
+        return int(match[1]) * 1024
+    report = _output("vm_stat")
+    page = re.search(r"page size of (\d+)", report)
+    unused = re.findall(r"(?m)^Pages (?:free|inactive|speculative):\s*(\d+)", report)
+    if page and unused:
+        return int(page[1]) * sum(map(int, unused))
+    return os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES")
+
+
+def _output(*command: str) -> str:
+    """Return what a program prints, or nothing if it cannot run."""
+    try:
+        return os.fsdecode(subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True).stdout).strip()
+    except OSError:
+        return ""
 
 
 def _read(path: Path) -> str:

@@ -1,30 +1,34 @@
 """The only place that starts and kills worker processes.
 
 Z3, LLVM, Ray and model code do not poll for cancellation, so they run in workers. Each worker leads a process group,
-which is killed when the worker is stopped or its parent dies.
+which is killed when the worker is stopped or its parent dies, and suspended with its parent.
 """
 
 from __future__ import annotations
 
+import io
 import json
-import multiprocessing
+import math
 import os
 import signal
 import subprocess
 import sys
+import time
 import traceback
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
-from multiprocessing.connection import Connection
-from typing import IO, Generic, Self, TypeVar, cast
+from multiprocessing.connection import Connection, Pipe
+from typing import IO, Generic, NoReturn, Self, TypeVar, cast
 
-from . import bootstrap
+from . import bootstrap, job_control
 from .serialisation import serialise
 
 T = TypeVar("T")
 
-_SIGNALS = (signal.SIGINT, signal.SIGTERM)
+_SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGTSTP)
+_FIRST_PAUSE_SECONDS = 0.0005
+_LAST_PAUSE_SECONDS = 0.02
 
 
 class WorkerLost(MemoryError):
@@ -61,6 +65,7 @@ class Worker(ABC):
         finally:
             if not self._stopped:  # the ID of a reaped process can be reused
                 self._stopped = True
+                job_control.remove_worker(self.pid)
                 with suppress(ProcessLookupError, PermissionError):
                     os.killpg(self.pid, signal.SIGKILL)
             self.wait()
@@ -73,23 +78,34 @@ class Worker(ABC):
 
 
 class ForkedWorker(Worker, Generic[T]):
-    """A worker that streams the items of `work`. It forks because models and formulas cannot be pickled."""
+    """A worker that streams the items of `work`. Raises: `WorkerLost` if the system cannot start it.
+
+    It forks because models and formulas cannot be pickled. It is no `multiprocessing.Process`, which the workers of a
+    `multiprocessing.Pool` may not start.
+    """
 
     def __init__(self, work: Callable[[], Iterable[T]]) -> None:
-        context = multiprocessing.get_context("fork")
-        self.connection, sender = context.Pipe(duplex=False)
-        self._process = context.Process(target=_serve, args=(work, sender, os.getpid()))
+        self._status: int | None = None
+        _flush_output()  # or both processes would write what is buffered
         # Signals wait until the worker can handle them; earlier, they would print a traceback.
         mask = signal.pthread_sigmask(signal.SIG_BLOCK, _SIGNALS)
         try:
-            with sender:
-                self._process.start()
+            self._fork(work)
+        except OSError as error:
+            raise WorkerLost(f"a worker process could not start ({error.strerror})") from None
         finally:
             signal.pthread_sigmask(signal.SIG_SETMASK, mask)
-        assert self._process.pid is not None
-        self.pid = self._process.pid
+
+    def _fork(self, work: Callable[[], Iterable[T]]) -> None:
+        parent = os.getpid()
+        self.connection, sender = Pipe(duplex=False)
+        with sender:
+            self.pid = os.fork()
+            if not self.pid:
+                _run_child(work, sender, parent)
         with suppress(OSError):  # both sides set the group, so that it exists whichever runs first
             os.setpgid(self.pid, self.pid)
+        job_control.add_worker(self.pid)
 
     def receive(self) -> tuple[T] | None:
         """Wait for the next item; return None after the last.
@@ -106,16 +122,51 @@ class ForkedWorker(Worker, Generic[T]):
         return cast(tuple[T] | None, item)
 
     def wait(self, seconds: float | None = None) -> int | None:
-        self._process.join(seconds)
-        return self._process.exitcode
+        end, pause = time.monotonic() + (math.inf if seconds is None else seconds), _FIRST_PAUSE_SECONDS
+        while self._status is None:
+            try:
+                pid, status = os.waitpid(self.pid, 0 if seconds is None else os.WNOHANG)
+            except ChildProcessError:  # the program ignores SIGCHLD, or reaps all its children
+                pid, status = self.pid, 0
+            if pid:
+                self._status = os.waitstatus_to_exitcode(status)
+            elif (left := end - time.monotonic()) <= 0:
+                break
+            else:
+                time.sleep(min(left, pause))
+                pause = min(2 * pause, _LAST_PAUSE_SECONDS)
+        return self._status
 
     def stop(self, grace: float = 0.0) -> None:
         super().stop(grace)
         self.connection.close()
 
 
+def _run_child(work: Callable[[], Iterable[object]], sender: Connection, parent: int) -> NoReturn:
+    """Serve and exit, without returning to the parent's code or running its exit handlers."""
+    status = 1
+    try:
+        _serve(work, sender, parent)
+        status = 0
+    except Exception:
+        traceback.print_exc()
+    finally:
+        try:
+            _flush_output()
+        finally:
+            os._exit(status)
+
+
+def _flush_output() -> None:
+    for stream in (sys.stdout, sys.stderr):
+        with suppress(AttributeError, OSError, ValueError):  # it is None, full or closed
+            stream.flush()
+
+
 def _serve(work: Callable[[], Iterable[object]], sender: Connection, parent: int) -> None:
     os.setpgid(0, 0)
+    sys.stdin = io.StringIO()  # reading the terminal would stop a process in the background
+    signal.signal(signal.SIGTSTP, signal.SIG_IGN)  # the parent handles Ctrl-Z
     signal.signal(signal.SIGINT, signal.SIG_IGN)  # the parent handles Ctrl-C
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     bootstrap.exit_with_parent(parent)
@@ -157,6 +208,7 @@ class SpawnedWorker(Worker):
             command, stdin=stdin, stdout=stdout, stderr=stderr, pass_fds=pass_fds, process_group=0
         )
         self.pid = self.process.pid
+        job_control.add_worker(self.pid)
 
     def wait(self, seconds: float | None = None) -> int | None:
         with suppress(subprocess.TimeoutExpired):

@@ -1,6 +1,7 @@
 """Container limits, read from a mock /proc and cgroup tree."""
 
 import os
+import shutil
 
 import pytest
 
@@ -68,6 +69,48 @@ def test_limits_are_found_when_only_a_subtree_is_mounted(container):
     assert resources.available_memory() == 800
 
 
-def test_a_system_without_proc_uses_the_whole_machine(container):
+VM_STAT = """Mach Virtual Memory Statistics: (page size of 16384 bytes)
+Pages free:                               10.
+Pages active:                           5000.
+Pages inactive:                           85.
+Pages speculative:                         5.
+Pages wired down:                        700.
+Pages purgeable:                          30.
+"""
+
+
+def test_macos_counts_free_and_reclaimable_pages(container, tmp_path, monkeypatch):
+    (tmp_path / "vm_stat").write_text(f"#!/bin/sh\necho '{VM_STAT}'\n")
+    (tmp_path / "vm_stat").chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path))
+    assert resources.available_memory() == int(0.8 * 100 * 16384)
+
+
+@pytest.mark.skipif(not shutil.which("ps"), reason="needs ps")
+def test_memory_and_processes_are_read_without_proc(container, monkeypatch):
+    monkeypatch.setattr(resources, "peak_memory", lambda: 2**50)
+    assert 2**20 < resources.memory_used() < 2**40
+    assert (os.getpid(), os.getppid(), os.getpgrp()) in resources.list_processes()
+
+
+@pytest.mark.parametrize(
+    ("limit", "workers", "share"),
+    [
+        (500, 16, (2, 250)),
+        (1200, 32, (3, 400)),
+        (4000, 4, (4, 1000)),
+        (4000, 1, (2, 2000)),
+        (None, 64, (4, 100 + 256)),
+        (None, 2, (2, 100 + 512)),
+    ],
+)
+def test_memory_is_divided_among_as_many_workers_as_it_suffices_for(monkeypatch, limit, workers, share):
+    monkeypatch.setattr(resources, "memory_used", lambda: 100 << 20)
+    monkeypatch.setattr(resources, "available_memory", lambda: 1024 << 20)
+    assert resources.divide_memory(limit and limit << 20, workers, at_least=2) == (share[0], share[1] << 20)
+
+
+def test_a_system_without_proc_or_vm_stat_uses_the_whole_machine(container, monkeypatch):
+    monkeypatch.setenv("PATH", "")
     assert resources.available_cpus() == 8
     assert resources.available_memory() > HOST

@@ -1,5 +1,7 @@
 """Worker supervision: results, timeouts, killed workers and killed parents."""
 
+import errno
+import multiprocessing
 import os
 import signal
 import subprocess
@@ -28,6 +30,35 @@ def test_map_raises_if_one_worker_is_killed(number):
 
     with pytest.raises(WorkerLost):
         list(map_unordered(work, [0, 1], 2))
+
+
+def test_a_daemonic_process_can_start_workers():
+    def work():
+        sys.exit(sum(map_unordered(abs, [-3, 4], 2)))
+
+    process = multiprocessing.get_context("fork").Process(target=work, daemon=True)  # as in a multiprocessing.Pool
+    process.start()
+    process.join()
+    assert process.exitcode == 7
+
+
+def test_map_needs_no_shared_memory(monkeypatch):
+    monkeypatch.setattr("_multiprocessing.SemLock", None)
+    assert sorted(map_unordered(abs, [-1, -2, -3], 2)) == [1, 2, 3]
+
+
+def test_a_worker_that_cannot_start_counts_as_lost(monkeypatch):
+    def fork():
+        raise BlockingIOError(errno.EAGAIN, "too many processes")
+
+    monkeypatch.setattr(os, "fork", fork)
+    with pytest.raises(WorkerLost, match=r"could not start \(too many processes\)"):
+        list(run_forked(lambda: [1]))
+
+
+def test_a_worker_that_exits_does_not_return_to_the_caller():
+    with pytest.raises(WorkerLost, match="exit status 1"):
+        list(run_forked(lambda: [sys.exit()]))
 
 
 def test_worker_exception_reaches_the_caller():

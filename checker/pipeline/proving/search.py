@@ -28,7 +28,7 @@ from ...engines.reference.coverage import CoverageTarget
 from ...engines.reference.sampling import Survey, survey
 from ...ir.roles import ParameterRole
 from ...runtime.deadline import Deadline
-from ...runtime.resources import available_memory
+from ...strategies.auto_bounds.driver import worker_options
 from ...strategies.auto_bounds.search import AutoBoundsSearch
 from ...strategies.bounds import Bounds
 from ...strategies.exhaustive import explore
@@ -236,7 +236,7 @@ class ViolationSearch:
     def _explore_automatically(self) -> Result | None:
         """Run the fixed minimum of work of a check with automatic bounds, until the time limit at most."""
         options, deadline = Options(threads=self.threads), time.monotonic() + self.seconds
-        worker = replace(options, limits=Limits(memory=available_memory() // max(2, options.workers)))
+        worker = worker_options(options)
         any_messages = set(self._bounds.on_messages) <= set(self.free)
 
         def run(symmetry: bool) -> Result | None:

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from ...core import FinishedRun, NotSymmetric, Options, Result, Statistics, Stop, StopReason, Verdict, run_until_stopped
 from ...runtime.deadline import Deadline
-from ...runtime.resources import available_memory
+from ...runtime.resources import divide_memory
 from ..bounds import Bounds
 from ..problem import CompiledProblem
 from ..query import SearchQuery
@@ -29,7 +29,7 @@ def search_with_automatic_bounds(
         validate_swarm(query.cluster, query.protocol)
     progress, since = query.options.progress, query.options.limits.since or time.monotonic()
     budget, overtime = (DEFAULT_BUDGET_SECONDS, OVERTIME_SECONDS) if seconds is None else (seconds, 0.0)
-    query = replace(query, options=_worker_options(query.options))
+    query = replace(query, options=worker_options(query.options))
     bounds = Bounds.of(compiled.program, query.protocol, grows=query.begin is None)
     deadline = Deadline(budget, since)
     search = AutoBoundsSearch(query, bounds, seed, deadline, overtime)
@@ -84,7 +84,8 @@ def search_with_automatic_bounds(
     )
 
 
-def _worker_options(options: Options) -> Options:
-    """Return the options of one worker: its share of the memory, and no progress output."""
-    memory = (options.limits.memory or available_memory()) // max(2, options.workers)
-    return replace(options, limits=replace(options.limits, memory=memory), progress=lambda statistics: None)
+def worker_options(options: Options) -> Options:
+    """Return the options of the workers: as many as the memory suffices for, a share of it each, and no progress."""
+    share = divide_memory(options.limits.memory, options.workers, at_least=2)
+    threads, limits = min(options.workers, share.workers), replace(options.limits, memory=share.each)
+    return replace(options, threads=threads, limits=limits, progress=lambda statistics: None)

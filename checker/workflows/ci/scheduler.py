@@ -15,7 +15,7 @@ from ...core import FinishedRun, Options, Result, Statistics, Stop, StopReason
 from ...core.proof import Proof
 from ...reporting.formats import CaseOutcome, ReportCase
 from ...runtime.pool import WorkerPool
-from ...runtime.resources import available_memory
+from ...runtime.resources import divide_memory
 from ...strategies.problem import add_never_property, compile_problem
 from .entry import ConfiguredCheck
 from .regression_traces import replay_saved_traces
@@ -83,8 +83,7 @@ class _CheckScheduler:
     def __init__(self, tasks: Sequence[CheckTask], progress: RunningCallback) -> None:
         self._tasks = sorted(tasks, key=lambda task: task.seconds)
         self._progress = progress
-        self._cores = Options().workers
-        self._memory = available_memory()
+        self._cores, self._memory_per_core = divide_memory(None, Options().workers)
         self._waiting = list(range(len(tasks)))
         self._busy: dict[int, int] = {}
 
@@ -105,7 +104,7 @@ class _CheckScheduler:
     def _start_next(self, pool: WorkerPool[_TaskResult], threads: int) -> None:
         number = self._waiting.pop(0)
         self._busy[number] = threads
-        task, share = self._tasks[number], ResourceShare(threads, self._memory * threads // self._cores)
+        task, share = self._tasks[number], ResourceShare(threads, self._memory_per_core * threads)
         with task.entry.imported.activate():
             pool.submit(number, partial(_run_task, number, task, share), lost=_TaskResult(number, None))
 
