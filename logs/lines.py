@@ -74,7 +74,9 @@ def _read(name: str, file: IO[Any], is_live: Callable[[], bool]) -> Chunks:
 
 def _is_ready(file: IO[Any]) -> bool:
     with suppress(OSError, ValueError):  # In-memory streams have no descriptor and never block.
-        return bool(select.select([file], [], [], 0)[0])
+        poller = select.poll()  # `select` rejects descriptors above 1023.
+        poller.register(file, select.POLLIN)
+        return bool(poller.poll(0))
     return True
 
 

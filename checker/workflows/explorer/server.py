@@ -9,8 +9,8 @@ from collections.abc import Callable
 from contextlib import suppress
 from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from multiprocessing.connection import wait
 from secrets import compare_digest, token_urlsafe
-from select import select
 from socket import MSG_PEEK
 from socketserver import TCPServer
 from typing import Any, NamedTuple
@@ -115,7 +115,7 @@ class _Handler(BaseHTTPRequestHandler):
         return self.headers["Host"] in here and compare_digest(token.encode(), self.server.token.encode())
 
     def _is_connected(self) -> bool:
-        readable, _, _ = select([self.connection], [], [], 0)
+        readable = wait([self.connection], 0)
         with suppress(OSError):  # it was reset
             return not readable or bool(self.connection.recv(1, MSG_PEEK))
         return False
