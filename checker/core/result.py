@@ -185,6 +185,8 @@ class Result:
     """The likely causes of state explosion, if a limit ended the search."""
     temporal: TemporalCoverage | None = None
     """The fairness and bounds under which temporal properties were checked, if any were."""
+    reached: frozenset[object] = field(default=frozenset(), compare=False, repr=False)
+    """Internal: the watched branches that a single search took, and the unchecked design rules that it broke."""
 
     def __bool__(self) -> bool:
         """Return whether the verdict is *holds*, so that `assert check(model)` fails otherwise."""

@@ -56,6 +56,8 @@ class Statistics:
     """The number of transitions pruned by each bound, and of states pruned by each constraint."""
     actions: Counter[str] = field(default_factory=Counter)
     """The number of times each action, handler and fault was taken."""
+    reached: set[object] = field(default_factory=set)
+    """The branches of the `Focus` that were taken, and its guides that were broken."""
     started: float = field(default_factory=time.monotonic)
     levels: list[Level] = field(default_factory=list)
     """The completed levels."""

@@ -1,0 +1,19 @@
+"""The parts of a model that random walks favour, and whose use a search reports."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+
+@dataclass(frozen=True)
+class Focus:
+    """Advice to a search. It changes no verdict of an exhaustive one."""
+
+    guides: tuple[str, ...] = ()
+    """Design rules that are not checked. A walk that breaks one goes on, and later walks tend to continue it."""
+    titles: frozenset[str] = frozenset()
+    """The steps that get more weight."""
+    branches: frozenset[object] = frozenset()
+    """The `Arm`s to list in `Result.reached` if a step takes them."""
+    skips_errors: bool = False
+    """Whether walks treat a step that raises as disabled, because that error is already known."""
