@@ -74,7 +74,7 @@ from ..control import (
 )
 from .moves import draw, draw_move, draw_weights, offer_moves, withdraw_move
 from .search import differ
-from .steering import clear_archive, record_step, resume_walk
+from .steering import clear_archive, count_kind, rarest_goal, record_step, resume_walk, save_walk
 from .table import fingerprint, insert, mix, reserve
 
 
@@ -274,3 +274,11 @@ def extend(worker: Words, s: Words, path: Words, table: Words, mask: Word) -> Wo
     worker[FRESH] += new
     worker[DISTINCT] += new
     return 0
+
+
+KERNELS = (
+    *(walk, walk_batch, end_walk, start_walk, advance_walk, try_moves, choose, weigh, is_violating, take, arrive),
+    *(extend, draw, draw_weights, offer_moves, draw_move, withdraw_move),
+    *(clear_archive, count_kind, record_step, save_walk, resume_walk, rarest_goal),
+)
+"""The kernels that only random walks need."""
