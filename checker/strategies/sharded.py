@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import tempfile
+from collections.abc import Mapping
 from contextlib import AbstractContextManager, nullcontext
 from dataclasses import replace
 from functools import partial
@@ -14,7 +15,9 @@ from ..engines.distributed import Checkpoints, LocalShardGroup, ShardedExplorer,
 from ..engines.distributed.checkpoints import unusable_folder_error
 from ..engines.distributed.cluster.connection import Placement, require_reachable
 from ..engines.distributed.cluster.proxy import RayProxy
+from ..engines.distributed.manifest import SCHEMA_1, Manifest
 from ..engines.native.engine import NativeModel
+from ..ir import Program
 from .checkpoint_identity import layout_identity, search_identity
 from .checkpoint_upgrade import MIGRATION_WARNING, upgrade_identity
 from .exhaustive import Engine, make_reference_explorer, run_on_engine
@@ -68,8 +71,16 @@ def _open_checkpoints(
     identity = search_identity(
         original.program, original.problem, options, any_messages and has_messages(original.program)
     )
-    upgrade = partial(upgrade_identity, original.program, identity)
+    upgrade = partial(_stored_identity, original.program, identity)
     return Checkpoints.opened(Path(scale.checkpoint), identity, resume=scale.resume, upgrade=upgrade)
+
+
+def _stored_identity(program: Program, current: Mapping[str, str], stored: Manifest) -> tuple[Mapping[str, str], bool]:
+    is_old = stored.schema == SCHEMA_1
+    identity, trusted = upgrade_identity(program, current, stored.asked) if is_old else (stored.asked, True)
+    if identity.get("messages") == "any" and not stored.bounded:  # this search uses symmetry with or without the flag
+        identity = {**identity, "symmetry": current["symmetry"]}
+    return identity, trusted
 
 
 def _shard_factory(scale: Scale, options: Options) -> ShardGroupFactory:

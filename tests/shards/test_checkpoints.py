@@ -135,6 +135,20 @@ def test_resume_restores_bounded_fallback(tmp_path: Path) -> None:
 
 
 @pytest.mark.exhaustive
+def test_symmetry_flag_matters_only_with_bounded_messages(tmp_path: Path) -> None:
+    first = check(Asking(), any_messages=True, scale=Scale(tmp_path / "any"))
+    again = resume(tmp_path / "any", Asking(), any_messages=True, symmetry=True)
+    assert (again.symmetry, again.distinct_states, again.usage.resumed) == (
+        ("clients",),
+        first.distinct_states,
+        first.depth,
+    )
+    assert check(Asking(), any_messages=True, deadlock=True, limits=Limits(depth=2), scale=Scale(tmp_path)).bounded
+    with pytest.raises(ModelError, match="other-checkpoint"):
+        resume(tmp_path, Asking(), any_messages=True, deadlock=True, symmetry=True)
+
+
+@pytest.mark.exhaustive
 def test_a_full_disk_costs_one_level(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     with monkeypatch.context() as patch:
         fail(patch, os, "pwrite", range(10, 999), OSError(errno.ENOSPC, "No space left on device"))

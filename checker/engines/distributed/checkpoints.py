@@ -24,8 +24,8 @@ from .rows import Rows
 INTERVAL_SECONDS = 5.0
 """Minimum time between checkpoints. Each costs only one manifest write."""
 
-Upgrade = Callable[[Mapping[str, str]], tuple[Mapping[str, str], bool]]
-"""Translate the identity in a format 1 manifest, and return with it whether the stored states can be trusted."""
+Upgrade = Callable[[Manifest], tuple[Mapping[str, str], bool]]
+"""Return the identity of a stored search in the terms of this one, and whether the stored states can be trusted."""
 
 _SAMPLES = 16
 
@@ -72,7 +72,7 @@ class Checkpoints:
                     (folder / RESERVE).unlink()
 
     def _load(self, stored: Manifest, upgrade: Upgrade) -> None:
-        identity, trusted = upgrade(stored.asked) if stored.schema == manifest.SCHEMA_1 else (stored.asked, True)
+        identity, trusted = upgrade(stored)
         manifest.require_same(self.folder, identity, self._identity)
         self.bounded, self.depth = stored.bounded, stored.ledger.depth
         if trusted:
