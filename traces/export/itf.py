@@ -9,7 +9,7 @@ from __future__ import annotations
 import json
 import keyword
 import re
-from collections.abc import Iterable
+from collections.abc import Container, Iterable
 from functools import singledispatch
 from typing import Any
 
@@ -76,8 +76,8 @@ def _encode_state(system: System, number: int, moment: Moment, state: State) -> 
     for cluster in system.shape.classes:
         ours = [ref for ref in system.refs if ref.cluster == cluster]
         variables[cluster] = _encode_map([repr(ref), _encode_process(system, ref, state)] for ref in ours)
-    variables["network"] = _encode_network(system, state.network)
-    variables |= _encode_faults(system, state)
+    own = {"network": _encode_network(system, state.network), **_encode_faults(system, state)}
+    variables = _rename_clashes(variables, own) | own
     steps = {"mbt::actionTaken": moment.step.name, "mbt::nondetPicks": _encode_picks(system, moment)}
     return {"#meta": {"index": number}, **sanitise_names(variables), **steps}
 
@@ -232,13 +232,26 @@ def _encode_faults(system: System, state: State) -> dict[str, Json]:
 def _encode_picks(system: System, moment: Moment) -> Json:
     """Encode the nondeterministic choices: process, message, and the parameters of all actions."""
     step = moment.step
-    picks = {name: _encode_optional(None) for name in ("process", "message", *_list_parameters(system))}
-    picks["process"] = _encode_optional(None if step.process is None else repr(step.process))
-    picks["message"] = _encode_optional(None if step.envelope is None else _encode_envelope(system, step.envelope))
+    arguments = {name: _encode_optional(None) for name in _list_parameters(system)}
     if step.envelope is None:
-        own = zip(get_step_parameters(system, step), step.arguments, strict=True)
-        picks |= {p.name: _encode_optional(to_itf(p.domain, value)) for p, value in own}
-    return sanitise_names(picks)
+        given = zip(get_step_parameters(system, step), step.arguments, strict=True)
+        arguments |= {p.name: _encode_optional(to_itf(p.domain, value)) for p, value in given}
+    own = {
+        "process": _encode_optional(None if step.process is None else repr(step.process)),
+        "message": _encode_optional(None if step.envelope is None else _encode_envelope(system, step.envelope)),
+    }
+    return sanitise_names(own | _rename_clashes(arguments, own))
+
+
+def _rename_clashes(members: dict[str, Json], reserved: Container[str]) -> dict[str, Json]:
+    """Append underscores to those of the model's names that the format itself uses."""
+    result: dict[str, Json] = {}
+    for name, value in members.items():
+        free = name
+        while free in reserved or (free != name and (free in members or free in result)):
+            free += "_"
+        result[free] = value
+    return result
 
 
 def _list_parameters(system: System) -> list[str]:
