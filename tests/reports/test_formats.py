@@ -96,7 +96,7 @@ def test_sarif_has_steps_and_state_changes() -> None:
     steps = result["codeFlows"][0]["threadFlows"][0]["locations"]
     assert [step["executionOrder"] for step in steps] == list(range(violated().violations[0].length + 1))
     assert steps[-1]["state"]
-    assert steps[-1]["location"]["physicalLocation"]["region"]["startLine"] > 1
+    assert all(step["location"]["physicalLocation"]["region"]["startLine"] > 1 for step in steps)
 
 
 def test_sarif_omits_the_middle_of_a_long_trace(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -42,6 +42,12 @@ def locate_step(system: System, step: Step) -> Place | None:
     return replace(line, file=repository_path(line.file)) if line else None
 
 
+def locate_protocol(system: System) -> Place | None:
+    """Return the location of the protocol's class or, if that has no source, of its nearest base class."""
+    line = next(filter(None, map(_definition_line, type(system.protocol).__mro__[:-1])), None)
+    return line and replace(line, file=repository_path(line.file))
+
+
 def repository_path(file: str) -> str:
     """Return a path relative to the repository root, or to the current folder outside a repository.
 

@@ -16,7 +16,7 @@ from ....models.semantics.properties import properties
 from ....traces import Trace
 from ....traces.changes import diff_states
 from ....traces.formatting import format_encoded, format_encoded_step
-from .attribution import locate_step
+from .attribution import locate_protocol, locate_step
 from .case import CaseOutcome, ReportCase
 from .entries import ReportEntry, decided_entries, fingerprint
 
@@ -77,7 +77,7 @@ def _invocation(case: ReportCase, entries: Sequence[ReportEntry]) -> dict[str, A
 def _result(case: ReportCase, entry: ReportEntry) -> dict[str, Any]:
     # Code scanning rejects a result without a location.
     place = entry.place or Place(case.name, 1)
-    steps = list(_steps(entry.trace, entry.steps())) if entry.trace else []
+    steps = list(_steps(entry.trace, entry.steps(), place)) if entry.trace else []
     return {
         "ruleId": _rule(entry),
         "level": "error",
@@ -88,15 +88,15 @@ def _result(case: ReportCase, entry: ReportEntry) -> dict[str, Any]:
     }
 
 
-def _steps(trace: Trace, steps: Sequence[dict[str, Any]]) -> Iterator[dict[str, Any]]:
-    """Yield each step with its method's location and the fields that it changed."""
-    places = _places(trace)
+def _steps(trace: Trace, steps: Sequence[dict[str, Any]], default: Place) -> Iterator[dict[str, Any]]:
+    """Yield each step with its location and the fields that it changed."""
+    # Code scanning also rejects a step without a location, so one that runs no method gets that of the protocol.
+    places, default = _places(trace), locate_protocol(trace.system) or default
     for before, step in pairwise([{"state": None}, *steps]):
         number = step["number"]
         if _MAX_STEPS // 2 <= number < len(steps) - _MAX_STEPS // 2:
             continue
-        place = places[step["action"], step["process"]]
-        where = {"physicalLocation": _physical(place)} if place else {}
+        where = {"physicalLocation": _physical(places[step["action"], step["process"]] or default)}
         state = {
             change.path: _message(format_encoded(change.new)) for change in diff_states(before["state"], step["state"])
         }
