@@ -60,10 +60,10 @@ def command(only_kept: bool, keep_going: bool, revision: str | None, reports: Se
         cases.sort(key=lambda case: order.index(case.name) if case.name in order else -1)
         _print_details(cases, entries)
         print_stdout(fit_terminal(format_case_table(cases, _skipped_checks(configuration, entries, cases, revision))))
-        reports_written = write_reports(cases, reports)
+        write_reports(cases, reports)
     if not entries:
         print_stdout(fit_terminal(f"nothing to check: no relevant changes since {revision}"))
-    raise click.exceptions.Exit(_status(cases) or (ExitStatus.HOLDS if reports_written else ExitStatus.ERROR))
+    raise click.exceptions.Exit(_status(cases))
 
 
 def _run_checks(entries: Sequence[ConfiguredCheck], cases: list[ReportCase], keep_going: bool, only_kept: bool) -> None:
@@ -115,9 +115,6 @@ def _status(cases: Sequence[ReportCase]) -> ExitStatus:
 
 
 def _save_traces(case: ReportCase, folder: Path) -> None:
-    """Save counterexamples for the next run to replay. A write failure is reported but is not fatal."""
-    try:
-        for line in save_counterexamples(case.new_traces, None, folder):
-            print_stdout(fit_terminal(f"{line}\n"))
-    except ModelError as error:
-        print_stderr(fit_terminal(f"could not save the counterexample: {error}", stderr=True))
+    """Save counterexamples for the next run to replay."""
+    for line in save_counterexamples(case.new_traces, None, folder):
+        print_stdout(fit_terminal(f"{line}\n"))

@@ -12,7 +12,8 @@ from typing import Any
 import click
 from click.core import ParameterSource
 
-from ..reporting.console import escape_commands, escape_unencodable, wants_colour
+from ..reporting.console import escape_commands, escape_unencodable, has_lost_output, wants_colour
+from ..runtime.exit_status import ExitStatus
 from .signals import interruptible
 
 _TRACEBACK = "quorate.traceback"
@@ -36,7 +37,7 @@ _SECTIONS = {
 
 
 class Subcommand(click.Command):
-    """A subcommand that turns every exception into a message and an exit status."""
+    """A subcommand that turns every exception into a message and an exit status. Lost output turns 0 into 2."""
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -50,17 +51,22 @@ class Subcommand(click.Command):
     def format_options(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
         _write_options(self.get_params(ctx), ctx, formatter)
 
-    def invoke(self, ctx: click.Context) -> Any:
+    def invoke(self, ctx: click.Context) -> None:
         escape_unencodable()
         with interruptible(), _escaped_usage_errors():
             try:
-                return super().invoke(ctx)
-            except (click.exceptions.Exit, click.ClickException, SystemExit):
+                super().invoke(ctx)
+            except click.exceptions.Exit as verdict:
+                if verdict.exit_code:
+                    raise
+            except (click.ClickException, SystemExit):
                 raise
             except BaseException as failure:
                 from .failures import report_failure  # Deferred: it imports most of the package.
 
                 raise click.exceptions.Exit(report_failure(failure, ctx.meta.get(_TRACEBACK, False))) from failure
+        if has_lost_output(ctx):
+            raise click.exceptions.Exit(ExitStatus.ERROR)
 
 
 @contextmanager

@@ -11,6 +11,7 @@ from ...traces import write as as_json
 from ...traces.naming import slugify
 from ..loading.bundled import with_processes
 from ..loading.model import ModelSpec
+from ..reporting.console import keep_verdict
 from ..reporting.output import require_folder, require_writable, write, write_output
 from ..reporting.trace_files import save_as
 from ..workflows.cost.analysis import Cost, find_scaled_cluster, measure_cost
@@ -71,9 +72,11 @@ def command(
     spec = [ModelSpec(with_processes(model), candidates, None, parameters) for model in models]
     costs = [each for model in spec for each in _measure_sizes(model, sizes, states)]
     if traces:
-        _save_traces(traces, costs)
+        with keep_verdict():
+            _save_traces(traces, costs)
     if plot:
-        write(plot, plot_costs(costs))
+        with keep_verdict():
+            write(plot, plot_costs(costs))
     write_output(format_cost_json(costs) if style == "json" else format_cost_table(costs), output)
 
 

@@ -18,7 +18,7 @@ from ...traces.show import pluralise
 from ..core import Limits, ModelFailed, Result, StopReason
 from ..loading.model import ModelSpec
 from ..reporting import brief, text, trace_files
-from ..reporting.console import print_stderr, print_stdout
+from ..reporting.console import keep_verdict, print_stderr, print_stdout
 from ..reporting.output import require_folder, require_writable, write
 from ..reporting.result_json import as_json
 from ..reporting.trace_files import traces
@@ -82,8 +82,8 @@ class ResultRenderer(Generic[R]):
     warnings: Callable[[R], Sequence[str]] = lambda found: ()
     unfinished: Callable[[R], bool] = lambda found: True
     """Return whether more time or memory might have decided the result."""
-    deliver: Callable[[R, Sequence[ReportTarget]], bool] = lambda found, reports: True
-    """Write the requested reports and return whether all were written."""
+    deliver: Callable[[R, Sequence[ReportTarget]], None] = lambda found, reports: None
+    """Write the requested reports."""
     has_begun: Callable[[R], bool] = field(kw_only=True)
     """Return whether the run checked anything before it was stopped."""
     brief: Callable[[R], str] | None = field(default=None, kw_only=True)
@@ -121,9 +121,8 @@ def run_and_report(
         report_error(str(spec), classify_failure(failure), report.reports)
         raise
     _emit(result, report, renderer)
-    is_written = renderer.deliver(result, report.reports)
-    status = _status(result, report, renderer)
-    raise click.exceptions.Exit(status if is_written or status is not ExitStatus.HOLDS else ExitStatus.ERROR)
+    renderer.deliver(result, report.reports)
+    raise click.exceptions.Exit(_status(result, report, renderer))
 
 
 def _run_engine(
@@ -146,7 +145,6 @@ def _run_engine(
 
 
 def _emit(result: R, report: OutputOptions, renderer: ResultRenderer[R]) -> None:
-    # Print first, so that a failed write does not lose the result of a long run.
     if not report.is_text:
         print_stdout(renderer.as_json(result))
     elif report.quiet:
@@ -157,7 +155,8 @@ def _emit(result: R, report: OutputOptions, renderer: ResultRenderer[R]) -> None
         for warning in renderer.warnings(result):
             print_stderr(f"warning: {warning}")
     if report.output:
-        write(report.output, f"{_format(result, report.style, renderer)}\n")
+        with keep_verdict():
+            write(report.output, f"{_format(result, report.style, renderer)}\n")
     for line in trace_files.save_counterexamples(renderer.traces(result), report.trace, report.keep):
         if report.is_text and not report.quiet:
             print_stdout(fit_terminal(f"\n{line}"))

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, NamedTuple
 import click
 
 from ...models.language import ModelError
-from ..reporting.console import print_stderr, print_stdout
+from ..reporting.console import keep_verdict, print_stdout
 from ..reporting.output import append, require_writable, write
 from .command import current_command_line
 
@@ -72,14 +72,12 @@ def reject_annotations_in_json(reports: Sequence[ReportTarget], is_json: bool) -
         raise click.UsageError("--report github writes to standard output, so give the JSON a file: --output FILE")
 
 
-def report_result(result: Result, reports: Sequence[ReportTarget]) -> bool:
-    """Write the reports for one result, and return whether all were written."""
-    from ..reporting.formats import ReportCase
+def report_result(result: Result, reports: Sequence[ReportTarget]) -> None:
+    """Write the reports for one result."""
+    if reports:
+        from ..reporting.formats import ReportCase
 
-    return write_reports(
-        [ReportCase(result.model, reproduction_command(result), result, result.elapsed_seconds)] if reports else [],
-        reports,
-    )
+        write_reports([ReportCase(result.model, reproduction_command(result), result, result.elapsed_seconds)], reports)
 
 
 def report_error(model: str, failure: BaseException, reports: Sequence[ReportTarget]) -> None:
@@ -101,28 +99,17 @@ def reproduction_command(result: Result) -> str:
     return coverage_text.command(result)
 
 
-def write_reports(cases: Sequence[ReportCase], reports: Sequence[ReportTarget]) -> bool:
-    """Write the requested reports, and return whether all were written.
-
-    A failure is printed to standard error and does not affect the other reports.
-    """
-    written = [_try_write(cases, each) for each in reports]
-    return all(written)
-
-
-def _try_write(cases: Sequence[ReportCase], each: ReportTarget) -> bool:
+def write_reports(cases: Sequence[ReportCase], reports: Sequence[ReportTarget]) -> None:
+    """Write the requested reports. A failure does not affect the others."""
     from ..reporting.formats import REPORTS
 
-    try:
-        text = REPORTS[each.form](cases)
-        if each.path is None:
-            _write_to_runner(cases, text)
-        else:
-            write(each.path, text)
-    except ModelError as error:
-        print_stderr(str(error))
-        return False
-    return True
+    for each in reports:
+        with keep_verdict():
+            text = REPORTS[each.form](cases)
+            if each.path is None:
+                _write_to_runner(cases, text)
+            else:
+                write(each.path, text)
 
 
 def _write_to_runner(cases: Sequence[ReportCase], summary: str) -> None:

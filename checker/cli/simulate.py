@@ -18,7 +18,7 @@ from ..loading.model import ModelSpec, options_for
 from ..pipeline.execute import run_check
 from ..pipeline.plan import choose_bounds, hard_limits
 from ..pipeline.request import BoundsMode, CheckRequest
-from ..reporting.console import print_stderr, print_stdout
+from ..reporting.console import keep_verdict, print_stderr, print_stdout
 from ..reporting.output import require_folder
 from ..reporting.trace_files import save_in_folder
 from ..reporting.wrapping import fit_terminal
@@ -84,12 +84,13 @@ def command(spec: ModelSpec, request: CheckRequest, count: int, steps: int, trac
             )
         return result
 
-    def deliver(result: Result, reports: Sequence[ReportTarget]) -> bool:
+    def deliver(result: Result, reports: Sequence[ReportTarget]) -> None:
         if traces and tours:
-            written = _save_tour(tours[0], str(spec), traces)
-            if not output.quiet:
-                (print_stdout if output.is_text else print_stderr)(fit_terminal(f"\n{written}"))
-        return report_result(result, reports)
+            with keep_verdict():
+                written = _save_tour(tours[0], str(spec), traces)
+                if not output.quiet:
+                    (print_stdout if output.is_text else print_stderr)(fit_terminal(f"\n{written}"))
+        report_result(result, reports)
 
     run_and_report(spec, walk, output, replace(CHECK_RENDERER, deliver=deliver), limits)
 

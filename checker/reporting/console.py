@@ -1,4 +1,4 @@
-"""Console output: colour detection, escaping and broken pipes."""
+"""Console output: colour detection, escaping, broken pipes and failed writes."""
 
 from __future__ import annotations
 
@@ -6,8 +6,8 @@ import io
 import os
 import re
 import sys
-from collections.abc import Mapping
-from contextlib import suppress
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager, suppress
 from typing import Literal, TextIO
 
 import click
@@ -16,6 +16,8 @@ from ...models.language import ModelError
 
 ColourMode = Literal["auto", "always", "never"]
 """The values of `--color`."""
+
+_LOST_OUTPUT = "quorate.lost_output"
 
 
 def wants_colour(when: ColourMode, stream: TextIO | None, environment: Mapping[str, str]) -> bool:
@@ -59,14 +61,36 @@ def escape_commands(text: str) -> str:
 def print_stdout(text: str, *, commands: bool = False) -> None:
     """Write a line to standard output, escaping CI workflow commands unless `commands` is set.
 
-    A broken pipe, as with `| head`, is ignored. Raises: `ModelError` for other write errors, such as a full disk.
+    A broken pipe, as with `| head`, is ignored. Other write errors, such as a full disk, count as lost output.
     """
     try:
         click.echo(text if commands else escape_commands(text))
     except OSError as error:
         _discard_stdout()
         if not isinstance(error, BrokenPipeError):
-            raise ModelError("unwritable", f"cannot write to standard output: {error.strerror}") from error
+            _report_lost_output(ModelError("unwritable", f"cannot write to standard output: {error.strerror}"))
+
+
+@contextmanager
+def keep_verdict() -> Iterator[None]:
+    """Report a `ModelError` from writing an output and go on, so that it replaces no verdict and no other output."""
+    try:
+        yield
+    except ModelError as error:
+        _report_lost_output(error)
+
+
+def has_lost_output(context: click.Context) -> bool:
+    """Return whether the command failed to write an output."""
+    return _LOST_OUTPUT in context.meta
+
+
+def _report_lost_output(error: ModelError) -> None:
+    context = click.get_current_context(silent=True)
+    if context is None:  # there is no exit status to show it
+        raise error
+    context.meta[_LOST_OUTPUT] = True
+    print_stderr(str(error))
 
 
 def _discard_stdout() -> None:

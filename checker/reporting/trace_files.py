@@ -7,6 +7,7 @@ import re
 import shlex
 from collections.abc import Sequence
 from contextlib import suppress
+from functools import partial
 from itertools import chain, count
 from pathlib import Path
 
@@ -15,7 +16,7 @@ from ...traces import write as as_json
 from ...traces.naming import slugify
 from ..core import Result
 from ..loading.model import options_for
-from .console import print_stderr
+from .console import keep_verdict, print_stderr
 from .output import write, write_into
 
 FORMATS_BY_SUFFIX = {
@@ -71,20 +72,23 @@ def save_counterexamples(
         return []
     if path is None and folder is None:
         return ["to save it, add --trace FILE.json, then to replay it: " + _command(found[0][1], _FILE)]
-    named = [
-        _save_to_file(trace, path if i == 0 else _free_path(_sibling_path(path, name)))
+    saves = [
+        partial(_save_to_file, trace, path if i == 0 else _sibling_path(path, name), is_chosen=i == 0)
         for i, (name, trace) in enumerate(found)
         if path
     ]
-    return named + [_save_to_folder(folder, trace) for _, trace in found if folder]
+    saves += [partial(_save_to_folder, folder, trace) for _, trace in found if folder]
+    messages = []
+    for save in saves:
+        with keep_verdict():
+            messages.append(save())
+    return messages
 
 
 def save_error_trace(trace: Trace, path: Path | None, folder: Path | None = None) -> None:
     """Save the trace that leads to a model error."""
-    if path is not None:
-        print_stderr(_save_to_file(trace, path))
-    if folder is not None:
-        print_stderr(_save_to_folder(folder, trace))
+    for message in save_counterexamples([("", trace)], path, folder) if path or folder else ():
+        print_stderr(message)
 
 
 def save_in_folder(folder: Path, trace: Trace) -> Path:
@@ -117,8 +121,9 @@ def _save_to_folder(folder: Path, trace: Trace) -> str:
     return f"the trace is saved in {path}; to replay it: {_command(trace, path)}"
 
 
-def _save_to_file(trace: Trace, path: Path) -> str:
-    form = format_of(path)
+def _save_to_file(trace: Trace, path: Path, *, is_chosen: bool) -> str:
+    """Save a trace. Only a path that the user has chosen may replace a file that is no trace."""
+    form, path = format_of(path), path if is_chosen else _free_path(path)
     write(path, EXPORTERS[form](trace))
     return f"the trace is in {path}" + (f"; to replay it: {_command(trace, path)}" if form == "json" else "")
 
