@@ -12,8 +12,8 @@ from .. import contract
 from ..contract import CodeText, canon, state_verdict, step
 from ..dialect import MachineCode, compile_module, interpret, source_of
 from ..dialect.intrinsics import Words
-from . import control
-from .kernels import control_states, covering, message_sets, moves, search, sharding, steering, table, visited, walks
+from . import control, walk_layout
+from .kernels import control_states, covering, message_sets, search, sharding, table, visited, walks
 from .memory import Region
 
 Kernel = Callable[..., int]
@@ -27,11 +27,7 @@ _KERNELS: tuple[Kernel, ...] = (
 )
 _WALKING: tuple[Kernel, ...] = (
     *(table.mix, table.fingerprint, table.insert, table.rehash, table.reserve, search.differ),
-    *(walks.walk, walks.walk_batch, walks.end_walk, walks.start_walk, walks.advance_walk, walks.try_moves),
-    *(walks.choose, walks.weigh, walks.is_violating, walks.take, walks.arrive, walks.extend),
-    *(moves.draw, moves.draw_weights, moves.offer_moves, moves.draw_move, moves.withdraw_move),
-    *(steering.clear_archive, steering.count_kind, steering.record_step, steering.save_walk),
-    *(steering.resume_walk, steering.rarest_goal),
+    *walks.KERNELS,
 )
 _COVERING = (
     *(table.mix, table.fingerprint, table.reserve, search.record_witnesses),
@@ -114,7 +110,7 @@ _SHARDED = (
 """The kernels of a shard, on any network."""
 _CONSTANTS = {
     name: value
-    for name, value in (*vars(contract).items(), *vars(control).items())
+    for name, value in (*vars(contract).items(), *vars(control).items(), *vars(walk_layout).items())
     if name.isupper() and isinstance(value, int)
 }
 """Kernel constants, with placeholders for the model-dependent ones."""
