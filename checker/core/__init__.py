@@ -1,6 +1,7 @@
 """Types and algorithms shared by all engines: limits, statistics, symmetry, counterexamples and results."""
 
 from ..runtime.stop import COMPLETED, INTERRUPTED, LimitExceeded, Stop, StopReason, run_until_stopped
+from .ceiling import Ceiling
 from .confirmation import check_transition, confirm_failure, confirm_violation, first_violation
 from .counterexample import reconstruct_trace, verify_and_explain
 from .coverage import ANY, Coverage, Parameters, PartialSearch

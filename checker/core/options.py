@@ -8,6 +8,7 @@ from dataclasses import dataclass, field, replace
 from ...models.semantics import PropertyEvaluator, State, System
 from ..runtime.resources import available_cpus
 from ..runtime.stop import Stop, StopReason
+from .ceiling import Ceiling
 from .limits import Limits
 from .reduction import Reduction
 from .start_state import StartState
@@ -55,6 +56,8 @@ class Options:
     hash_seed: int = 0
     is_target: Callable[[State], bool] | None = None
     """A test of each state before it is expanded. An exhaustive search reports the path to the first that passes."""
+    ceiling: Ceiling | None = None
+    """If set, the native engine reads bounds at run time, and shares its code with the other searches that use it."""
 
     @property
     def workers(self) -> int:

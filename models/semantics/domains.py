@@ -5,7 +5,7 @@ from __future__ import annotations
 import itertools
 from abc import ABC, abstractmethod
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from enum import Enum, IntEnum
 from functools import cached_property
 from typing import Any
@@ -124,6 +124,8 @@ class IntDomain(Domain):
     hi: int
     bound: str | None
     floor: str | None = None
+    rule: int | str = field(default=0, compare=False, repr=False)
+    """The upper end as it is declared, such as "entries + 1"."""
 
     def check(self, value: Any) -> str | None:
         if type(value) is not int and not isinstance(value, IntEnum):
@@ -380,6 +382,8 @@ class SequenceDomain(Domain):
     item: Domain
     most: int
     bound: str | None
+    rule: int | str = field(default=0, compare=False, repr=False)
+    """The maximum length as it is declared."""
 
     def check(self, value: Any) -> str | None:
         if type(value) is not tuple or (len(value) > self.most and self.bound is None):

@@ -92,11 +92,11 @@ class Resolver:
         for bound in extra:
             if isinstance(bound, Range) and base is int:
                 (lo, low), (hi, high) = self.bound(bound.lo), self.bound(bound.hi)
-                return IntDomain(lo, hi, high, low)
+                return IntDomain(lo, hi, high, low, bound.hi)
             if isinstance(bound, AtMost) and typing.get_origin(base) in (tuple, list):
                 most, name = self.bound(bound.length)
                 kind = ListDomain if typing.get_origin(base) is list else SequenceDomain
-                return kind(self.domain(typing.get_args(base)[0]), most, name)
+                return kind(self.domain(typing.get_args(base)[0]), most, name, bound.length)
             if isinstance(bound, Range | AtMost):
                 raise _misplaced(bound, base)
         return self.domain(base)

@@ -7,16 +7,20 @@ from contextlib import AbstractContextManager, nullcontext
 
 from ....models.language import Place
 from ....models.language.garbage import gc_disabled
+from ....models.semantics import System
 from ... import ir
-from ...core import Options, Problem, Runner, Statistics
-from ...runtime.resources import available_memory
+from ...core import Options, Problem, Runner
 from ...runtime.stop import Stop
-from .contract import FallbackRequired
-from .dialect import Build, Cache, CompilerProcess, MachineCode, default_folder
+from .contract import FallbackRequired, PortableCode
 from .engine import NativeModel, load_program, program_source
 from .layout.network import SlotOverflow
+from .layout.pack import Packing
+from .layout.state import StateLayout
 from .lower.code import lower_model
 from .lower.errors import NotNative
+from .packed_code import Code
+from .reuse import compile_baseline as compile_baseline
+from .reuse import load_code, lowered
 from .tiering import BackgroundOptimiser
 
 SLOTS = 16
@@ -67,27 +71,27 @@ def compile_native(
 
     Raises: `LimitExceeded`; `ModelError` if the model has no fixed-width layout, or LLVM is missing or fails.
     """
+    given = problem.system, problem.evaluator, problem.symmetry
     with gc_disabled():
-        given = problem.system, problem.evaluator, problem.symmetry
-        code = lower_model(program, *given, slots, problem.reduction, options.hash_seed, walks=walks)
-        # Key the cache on the generated code: a list of the model's dependencies could be incomplete.
-        build = Build(*program_source(code, options.sharded), cache=Cache(default_folder() if options.cached else None))
-        best = build.load_cached("full")
-        machine = best or build.load_cached("quick") or compile_baseline(build, options)
+        code = _model_code(program, problem, options, slots, walks)
+        build, machine, is_best = load_code(*program_source(code, options.sharded), options)
     linked = load_program(machine, code, options.sharded)
     constraints = problem.system.shape.constraints
     model = NativeModel(*given, problem.reduction, code=code, program=linked, slots=slots, constraints=constraints)
-    return model, nullcontext() if best or options.brief else BackgroundOptimiser(build, model, options.sharded)
+    return model, nullcontext() if is_best or options.brief else BackgroundOptimiser(build, model, options.sharded)
 
 
-def compile_baseline(build: Build, options: Options) -> MachineCode:
-    """Compile quickly, within the run's limits. Raises: as `compile_native`."""
-    statistics = Statistics(compiling=True)
+def _model_code(program: ir.Program, problem: Problem, options: Options, slots: int, walks: bool) -> Code:
+    evaluator, symmetry, reduction = problem.evaluator, problem.symmetry, problem.reduction
 
-    def poll() -> None:
-        options.limits.time.check(statistics)
-        options.progress(statistics)
+    def lower(system: System) -> Code:
+        return lower_model(program, system, evaluator, symmetry, slots, reduction, options.hash_seed, walks=walks)
 
-    # The subprocess starts up while the IR is generated.
-    with CompilerProcess(options.limits.memory or available_memory(), poll) as compiler:
-        return build.compile("quick", compiler)
+    if options.sharded or (reduction and reduction.envelopes):  # The layout is stored, or lists the messages.
+        return lower(problem.system)
+    properties, orbits = [p.name for p in evaluator.properties], symmetry.names
+    recipe = "model", properties, orbits, slots, options.hash_seed, walks
+    text, system, bounds = lowered(program, problem.system, options, recipe, lambda s: PortableCode.of(lower(s)))
+    return Code(
+        **vars(text) | {"tables": {**text.tables, **bounds}}, packing=Packing(StateLayout(system, program, slots))
+    )

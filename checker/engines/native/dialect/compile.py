@@ -11,7 +11,7 @@ from .cache import Cache, key_of
 from .compiler import CompilerProcess
 from .llvm import compile_ir
 from .machine import MachineCode
-from .module import lower
+from .module import BOUNDS, lower
 
 Constants = Mapping[str, int]
 Tables = Mapping[str, tuple[int, ...]]
@@ -24,13 +24,14 @@ def compile_module(
 
     Raises: `IllegalKernel` for unsupported code; `ModelError` if LLVM is missing.
     """
-    return MachineCode(compile_ir(lower(text, constants, tables, exports), optimise))
+    return MachineCode(compile_ir(lower(text, constants, tables, exports), optimise), tables.get(BOUNDS, ()))
 
 
 class Build:
     """Kernel source that can be compiled to baseline or optimised code.
 
-    The cache key covers the entire compiler input, so a cached object is never stale.
+    The cache key covers the entire compiler input, so a cached object is never stale. That input has only the length
+    of the table `BOUNDS`.
     """
 
     def __init__(
@@ -38,17 +39,19 @@ class Build:
     ) -> None:
         self._given = text, constants, tables, exports
         self._cache = cache or Cache(None)
-        self._key = key_of(text, json.dumps([dict(constants), dict(tables), sorted(exports)]))
+        self._bounds = tables.get(BOUNDS, ())
+        known = {name: len(values) if name == BOUNDS else values for name, values in tables.items()}
+        self.key = key_of(text, json.dumps([dict(constants), known, sorted(exports)]))
 
     def load_cached(self, optimise: Optimise) -> MachineCode | None:
         """Load the cached code, if any."""
-        cached = self._cache.get(f"{self._key}-{optimise}")
-        return None if cached is None else MachineCode(cached)
+        cached = self._cache.get(f"{self.key}-{optimise}")
+        return None if cached is None else MachineCode(cached, self._bounds)
 
     def compile(self, optimise: Optimise, compiler: CompilerProcess) -> MachineCode:
         """Compile and cache the code. Raises: the errors of `compile_module` and `CompilerProcess`."""
-        machine = MachineCode(compiler.compile_ir(self._module, optimise))
-        self._cache.put(f"{self._key}-{optimise}", machine.object)
+        machine = MachineCode(compiler.compile_ir(self._module, optimise), self._bounds)
+        self._cache.put(f"{self.key}-{optimise}", machine.object)
         return machine
 
     @cached_property

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import ctypes
 import os
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from threading import Lock
 
 from .llvm import binding, mangle
+from .module import BOUNDS
 
 # A child forked while another thread is inside LLVM would inherit a lock that is never released.
 _LOADING = Lock()
@@ -15,12 +16,12 @@ os.register_at_fork(before=_LOADING.acquire, after_in_parent=_LOADING.release, a
 
 
 class MachineCode:
-    """Loaded machine code. `object` is the object file it came from.
+    """Loaded machine code. `object` is the object file it came from, and `bounds` fills its table `BOUNDS`.
 
     The code is unmapped once this object and all its functions are collected. An address does not keep it alive.
     """
 
-    def __init__(self, object_file: bytes) -> None:
+    def __init__(self, object_file: bytes, bounds: Sequence[int] = ()) -> None:
         self.object = object_file
         with _LOADING:
             llvm = binding()
@@ -28,6 +29,10 @@ class MachineCode:
             self._engine = llvm.create_mcjit_compiler(llvm.parse_assembly(""), target)
             self._engine.add_object_file(llvm.ObjectFileRef.from_data(object_file))
             self._engine.finalize_object()
+            if bounds:
+                address = self._engine.get_global_value_address(f"table.{BOUNDS}")
+                assert address, "the code has no table of bounds"
+                (ctypes.c_int64 * len(bounds)).from_address(address)[:] = list(bounds)
 
     def address(self, name: str) -> int:
         """Return the address of an exported kernel. Raises: `KeyError`."""

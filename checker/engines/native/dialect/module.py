@@ -20,6 +20,9 @@ FORMS = LoweringRules(VALUES, TESTS, BITS, STATEMENTS, CALLS)
 INLINE_LINES = 60
 INLINE_ONCE_LINES = 400
 
+BOUNDS = "BOUNDS"
+"""The table that is filled when the code is loaded, so that the code does not depend on its contents."""
+
 
 def lower(
     text: str, constants: Mapping[str, int], tables: Mapping[str, tuple[int, ...]], exports: Collection[str]
@@ -68,7 +71,9 @@ def _emit_function(body: FunctionBuilder, names: ModuleSymbols, exports: Collect
 
 def _tables(tables: Mapping[str, Sequence[int]]) -> list[str]:
     return [
-        f"@table.{name} = private unnamed_addr constant [{len(values)} x i64] "
+        f"@table.{name} = dso_local externally_initialized global [{len(values)} x i64] zeroinitializer, align 8"
+        if name == BOUNDS
+        else f"@table.{name} = private unnamed_addr constant [{len(values)} x i64] "
         f"[{', '.join(f'i64 {wrap(x)}' for x in values)}], align 8"
         for name, values in tables.items()
     ]

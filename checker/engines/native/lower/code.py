@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
-from .....models.semantics import PropertyEvaluator, State, System
+from .....models.semantics import PropertyEvaluator, System
 from .... import ir
 from ....core import Reduction, Symmetry
-from ..contract import FIXED_MOVES, SAMPLES, PortableCode, hash_keys
+from ..contract import FIXED_MOVES, SAMPLES, hash_keys
 from ..layout.pack import Packing
 from ..layout.state import StateLayout
+from ..packed_code import Code
 from .errors import NotNative
 from .kernel.context import Context
 from .properties import collect_properties, property_kernels
@@ -21,21 +22,6 @@ from .symmetry import symmetry_kernels
 from .unbounded import unbounded_kernels
 
 _TOO_DEEP = "its branches are nested too deeply"
-
-
-@dataclass(frozen=True)
-class Code(PortableCode):
-    """Generated kernels and state packing of a model. Implements `ModelCode`."""
-
-    packing: Packing
-
-    def encode(self, state: State) -> list[int]:
-        """Pack a state into unsigned words. Raise `SlotOverflow` if its messages exceed the slots."""
-        return self.packing.encode(state)
-
-    def decode(self, words: list[int]) -> State:
-        """Rebuild a state from packed words."""
-        return self.packing.decode(words)
 
 
 def lower_model(

@@ -8,12 +8,16 @@ from functools import cached_property
 from typing import Any
 
 from ......models.language import Ref
+from ......models.language.arithmetic import names_in
 from ......models.semantics import System
 from ..... import ir
+from ...ceiling import CeilingSystem
 from ...contract import MAX_SENT
+from ...dialect.module import BOUNDS
 from ...layout.domains import RepCache
 from ...layout.state import StateLayout
 from ..effects import is_eager
+from ..errors import NotNative
 from ..status import CUT
 from .cells import Cell, add, compare, eq, load, logical_and, logical_or, multiply
 from .probes import Probes
@@ -24,6 +28,8 @@ class Context:
 
     Scratch memory `m` holds the current state's cells, the successor's cells, then the outbox: a count followed by each
     message's receiver, class and cells. `compact` selects small code, which compiles sooner, over fast code.
+
+    If `system` is a `CeilingSystem`, the parameters in `spans` are run-time values. Read bounds through `limit`.
     """
 
     def __init__(self, program: ir.Program, system: System, layout: StateLayout, *, compact: bool = False) -> None:
@@ -33,6 +39,8 @@ class Context:
         self.layout = layout
         self.reps: RepCache = layout.reps
         self.parameters = system.protocol.parameters
+        self.spans = system.spans if isinstance(system, CeilingSystem) else {}
+        self._rules = system.rules if isinstance(system, CeilingSystem) else ()
         self.bounds: list[str] = []
         self.tables: dict[str, tuple[int, ...]] = {}
         self._named: dict[tuple[int, ...], str] = {}
@@ -81,6 +89,14 @@ class Context:
         if bound not in self.bounds:
             self.bounds.append(bound)
         return CUT + self.bounds.index(bound)
+
+    def limit(self, rule: int | str | None, highest: int) -> Cell:
+        """Build the value of a bound or parameter, given its declaration and its value in `system`."""
+        if rule in self._rules:
+            return load(BOUNDS, self._rules.index(rule))
+        if self.spans and isinstance(rule, str) and self.spans.keys() & set(names_in(rule)):
+            raise NotNative(f"the bound {rule} has no run-time value", self.program.place)
+        return highest
 
     def table(self, values: Sequence[int]) -> str:
         """Intern a constant table and return its name."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from functools import partial
 from types import MappingProxyType
 
@@ -23,6 +24,7 @@ from ..kernel.cells import (
     load,
     logical_and,
     logical_or,
+    maximum,
     multiply,
 )
 from ..kernel.context import Context
@@ -199,6 +201,8 @@ def _parameter(f: InlineFrame, e: ir.Parameter) -> Value:
     if e.owner is not None:
         f.value(e.owner)
     value = f.context.parameters[e.name]
+    if e.name in f.context.spans:
+        return make_int(f.context.limit(e.name, value), *f.context.spans[e.name])
     if isinstance(value, int) and not isinstance(e.type, ir.EnumT):
         return make_int(int(value)) if not isinstance(value, bool) else make_bool(int(value))
     return ConstValue(value, e.type)
@@ -213,7 +217,11 @@ def _domain(f: InlineFrame, e: ir.Domain) -> Value:
     rep = f.context.reps.of_type(item)
     if rep is None or rep.size is None or rep.size > MAX_DOMAIN_SIZE:
         raise NotNative(f"a domain has more than {MAX_DOMAIN_SIZE:,} values", e.place)
-    return constant_sequence(f, rep, f.context.reps.values(item))
+    whole = constant_sequence(f, rep, f.context.reps.values(item))
+    if not isinstance(item, ir.Int) or not rep.size:
+        return whole
+    lo, hi = rep.cell_ranges()[0]
+    return replace(whole, length=maximum(0, add(f.context.limit(item.hi, hi), 1 - lo)))
 
 
 def _sent(f: InlineFrame, e: ir.Sent) -> Value:

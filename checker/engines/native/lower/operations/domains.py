@@ -2,16 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from functools import partial
 
 from ......models.semantics import domains as d
+from ...layout.bitsets import BitSet
 from ...layout.reps import ArrayRep, MapRep, OptionalRep, ProductRep, UnionRep
-from ..kernel.cells import Cell, compare, eq, logical_or
+from ..kernel.cells import Cell, compare, eq, logical_or, minimum, select
 from ..kernel.frame import InlineFrame
 from ..kernel.values import Flat
-from ..status import FAILED
+from ..status import FAILED, FALLBACK
 from .access import array_item, is_large, select_element, split, unwrap
+from .coerce import materialise
+from .loops import emit_loop
 
 
 def check(f: InlineFrame, domain: d.Domain, value: Flat) -> None:
@@ -22,11 +25,11 @@ def check(f: InlineFrame, domain: d.Domain, value: Flat) -> None:
     _register_bounds(f, domain)
     match domain, value.rep:
         case d.IntDomain(), _:
-            _abort_if(f, compare(domain.hi, "<", value.cell), domain.bound)
+            _abort_if(f, compare(f.context.limit(domain.rule, domain.hi), "<", value.cell), domain.bound)
             _abort_if(f, compare(value.cell, "<", domain.lo), domain.floor)
         case d.IdentityDomain(), _:
             _check_ref(f, domain, value.cell)
-        case d.OptionalDomain(item=inner), OptionalRep() if _needs_check(inner):
+        case d.OptionalDomain(item=inner), OptionalRep() if _needs_check(f, inner):
             _emit_if(f, compare(value.cells[0], "!=", 0), lambda: check(f, inner, unwrap(value)))
         case ((d.TupleDomain(items=inners) | d.RecordDomain(items=inners)), ProductRep()):
             for inner, item in zip(inners, split(value), strict=True):
@@ -35,8 +38,8 @@ def check(f: InlineFrame, domain: d.Domain, value: Flat) -> None:
             for record, item in zip(reversed(records), split(value), strict=True):
                 check(f, d.OptionalDomain(record), item)
         case d.SequenceDomain(item=inner), ArrayRep():
-            _abort_if(f, compare(domain.most, "<", value.cells[0]), domain.bound)
-            if _needs_check(inner):
+            _abort_if(f, compare(f.context.limit(domain.rule, domain.most), "<", value.cells[0]), domain.bound)
+            if _needs_check(f, inner):
                 _check_items(
                     f,
                     value,
@@ -44,19 +47,121 @@ def check(f: InlineFrame, domain: d.Domain, value: Flat) -> None:
                     domain.most,
                     lambda position: check(f, inner, array_item(f, value, position)),
                 )
-        case d.MapDomain(item=inner), MapRep(value=kept, keys=keys) if _needs_check(inner):
+        case d.SetDomain(), BitSet() if _has_room(f, domain):
+            _abort_by_rank(f, domain, _Excess(f, domain).of(domain, value))
+        case d.MapDomain(item=inner), MapRep(value=kept, keys=keys):
             count = len(keys)
-            _check_items(
-                f,
-                value,
-                count,
-                count,
-                lambda position: check(f, inner, select_element(f, value, 0, kept, count, position)),
-            )
+            if count > len(domain.keys):
+                _abort_by_rank(f, domain, _Excess(f, domain).of_keys(domain, value))
+            if _needs_check(f, inner):
+                _check_items(
+                    f,
+                    value,
+                    count,
+                    count,
+                    lambda position: check(f, inner, select_element(f, value, 0, kept, count, position)),
+                )
+
+
+def is_within(f: InlineFrame, domain: d.Domain, value: Flat) -> Cell:
+    """Build a test that a value of the domain's representation lies in the domain."""
+    excess = _Excess(f, domain)
+    return eq(excess.of(domain, value), excess.none)
+
+
+class _Excess:
+    """Builder of the rank of the bound that a value exceeds, for values that cannot abort the step one by one.
+
+    Rank 0 stands for any literal bound, the `names` follow in sorted order, and `none` is last. A set exceeds the first
+    name among those of its members, as in the reference engine. Values must be within their representation.
+    """
+
+    def __init__(self, f: InlineFrame, domain: d.Domain) -> None:
+        self._f = f
+        self.names = _bound_names(domain)
+        self.none = len(self.names) + 1
+
+    def of(self, domain: d.Domain, value: Flat) -> Cell:
+        f, rep = self._f, value.rep
+        match domain, rep:
+            case d.IntDomain(), _:
+                (lo, hi), most = rep.cell_ranges()[0], f.context.limit(domain.rule, domain.hi)
+                below = self._rank(compare(value.cell, "<", domain.lo) if lo < domain.lo else 0, domain.floor)
+                return self._rank(self._is_above(value.cell, hi, most), domain.bound, below)
+            case d.OptionalDomain(item=inner), OptionalRep():
+                return select(compare(value.cells[0], "!=", 0), self.of(inner, unwrap(value)), self.none)
+            case d.UnionDomain(items=records), UnionRep():
+                return self._first(map(self.of, map(d.OptionalDomain, reversed(records)), split(value)))
+            case ((d.TupleDomain(items=inners) | d.RecordDomain(items=inners)), ProductRep()):
+                return self._first(map(self.of, inners, split(value)))
+            case d.SequenceDomain(item=inner), ArrayRep(most=slots):
+                length, most = value.cells[0], f.context.limit(domain.rule, domain.most)
+                items = [self.of(inner, array_item(f, value, n)) for n in range(slots)]
+                first = self._first(select(compare(n, "<", length), each, self.none) for n, each in enumerate(items))
+                return self._rank(self._is_above(length, slots, most), domain.bound, first)
+            case d.SetDomain(item=inner), BitSet() if _has_room(f, domain):
+                least = f.writer.variable(self.none)
+                emit_loop(f, value, lambda one: self._lower(least, self.of(inner, materialise(f, one))))
+                return least
+            case d.MapDomain(item=inner), MapRep(keys=keys, value=kept):
+                values = (select_element(f, value, 0, kept, len(keys), n) for n in range(len(keys)))
+                return self._first([self.of_keys(domain, value), *(self.of(inner, each) for each in values)])
+        return self.none
+
+    def of_keys(self, domain: d.MapDomain, value: Flat) -> Cell:
+        """Build the rank for the keys of a dict that lie outside its domain."""
+        rep = value.rep
+        assert isinstance(rep, MapRep)
+        least: Cell = self.none
+        for position, key in enumerate(rep.keys if len(rep.keys) > len(domain.keys) else ()):
+            rank = self.of(domain.index, Flat(rep.key, tuple(rep.key.flatten(key))))
+            is_present = compare(value.cells[position * rep.value.cells], "!=", 0)
+            if rank != self.none:
+                least = self._f.writer.let(minimum(least, select(is_present, rank, self.none)))
+        return least
+
+    def _lower(self, least: str, rank: Cell) -> None:
+        if rank != self.none:
+            self._f.writer.set(least, minimum(least, self._f.writer.let(rank)))
+
+    def _is_above(self, cell: Cell, highest: int, most: Cell) -> Cell:
+        return 0 if isinstance(most, int) and highest <= most else compare(most, "<", cell)
+
+    def _rank(self, test: Cell, bound: str | None, otherwise: Cell | None = None) -> Cell:
+        rank = 0 if bound is None else self.names.index(bound) + 1
+        return select(test, rank, self.none if otherwise is None else otherwise)
+
+    def _first(self, ranks: Iterable[Cell]) -> Cell:
+        result: Cell = self.none
+        for rank in reversed([each for each in ranks if each != self.none]):
+            if result != self.none:
+                rank = self._f.writer.let(rank)
+                rank = select(compare(rank, "<", self.none), rank, result)
+            result = rank
+        return result
+
+
+def _bound_names(domain: d.Domain) -> list[str]:
+    own = {getattr(domain, "bound", None), getattr(domain, "floor", None)}
+    return sorted({name for name in own if name} | {name for part in domain.parts for name in _bound_names(part)})
+
+
+def _abort_by_rank(f: InlineFrame, domain: d.Domain, rank: Cell) -> None:
+    """Prune the step at the bound with this rank. The reference engine diagnoses a literal bound."""
+    rank, names = f.writer.let(rank), _bound_names(domain)
+    f.writer.stop_unless(compare(rank, "!=", 0), FALLBACK)
+    for number, name in enumerate(names, 1):
+        _abort_if(f, eq(rank, number), name)
+
+
+def _has_room(f: InlineFrame, domain: d.Domain) -> bool:
+    """Return whether the representation of a set can hold members that lie outside its domain."""
+    is_variable = isinstance(domain, d.IntDomain | d.SequenceDomain) and f.context.limit(domain.rule, 0) != 0
+    return is_variable or any(_has_room(f, part) for part in domain.parts)
 
 
 def _register_bounds(f: InlineFrame, domain: d.Domain, in_set: bool = False) -> None:
-    """Register the bounds on set members. Only the reference engine checks them, but they need a number."""
+    """Register the bounds on set members. The reference engine may have to check them, so they need a number."""
     for bound in (getattr(domain, "bound", None), getattr(domain, "floor", None)):
         if in_set and bound:
             f.context.cut(bound)
@@ -97,8 +202,9 @@ def _abort_if(f: InlineFrame, test: Cell, bound: str | None) -> None:
     _emit_if(f, test, lambda: f.writer.stop_unless(0, status))
 
 
-def _needs_check(domain: d.Domain) -> bool:
+def _needs_check(f: InlineFrame, domain: d.Domain) -> bool:
     """Return whether a well-typed value can lie outside the domain."""
     if isinstance(domain, d.SetDomain):
-        return False
-    return isinstance(domain, d.IntDomain | d.SequenceDomain | d.IdentityDomain) or any(map(_needs_check, domain.parts))
+        return _has_room(f, domain)
+    is_bounded = isinstance(domain, d.IntDomain | d.SequenceDomain | d.IdentityDomain)
+    return is_bounded or any(_needs_check(f, part) for part in domain.parts)

@@ -23,13 +23,13 @@ from .types import zero_value
 from .unions import recast
 
 
-def capacity(context: Context) -> tuple[int, str] | None:
+def capacity(context: Context) -> tuple[Cell, str] | None:
     """Return the network's capacity (per channel for FIFO) and the name of that bound, or None."""
     network = context.program.network
     if not isinstance(network, Bag | Fifo) or network.capacity is None:
         return None
     most, name = context.system.shape.resolver.count(network.capacity)
-    return most, name or "capacity"
+    return context.limit(network.capacity, most), name or "capacity"
 
 
 Store = BitStore | SlotStore | FifoLayout

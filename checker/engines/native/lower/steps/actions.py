@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from ......models.semantics.domains import NamedDomain
+from ......models.semantics.shape import MethodShape
 from ..... import ir
 from ...layout.reps import Rep, Scalar
 from ..kernel.cells import Cell, add, call
@@ -15,8 +16,8 @@ from ..kernel.values import Flat, ProcessPointer, StatePointer, bool_cell
 from ..kernel.writer import CodeBlock
 from ..methods.kernels import lower_function, new_frame, new_kernel, render_kernel
 from ..operations.access import at_memory
-from ..operations.domains import check
-from ..status import DISABLED_LATE, DONE
+from ..operations.domains import check, is_within
+from ..status import DISABLED, DISABLED_LATE, DONE
 
 
 @dataclass(frozen=True)
@@ -59,6 +60,7 @@ def specialise_action(context: Context, name: str, function: str, arguments: Seq
 
 def _protocol_kernel(context: Context, function: str, arguments: Sequence[Flat]) -> Kernel:
     kernel = _probed_kernel(context, function)
+    _check_arguments(kernel, context.system.shape.actions[context.program.actions.index(function)], arguments)
     lower_function(kernel, function, Flat(StatePointer(), (context.after,)), arguments)
     _check_fields(kernel, "", context.system.shape.fields, context.after + context.layout.shared)
     kernel.writer.stop_unless(0, DONE)
@@ -69,6 +71,8 @@ def lower_process_action(context: Context, name: str, function: str, cluster: st
     """Generate `name(m, record, me, arguments...)` for an action of the process at address `record`."""
     kernel = _probed_kernel(context, name, cluster)
     arguments, names = _arguments(reps)
+    process = next(each for each in context.program.processes if each.type.classes == (context.class_of(cluster),))
+    _check_arguments(kernel, context.system.shape.shapes[cluster].actions[process.actions.index(function)], arguments)
     lower_function(kernel, function, Flat(ProcessPointer((cluster,)), ("record", "me")), arguments)
     _finish(kernel, cluster)
     return _build(kernel, name, ("record", "me", *names))
@@ -111,6 +115,13 @@ def _arguments(reps: Sequence[Rep]) -> tuple[list[Flat], list[str]]:
         names += mine
         values.append(Flat(rep, tuple(mine)))
     return values, names
+
+
+def _check_arguments(kernel: Kernel, method: MethodShape, arguments: Sequence[Flat]) -> None:
+    """Disable an action for the arguments that exist only at the ceiling of the bounds."""
+    if kernel.context.spans:
+        for parameter, argument in zip(method.parameters, arguments, strict=True):
+            kernel.writer.stop_unless(is_within(new_frame(kernel, method.name), parameter.domain, argument), DISABLED)
 
 
 def _finish(kernel: Kernel, cluster: str) -> None:

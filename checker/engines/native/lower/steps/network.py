@@ -145,7 +145,7 @@ def _add_to_set(f: InlineFrame, store: BitStore | SlotStore, sender: str, to: st
     with f.writer.nest(
         f"if not ({where} < m[{store.count + f.context.after}] and {_slot(f, store, where)} == {code}):"
     ):
-        _insert(f, store, code, where, FALLBACK)
+        _insert(f, store, code, where)
 
 
 def _slot(f: InlineFrame, store: SlotStore, where: Cell) -> str:
@@ -161,10 +161,10 @@ def _slot_for(f: InlineFrame, store: SlotStore, code: Cell) -> str:
     return where
 
 
-def _insert(f: InlineFrame, store: SlotStore, code: Cell, where: str, full: int) -> None:
+def _insert(f: InlineFrame, store: SlotStore, code: Cell, where: str, is_bag: bool = False) -> None:
     """Emit an insertion at slot `where`, shifting later codes up."""
     count = f.writer.variable(load("m", store.count + f.context.after))
-    f.writer.stop_unless(compare(count, "<", store.slots), full)
+    _require_room(f, count, store.slots, capacity(f.context) if is_bag else None)
     position = f.writer.variable(count)
     with f.writer.nest(f"while {where} < {position}:"):
         f.writer.emit(f"{_slot(f, store, position)} = {_slot(f, store, add(position, -1))}")
@@ -173,31 +173,34 @@ def _insert(f: InlineFrame, store: SlotStore, code: Cell, where: str, full: int)
     f.writer.emit(f"m[{store.count + f.context.after}] = {count} + 1")
 
 
+def _require_room(f: InlineFrame, count: Cell, slots: int, limit: tuple[Cell, str] | None) -> None:
+    """Emit a test that one more message fits. A declared capacity prunes the step."""
+    most, status = (limit[0], f.context.cut(limit[1])) if limit else (slots, FALLBACK)
+    f.writer.stop_unless(compare(count, "<", most), status)
+
+
 def _add_to_bag(f: InlineFrame, bag: BagLayout, sender: str, to: str, kind: int, message: Flat) -> None:
     network, store = f.context.program.network, bag.posted
     assert isinstance(network, Bag)
     code = f.writer.let(encode_envelope(f, sender, to, kind, message))
     where = _slot_for(f, store, code)
-    limit = capacity(f.context)
-    full = f.context.cut(limit[1]) if limit else FALLBACK
     if network.copies is None:
-        _insert(f, store, code, where, full)
+        _insert(f, store, code, where, is_bag=True)
         return
-    most = f.context.system.shape.resolver.count(network.copies, 1)[0]
+    most = f.context.limit(network.copies, f.context.system.shape.resolver.count(network.copies, 1)[0])
     copies = f.writer.variable(0)
     present = f"{add(where, copies)} < m[{store.count + f.context.after}]"
     with f.writer.nest(f"while {present} and {_slot(f, store, add(where, copies))} == {code}:"):
         f.writer.set(copies, 1, "+")
     with f.writer.nest(f"if {copies} < {most}:"):
-        _insert(f, store, code, where, full)
+        _insert(f, store, code, where, is_bag=True)
 
 
 def _enqueue(f: InlineFrame, queues: FifoLayout, sender: str, to: str, kind: int, message: Flat) -> None:
     code = f.writer.let(encode_envelope(f, sender, to, kind, message))
     base = f.writer.variable(_queue(f, queues, sender, to))
-    limit = capacity(f.context)
     held = f.writer.variable(load("m", base))
-    f.writer.stop_unless(compare(held, "<", queues.slots), f.context.cut(limit[1]) if limit else FALLBACK)
+    _require_room(f, held, queues.slots, capacity(f.context))
     f.writer.emit(f"m[{base} + 1 + {held}] = {code}")
     f.writer.emit(f"m[{base}] = {held} + 1")
 

@@ -1,0 +1,66 @@
+"""The parameters that code can read at run time, if its state is laid out for higher values."""
+
+from __future__ import annotations
+
+from ...models.language import Bag, Crash, Fifo, Partition
+from ...models.language.arithmetic import names_in
+from .expressions import Domain, Parameter, Range
+from .fits import parts
+from .program import Function, Program
+from .types import Bound, Int, MapT, SeqT, SymbolT, Type
+from .walk import walk
+
+
+class BoundRules:
+    """The bounds that occur in a program, by whether raising them leaves room for every smaller instance.
+
+    `limits` has the expressions of upper ends, lengths and counts. `flexible` has the int parameters that determine
+    nothing else about the layout: no number of processes or symbols, no lower end, and no keys of a map.
+    """
+
+    def __init__(self, program: Program) -> None:
+        self._limits: set[Bound] = set()
+        self._structural: set[str] = set()
+        self._seen: set[tuple[int, bool]] = set()
+        for node in walk(*program.functions.values(), *program.processes, *program.shared):
+            if isinstance(type_ := getattr(node, "type", None), Type):
+                self._add(type_)
+            match node:
+                case Function(returns=returns):
+                    self._add(returns)
+                case Domain(type=domain):  # Of all domains, only a range is a prefix of its wider version.
+                    self._add(item := parts(domain)[0], is_structural=not isinstance(item, Int))
+                case Range(step=step):
+                    self._structural |= {each.name for each in walk(step) if isinstance(each, Parameter)}
+        for process in program.processes:
+            for handler in process.handlers:
+                self._add(handler.message)
+        network = program.network
+        self._limits |= {fault.times for fault in program.faults if isinstance(fault, Crash | Partition)}
+        self._limits |= {network.capacity} if isinstance(network, Bag | Fifo) else set()
+        self._limits |= {network.duplicates, network.copies} if isinstance(network, Bag) else set()
+        self.limits = tuple(sorted(limit for limit in self._limits if isinstance(limit, str)))
+        self.flexible = frozenset(p.name for p in program.parameters if isinstance(p.type, Int)) - self._structural
+
+    def _add(self, type_: Type, is_structural: bool = False) -> None:
+        if (id(type_), is_structural) in self._seen:
+            return
+        self._seen.add((id(type_), is_structural))
+        match type_:
+            case Int(lo=lo, hi=hi):
+                self._add_bound(lo, True)
+                self._add_bound(hi, is_structural)
+            case SeqT(most=most):
+                self._add_bound(most, is_structural)
+            case SymbolT(cls=cls):
+                self._add_bound(cls.size, True)
+            case MapT(key=key):
+                self._add(key, True)
+        for part in parts(type_):
+            self._add(part, is_structural)
+
+    def _add_bound(self, bound: Bound, is_structural: bool) -> None:
+        if is_structural and bound is not None:
+            self._structural.update(names_in(bound))
+        else:
+            self._limits.add(bound)
