@@ -9,6 +9,7 @@ from ...models.semantics import PropertyEvaluator, State, System
 from ..runtime.resources import available_cpus
 from ..runtime.stop import Stop, StopReason
 from .ceiling import Ceiling
+from .focus import Focus
 from .limits import Limits
 from .reduction import Reduction
 from .start_state import StartState
@@ -27,6 +28,8 @@ class Problem:
     """If set, dead messages are pruned, and a state subsumes those with fewer messages."""
     beginning: StartState | None = None
     """If set, the only initial state."""
+    samples: list[tuple[State, str]] = field(default_factory=list, compare=False, kw_only=True)
+    """The states from which machine code first took each branch, with the title of the step."""
 
     def representative(self, state: State) -> State:
         """Return the canonical representative of a state."""
@@ -58,6 +61,7 @@ class Options:
     """A test of each state before it is expanded. An exhaustive search reports the path to the first that passes."""
     ceiling: Ceiling | None = None
     """If set, the native engine reads bounds at run time, and shares its code with the other searches that use it."""
+    focus: Focus = field(default_factory=Focus)
 
     @property
     def workers(self) -> int:

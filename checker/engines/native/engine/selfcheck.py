@@ -56,7 +56,9 @@ class SelfCheck:
         for probe, title, words in samples:
             with self._model.lock:
                 if probe not in self._probes and (title, *words) not in self._compared:
-                    self._checker.compare_steps(self._model.code.decode(words), words, title)
+                    state = self._model.code.decode(words)
+                    self._checker.compare_steps(state, words, title)
+                    self._model.samples.append((state, title))
                     self._compared.add((title, *words))
                 self._probes.add(probe)
 
