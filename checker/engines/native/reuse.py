@@ -15,9 +15,9 @@ from ... import ir
 from ...core import Options, Statistics
 from ...runtime.resources import available_memory
 from ...runtime.shared_store import SharedStore
-from .ceiling import raise_to_ceiling
 from .dialect import Build, Cache, CompilerProcess, MachineCode, default_folder
 from .dialect.module import BOUNDS
+from .layout.ceiling import raise_to_ceiling
 from .layout.errors import NoLayout
 from .lower.errors import NotNative
 
@@ -44,7 +44,7 @@ def lowered(
     if ceiling is None or not ceiling.applies_to(program):
         return Lowered(lower(system), system, {})
     model = type(system.protocol)
-    variant = recipe, program.network, model.network, model.faults, takes_retransmissions(model), system.without, system.keeps_sent
+    variant = recipe, program.network, model.network, model.faults, takes_retransmissions(model), system.without
 
     def shared(target: System, spans: object, make: Callable[[], T | None]) -> T | None:
         key = repr((variant, sorted(target.protocol.parameters.items()), spans))

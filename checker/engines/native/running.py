@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from contextlib import AbstractContextManager, nullcontext
+from dataclasses import replace
 
 from ....models.language import Place
 from ....models.language.garbage import gc_disabled
@@ -18,7 +19,7 @@ from .layout.pack import Packing
 from .layout.state import StateLayout
 from .lower.code import lower_model
 from .lower.errors import NotNative
-from .packed_code import Code
+from .lower.packed_code import Code
 from .reuse import compile_baseline as compile_baseline
 from .reuse import load_code, lowered
 from .tiering import BackgroundOptimiser
@@ -89,9 +90,7 @@ def _model_code(program: ir.Program, problem: Problem, options: Options, slots: 
 
     if options.sharded or (reduction and reduction.envelopes):  # The layout is stored, or lists the messages.
         return lower(problem.system)
-    properties, orbits = [p.name for p in evaluator.properties], symmetry.names
-    recipe = "model", properties, orbits, slots, options.hash_seed, walks
+    recipe = "model", [each.name for each in evaluator.properties], symmetry.names, slots, options.hash_seed, walks
     text, system, bounds = lowered(program, problem.system, options, recipe, lambda s: PortableCode.of(lower(s)))
-    return Code(
-        **vars(text) | {"tables": {**text.tables, **bounds}}, packing=Packing(StateLayout(system, program, slots))
-    )
+    packing = Packing(StateLayout(system, program, slots))
+    return Code(**vars(replace(text, tables={**text.tables, **bounds})), packing=packing)

@@ -11,9 +11,9 @@ from ....core import Reduction, Symmetry
 from ..contract import FIXED_MOVES, SAMPLES, hash_keys
 from ..layout.pack import Packing
 from ..layout.state import StateLayout
-from ..packed_code import Code
 from .errors import NotNative
 from .kernel.context import Context
+from .packed_code import Code
 from .properties import collect_properties, property_kernels
 from .steps.moves import MoveBuilder
 from .steps.network import network_kernels

@@ -11,9 +11,9 @@ from ......models.language import Ref
 from ......models.language.arithmetic import names_in
 from ......models.semantics import System
 from ..... import ir
-from ...ceiling import CeilingSystem
 from ...contract import MAX_SENT
 from ...dialect.module import BOUNDS
+from ...layout.ceiling import CeilingSystem
 from ...layout.domains import RepCache
 from ...layout.state import StateLayout
 from ..effects import is_eager

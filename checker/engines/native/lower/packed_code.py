@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from ....models.semantics import State
-from .contract import PortableCode
-from .layout.pack import Packing
+from .....models.semantics import State
+from ..contract import PortableCode
+from ..layout.pack import Packing
 
 
 @dataclass(frozen=True)

@@ -5,13 +5,13 @@ from __future__ import annotations
 import copy
 from collections.abc import Mapping
 
-from ....models.language import ModelError, Protocol
-from ....models.language.arithmetic import evaluate_bound, names_in
-from ....models.semantics import System
-from ....models.semantics.cardinality import cardinality
-from ....models.semantics.domains import TupleDomain
-from ....models.semantics.shape import Shape
-from ...core import Ceiling
+from .....models.language import ModelError, Protocol
+from .....models.language.arithmetic import evaluate_bound, names_in
+from .....models.semantics import System
+from .....models.semantics.cardinality import cardinality
+from .....models.semantics.domains import TupleDomain
+from .....models.semantics.shape import Shape
+from ....core import Ceiling
 
 MAX_CHOICES = 512
 """Number of argument tuples of all actions up to which a ceiling is always accepted."""
