@@ -10,6 +10,7 @@ from ..core import Options, Problem
 from ..engines.native.engine import NativeModel
 from ..ir import Program
 from ..ir.digest import semantic_digest, value_digest
+from .checkpoint_equivalents import as_released
 
 ENCODING_VERSION = 1
 """Version of how values become cells and of the choice of symmetry representatives. A change needs a migration."""
@@ -20,7 +21,7 @@ def search_identity(program: Program, problem: Problem, options: Options, any_me
     checked = [each.name for each in problem.evaluator.properties]
     identity = {
         "properties": ", ".join(checked),
-        "model": semantic_digest(program, checked),
+        "model": semantic_digest(as_released(program), checked),
         **{f"parameter {name}": str(value) for name, value in problem.system.protocol.parameters.items()},
         "without": ", ".join(sorted(problem.system.without)),
         "symmetry": ", ".join(problem.symmetry.names),

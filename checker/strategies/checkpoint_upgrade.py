@@ -21,6 +21,7 @@ from ..ir import Program
 from ..ir.callgraph import reachable_functions
 from ..ir.digest import semantic_digest
 from ..ir.printer import show
+from .checkpoint_equivalents import as_released
 from .checkpoint_identity import ENCODING_VERSION
 
 TRUST_VARIABLE = "QUORATE_TRUST_CHECKPOINT"
@@ -114,11 +115,13 @@ def _translate(old: Mapping[str, str]) -> dict[str, str]:
 
 def default_digest(program: Program) -> str:
     """Return the semantic digest of a program with the properties of a default check."""
-    return semantic_digest(program, [each.name for each in (*program.invariants, *program.step_invariants)])
+    checked = [each.name for each in (*program.invariants, *program.step_invariants)]
+    return semantic_digest(as_released(program), checked)
 
 
 def text_digest(program: Program) -> str:
     """Return the hash that format 1 has for a program, undoing later changes to the bundled protocols."""
+    program = as_released(program)
     program = program.replaced(
         invariants=tuple(p.replaced(witness=None) if p.witness in _ADDED_WITNESSES else p for p in program.invariants),
         functions={name: each for name, each in program.functions.items() if name not in _ADDED_WITNESSES},

@@ -362,8 +362,8 @@ class MultiPaxos(Protocol):
 
     def has_live_quorum(self) -> bool:
         """Return whether a quorum is up, including a replica that owns ballots."""
-        up = [replica for replica in self.replicas if not is_down(replica)]
-        return 2 * len(up) > len(self.replicas) and any(rank(replica.id) < self.leaders for replica in up)
+        up = frozenset(replica.id for replica in self.replicas if not is_down(replica))
+        return all(replica.is_quorum(up) for replica in self.replicas) and any(rank(each) < self.leaders for each in up)
 
     @recovery_goal(when=has_live_quorum, down=2, probe=True, headroom=("ballots", "slots"))
     def executes_again(self) -> bool:

@@ -436,9 +436,9 @@ class ViewstampedReplication(Protocol):
         )
 
     def has_live_quorum(self) -> bool:
-        """Return whether at most f replicas are down or recovering, which is all that the protocol tolerates."""
-        failed = sum(is_down(replica) or replica.is_recovering() for replica in self.replicas)
-        return 2 * failed < len(self.replicas)
+        """Return whether a quorum is neither down nor recovering, which is all that the protocol tolerates."""
+        up = frozenset(replica.id for replica in self.replicas if not (is_down(replica) or replica.is_recovering()))
+        return all(replica.is_quorum(up) for replica in self.replicas)
 
     @recovery_goal(when=has_live_quorum, down=2, probe=True, headroom=("views", "operations"))
     def commits_again(self) -> bool:

@@ -185,11 +185,15 @@ class Zab(Protocol):
     @explanation("the transaction committed at index {committed.index} is not on the disks of a quorum")
     def committed_is_durable(self) -> bool:
         """Every committed transaction is on the disks of a quorum."""
-        return all(2 * self.holders(committed) > len(self.servers) for committed in self.committed)
+        return all(self.is_on_a_quorum(committed) for committed in self.committed)
 
     def has_live_quorum(self) -> bool:
-        """Return whether a majority of the servers is up."""
-        return 2 * sum(not is_down(server) for server in self.servers) > len(self.servers)
+        """Return whether the servers that are up form a quorum that needs a follower.
+
+        A leader acts only when a follower replies, so the model does not cover a server that is a quorum by itself.
+        """
+        up = frozenset(server.id for server in self.servers if not is_down(server))
+        return all(server.is_quorum(up) and not server.is_enough(frozenset()) for server in self.servers)
 
     def has_established_leader(self, server: Server, senders: frozenset[Ref[Server]]) -> bool:
         """Return whether the server is, or follows, an established leader of the latest epoch that was promised.
@@ -215,6 +219,12 @@ class Zab(Protocol):
             and leader.last_zxid(leader.log).epoch == leader.epoch()
             and all(server.commit >= len(leader.log) or is_down(server) for server in self.servers)
         )
+
+    def is_on_a_quorum(self, committed: Committed) -> bool:
+        """Return whether the servers that store the transaction form a quorum, by any server's rule."""
+        at = committed.index
+        storing = frozenset(server.id for server in self.servers if server.log[at - 1 : at] == (committed.entry,))
+        return any(server.is_quorum(storing) for server in self.servers)
 
     def holders(self, committed: Committed) -> int:
         """Return the number of servers that store the transaction at its committed index."""
