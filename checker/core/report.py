@@ -109,6 +109,7 @@ class FinishedRun:
             any_messages=self.problem.reduction is not None,
             usage=self.usage,
             levels=levels,
+            reached=frozenset(self.statistics.reached),
             draw=partial(state_graph, protocol, self.problem.system.without, first=self.problem.system.first),
         )
 

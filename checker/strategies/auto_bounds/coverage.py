@@ -23,9 +23,13 @@ class CoverageTracker:
         self._walked = self._on_cluster = 0
         self._widest = bounds.given
         self._sizes: dict[str, set[int]] = {}
+        self._reached: dict[object, Parameters] = {}
 
     def record(self, outcome: JobResult) -> None:
-        """Record a job that did not explore its state space exhaustively."""
+        """Record what a job reached and, unless it explored its state space exhaustively, how far it got."""
+        if outcome.result is not None:
+            taken = (name for name, times in outcome.result.actions.items() if times)
+            self._reached = dict.fromkeys((*taken, *outcome.result.reached), outcome.job.parameters) | self._reached
         if outcome.result is None or outcome.result.exhaustive or not outcome.result.distinct_states:
             return
         if outcome.job.walks:
@@ -77,6 +81,7 @@ class CoverageTracker:
             ),
             simulated_only=None if simulated and _includes(schedule.bounds, base, simulated) else simulated,
             unraised=schedule.unraised() if explored else (),
+            reached=self._reached,
         )
 
     def _searches_above(self, base: Parameters) -> list[tuple[Parameters, Result]]:

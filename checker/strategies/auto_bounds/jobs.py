@@ -81,6 +81,8 @@ class Job:
     purpose: Purpose = Purpose.SCHEDULE
     fallback: Job | None = None
     """The job to run if this search gives up."""
+    steps: int = MAX_WALK_STEPS
+    """The maximum length of a walk."""
 
     @property
     def is_required(self) -> bool:
@@ -168,7 +170,7 @@ def _run_engine(options: Options, job: Job, deadline: float, problem: CompiledPr
                 timed, progress=partial(_stop_after, generated * (1 if job.any_messages else BOUNDED_SPEEDUP))
             )
         if job.walks:
-            return runner(model, timed, WalkOptions(count or UNLIMITED_WALKS, MAX_WALK_STEPS, job.seed))
+            return runner(model, timed, WalkOptions(count or UNLIMITED_WALKS, job.steps, job.seed))
         return runner(model, replace(timed, limits=replace(timed.limits, states=count or timed.limits.states)))
 
     def run(compiled: CompiledProblem) -> Result:
