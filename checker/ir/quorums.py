@@ -9,18 +9,25 @@ from .callgraph import reachable_functions
 from .expressions import (
     Arithmetic,
     ArithmeticOp,
+    Domain,
     Expr,
     Length,
     Literal,
     Majority,
+    MapPairs,
+    MapValues,
     Members,
     Order,
     Parameter,
     Peers,
+    RecordItem,
+    SeqOf,
+    Sum,
 )
+from .fits import parts
 from .frozen import Node
 from .program import Program
-from .types import ProcessT, RefT, SetT
+from .types import Int, ProcessT, RecordT, RefT, SeqT, SetT, SymbolT, Type
 from .walk import walk
 
 
@@ -28,6 +35,32 @@ def majority_groups(program: Program) -> set[str]:
     """Return the clusters and parameters of which a step computes a majority, as evidence that any size suits them."""
     nodes = list(_majority_operands(program))
     return {node.name for node in nodes if isinstance(node, Parameter)} | _clusters_in(program, nodes)
+
+
+def counted_types(nodes: Iterable[Node]) -> set[Int | SymbolT]:
+    """Return the ranges and symbols whose members the nodes count with `len` or `sum`."""
+    counted: list[Type] = []
+    for node in nodes:
+        match node:
+            case Sum(generators=generators) | Length(value=SeqOf(generators=generators)):
+                counted += (each for generator in generators for each in _members(generator.iterable, node))
+            case Length(value=value):
+                counted += _members(value, node)
+    return {each for each in counted if isinstance(each, Int | SymbolT)}
+
+
+def _members(collection: Expr, count: Node) -> list[Type]:
+    """Return the type that tells the items of a collection apart: for records, the one field that `count` ignores."""
+    if isinstance(collection, MapValues | MapPairs):
+        collection = collection.value
+    if isinstance(collection.type, SeqT) and not isinstance(collection, Domain):
+        return []
+    item = next(iter(parts(collection.type)), None)
+    if not isinstance(item, RecordT):
+        return [item] if item else []
+    read = {node.name for node in walk(count) if isinstance(node, RecordItem)}
+    ignored = [type_ for name, type_ in zip(item.names, item.items, strict=True) if name not in read]
+    return ignored if len(ignored) == 1 else []
 
 
 def _clusters_in(program: Program, nodes: Iterable[Node]) -> set[str]:

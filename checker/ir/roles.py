@@ -18,6 +18,7 @@ from .fits import parts
 from .frozen import Node
 from .parameter_uses import ParameterUses, Use
 from .program import Program
+from .quorums import counted_types, majority_groups
 from .statements import Assign, ToField
 from .types import Int, MapT, SeqT, SymbolT, Type
 from .walk import walk
@@ -43,12 +44,13 @@ def classify_parameters(program: Program, indirect: Collection[str] = ()) -> dic
     """Return the role of each integer parameter and cluster. Those in `indirect` count as bounds of a range.
 
     Cluster sizes are fixed too if a constant may depend on them: it bounds nothing, and neither `derived` nor `@fits`
-    relates it to the other parameters. A cluster that a preset size resizes without changing any constant is exempt.
+    relates it to the other parameters. So is the size of a range or symbol whose members a step counts, if that step
+    also reads a constant. A size that a preset changes without changing any constant is exempt.
     """
     roles = _roles(program) | dict.fromkeys(indirect, ParameterRole.BOUND)
-    if not {name for name, role in roles.items() if role is ParameterRole.RULE} <= constrained_parameters(program):
-        fixed = {cluster.name for cluster in program.clusters} - _resized_by_presets(program, roles)
-        roles |= dict.fromkeys(fixed, ParameterRole.RULE)
+    if loose := {name for name, role in roles.items() if role is ParameterRole.RULE} - constrained_parameters(program):
+        sizes = {cluster.name for cluster in program.clusters} | _counted_against(program, loose, roles)
+        roles |= dict.fromkeys(sizes - _resized_by_presets(program, roles), ParameterRole.RULE)
     bounds = {
         name
         for name, role in roles.items()
@@ -72,15 +74,44 @@ def indirect_bounds(program: Program, uses: ParameterUses) -> set[str]:
 
 
 def _resized_by_presets(program: Program, roles: Mapping[str, ParameterRole]) -> set[str]:
-    """Return the clusters that have another size in a preset that sets no protocol constant."""
+    """Return the parameters and clusters that have another value in a preset that sets no protocol constant."""
     presets = [
         size.parameters
         for size in program.cls.sizes
         if all(roles.get(name) is not ParameterRole.RULE for name in size.parameters)
     ]
-    return {
-        each.name for each in program.clusters for preset in presets if preset.get(each.name, each.size) != each.size
-    }
+    defaults = {**program.cls._defaults, **{each.name: each.size for each in program.clusters}}
+    return {name for preset in presets for name, value in preset.items() if value != defaults.get(name)}
+
+
+def _counted_against(program: Program, constants: Collection[str], roles: Mapping[str, ParameterRole]) -> set[str]:
+    """Return the sizes of the groups that a step counts, and may compare with a threshold made of these constants."""
+    thresholds = dependent_parameters(program.cls, constants)
+    steps = [step for step in program.steps if thresholds & _reads(reachable_functions(program, step))]
+    groups = counted_groups(program, steps) - majority_groups(program)
+    return {name for name in groups if roles.get(name) in (ParameterRole.BOUND, ParameterRole.SYMBOLS)}
+
+
+def counted_groups(program: Program, steps: Collection[str]) -> set[str]:
+    """Return the parameters that size a range or symbol whose members these steps count, as they would count voters.
+
+    A range through which a field counts up, such as that of rounds or slots, is no group.
+    """
+    members = counted_types(walk(*reachable_functions(program, *steps)))
+    sizes = _names(each.cls.size if isinstance(each, SymbolT) else each.hi for each in members)
+    return {name for name in sizes - length_bounds(program) if not _counts_up(program, name)}
+
+
+def _counts_up(program: Program, name: str) -> bool:
+    """Return whether a step increments a number within this bound, other than in a cycle."""
+    for node in walk(*reachable_functions(program, *program.steps)):
+        for target, value in zip(node.targets, node.values, strict=True) if isinstance(node, Assign) else ():
+            number = target.type.value if isinstance(target.type, MapT) else target.type
+            if isinstance(target, ToField) and isinstance(number, Int) and name in _names([number.hi]):
+                operators = _operators(value)
+                if ArithmeticOp.ADD in operators and ArithmeticOp.REMAINDER not in operators:
+                    return True
+    return False
 
 
 def length_bounds(program: Program) -> set[str]:

@@ -17,6 +17,7 @@ from ..ir.quorums import majority_groups
 from ..ir.roles import (
     ParameterRole,
     classify_parameters,
+    counted_groups,
     indirect_bounds,
     length_bounds,
     message_only_bounds,
@@ -54,8 +55,10 @@ class Bounds:
         uses, majorities = ParameterUses(program), majority_groups(program)
         indirect = [name for name in indirect_bounds(program, uses) if _widens(protocol, name)]
         roles = classify_parameters(program, indirect)
-        # a model without processes represents its servers as symbols
-        roles |= {name: ParameterRole.CLUSTER for name in majorities if roles.get(name) is ParameterRole.SYMBOLS}
+        # a model without processes represents its servers as symbols or numbers
+        numbered = {name for name in counted_groups(program, program.steps) if roles.get(name) is ParameterRole.BOUND}
+        voters = (name for name in majorities if roles.get(name) is ParameterRole.SYMBOLS or name in numbered)
+        roles |= dict.fromkeys(voters, ParameterRole.CLUSTER)
         rounds = round_bound(program, [name for name, role in roles.items() if role is ParameterRole.BOUND])
         sources = [name for name in indirect if roles[name] is ParameterRole.BOUND]
         own = without_derived(type(protocol), protocol.parameters)

@@ -1,0 +1,66 @@
+"""Name the bound that kept an enabled step from being taken."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from dataclasses import replace
+from itertools import islice
+from random import Random
+
+from ...models.semantics import Cut, Outcome, State, System
+from ..core import ANY, Result
+from ..core.vacuity import describe_idle
+from ..core.warning import WarningKind, select_warnings
+from .problem import CompiledProblem
+
+MAX_ATTEMPTS = 4_000
+"""The number of steps to try in search of the pruned ones."""
+
+WALK_STEPS = 40
+
+
+def explain_pruned_steps(result: Result, compiled: CompiledProblem) -> Result:
+    """Return the result with a bound in the warning for each step that was enabled, but never taken.
+
+    A search counts pruned steps only by bound, so seeded walks find out which steps they were.
+    """
+    idle = {each.subject: each for each in select_warnings(result.warnings, WarningKind.IDLE_STEP)}
+    values = {name: value for name, value in result.parameters.items() if value is not ANY}
+    bounds = {name for name, times in result.cut.items() if times and name in values}
+    if not idle or not bounds:
+        return result
+    given = compiled.problem.system
+    system = System(type(given.protocol)(**{**given.protocol.parameters, **values}), given.without)
+    explained: dict[str, str] = {
+        idle[step]: describe_idle(step, f"was never taken: it was enabled, but exceeds {bound}={values[bound]}")
+        for step, bound in _find_pruned(system, idle, bounds).items()
+    }
+    return replace(result, warnings=tuple(explained.get(each, each) for each in result.warnings))
+
+
+def _find_pruned(system: System, steps: Collection[str], bounds: Collection[str]) -> dict[str, str]:
+    found: dict[str, str] = {}
+    for title, tried in islice(_attempts_on_walks(system), MAX_ATTEMPTS):
+        if isinstance(tried, Cut) and title in steps and tried.bound in bounds:
+            found.setdefault(title, tried.bound)
+            if len(found) == len(steps):
+                break
+    return found
+
+
+def _attempts_on_walks(system: System) -> Iterator[tuple[str, object]]:
+    """Yield the title and outcome of every step from the states of endless walks, which favour no kind of step."""
+    random = Random(0)
+    while True:
+        state: State | None = None
+        for _ in range(WALK_STEPS):
+            successors: dict[str, list[State]] = {}
+            for step, tried in system.attempts(state):
+                yield step.title, tried
+                if isinstance(tried, Outcome) and tried.state != state and system.within(tried.state):
+                    successors.setdefault(step.title, []).append(tried.state)
+            if not successors:
+                break
+            state = random.choice(random.choice(list(successors.values())))
+        if state is None:
+            return
