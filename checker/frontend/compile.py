@@ -16,9 +16,9 @@ from ...models.semantics.properties import interface
 from ...models.semantics.retransmissions import retransmitting, takes_retransmissions
 from ...models.semantics.shape import action_names, methods_with_role
 from .. import ir
-from ..ir.facts import record_facts
 from ..ir.verify import verify
 from .aliasing.objects import declared as declared_value
+from .aliasing.objects import forget_field_hints
 from .blame import blame_overrides
 from .collect import DeclarationCollector, declared_fields, handled_messages
 from .constants import DefaultTranslator
@@ -37,7 +37,7 @@ from .declarations import (
 from .effects import check_effects, check_parameter_constraints, check_quorums
 from .errors import ModelErrors, make_error
 from .flags import check_flags
-from .functions import FunctionCompiler, has_interface
+from .functions import FunctionCompiler, forget_signatures, has_interface
 from .ghosts import check_ghosts
 from .guards import check_guards
 from .identities import symmetric_names
@@ -51,25 +51,18 @@ from .symmetry import check_identities, record_asymmetries
 from .types import Annotations, origin_of
 
 
-def compile_model(model: Protocol | type[Protocol]) -> ir.Program:
-    """Compile a protocol to an IR program.
-
-    If only its retransmissions cannot be compiled, the program lacks them and says so in `uncompiled`.
-
-    Raises:
-        ModelError: The first error in source order. A `ModelErrors` has the rest in `others`.
-    """
-    cls = model if isinstance(model, type) else type(model)
+def translate(cls: type[Protocol]) -> ir.Program:
+    """Do the work of `compile_model`, without any cache."""
+    forget_signatures()
+    forget_field_hints()
     try:
-        program = _compile(cls)
+        return _compile(cls)
     except ModelErrors as error:
         if (plain := retransmitting(cls, is_on=False)) is cls:
             raise
         program = _compile(plain)
         gap = ir.Uncompiled(error.place or program.place, error.what, error.instead)
-        program = program.replaced(cls=cls, uncompiled=gap, notices=_every_asymmetry(program, gap))
-    record_facts(program)
-    return program
+        return program.replaced(cls=cls, uncompiled=gap, notices=_every_asymmetry(program, gap))
 
 
 def _every_asymmetry(program: ir.Program, gap: ir.Uncompiled) -> tuple[ir.Asymmetry, ...]:

@@ -14,6 +14,7 @@ from .. import ir
 from . import build
 from .convert import to_integer
 from .ordered import fields_of
+from .symbols import subclasses
 
 
 def content_type(type_: ir.Type) -> ir.Type:
@@ -85,10 +86,5 @@ def may_be_equal(one: ir.Type, other: ir.Type) -> bool:
         case ir.EnumT(cls=left), ir.EnumT(cls=right):
             return any(each in enum_members(right) for each in enum_members(left))
         case ir.RefT(cls=left), ir.RefT(cls=right):
-            return any(issubclass(each, right) for each in _subclasses(left))
+            return any(issubclass(each, right) for each in subclasses(left))
     return bool(set(ir.variants(one)) & set(ir.variants(other))) or ir.join(one, other) is not None
-
-
-def _subclasses(cls: type) -> list[type]:
-    direct: list[type] = cls.__subclasses__()
-    return [cls, *(each for child in direct for each in _subclasses(child))]

@@ -336,6 +336,12 @@ class FunctionCompiler:
         return unit.function if any(map(is_quorum_predicate, same)) else None
 
 
+def forget_signatures() -> None:
+    """Drop the cached signatures, since a default or a name in an annotation may have another value by now."""
+    _parameters.cache_clear()
+    _annotations.cache_clear()
+
+
 @cache
 def _parameters(function: FunctionType) -> tuple[inspect.Parameter, ...]:
     return tuple(inspect.signature(function, follow_wrapped=False).parameters.values())

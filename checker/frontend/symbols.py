@@ -98,3 +98,9 @@ def user_classes(cls: type) -> list[type]:
     language = Process.__module__.rpartition(".")[0]
     python = ("builtins", "enum", "typing", "abc", "collections.abc")
     return [base for base in cls.__mro__ if base.__module__ not in python and not base.__module__.startswith(language)]
+
+
+def subclasses(cls: type) -> list[type]:
+    """Return a class and all that derive from it."""
+    direct: list[type] = cls.__subclasses__()
+    return [cls, *(each for child in direct for each in subclasses(child))]

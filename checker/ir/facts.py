@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from ...models.semantics.facts import ModelFacts, set_facts
+from ...models.semantics.facts import ModelFacts
 from .expressions import Sent
 from .program import Program
 from .walk import walk
@@ -19,8 +19,3 @@ def find_facts(program: Program) -> ModelFacts:
         calls_sent=any(isinstance(node, Sent) for node in walk(*program.functions.values())),
         overridden_calls=frozenset(call for name in program.functions for call in _OVERRIDDEN.findall(name)),
     )
-
-
-def record_facts(program: Program) -> None:
-    """Give a program's facts to the semantics, so that the model is not translated again for them."""
-    set_facts(program.cls, find_facts(program))

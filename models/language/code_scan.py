@@ -27,10 +27,10 @@ def model_functions(classes: Iterable[type]) -> list[FunctionType]:
 
 def _is_own(definition: type | FunctionType) -> bool:
     module = definition.__module__ or ""
-    return not module.startswith(_LANGUAGE) and not _is_standard(module)
+    return not module.startswith(_LANGUAGE) and not is_standard_module(module)
 
 
-def _is_standard(module: str) -> bool:
+def is_standard_module(module: str) -> bool:
     """Return whether a module is in the standard library. A user's file may have the name of one, such as `queue`."""
     if module.partition(".")[0] not in sys.stdlib_module_names:
         return False

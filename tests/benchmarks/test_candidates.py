@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from quorate.checker import check
-from quorate.checker.frontend.compile import compile_model
+from quorate.checker.frontend import compile_model
 
 from ..models.counterexamples import CANDIDATES, load_candidate
 

@@ -12,8 +12,10 @@ from pathlib import Path
 
 import pytest
 
+from quorate.checker.engines.native.dialect import backend
 from quorate.checker.engines.native.dialect import cache as caches
 from quorate.checker.engines.native.dialect.cache import Cache, default_folder, key_of
+from quorate.checker.runtime import cache as storage
 
 posix = pytest.mark.skipif(sys.platform == "win32", reason="owners and modes are those of POSIX")
 
@@ -212,11 +214,20 @@ def test_a_key_depends_on_every_part() -> None:
     assert key_of("a", b"b") == key_of("a", "b")
 
 
-@pytest.mark.parametrize("what", ["_processor", "_version"])
-def test_key_depends_on_processor_and_llvm_version(monkeypatch: pytest.MonkeyPatch, what: str) -> None:
+@pytest.mark.parametrize(
+    ("owner", "what", "other"),
+    [
+        (backend, "host_processor", ("apple-m5", backend.host_processor()[1])),
+        (backend, "host_processor", (backend.host_processor()[0], "+cssc")),
+        (caches, "_version", "another"),
+        (caches, "source_digest", b"edited"),
+    ],
+    ids=["processor", "features", "llvm", "engine"],
+)
+def test_key_depends_on_the_environment(monkeypatch, owner, what, other) -> None:
     caches._environment_digest.cache_clear()  # other tests may have cached a patched value
     before = key_of("a")
-    monkeypatch.setattr(caches, what, lambda *_: "another")
+    monkeypatch.setattr(owner, what, lambda *_: other)
     caches._environment_digest.cache_clear()
     after = key_of("a")
     monkeypatch.undo()
@@ -225,14 +236,18 @@ def test_key_depends_on_processor_and_llvm_version(monkeypatch: pytest.MonkeyPat
     assert key_of("a") == before
 
 
-def test_a_key_depends_on_the_sources_of_the_engine(monkeypatch: pytest.MonkeyPatch) -> None:
-    before = key_of("a")
-    monkeypatch.setattr(Path, "read_bytes", lambda _: b"changed")
-    caches._environment_digest.cache_clear()
-    after = key_of("a")
-    monkeypatch.undo()
-    caches._environment_digest.cache_clear()
-    assert before != after
+def test_an_edit_of_the_checker_changes_its_digest_and_is_noticed_while_it_runs(tmp_path, monkeypatch) -> None:
+    file, digest = tmp_path / "part" / "inner" / "module.py", storage.source_digest.__wrapped__
+    file.parent.mkdir(parents=True)
+    file.write_text("A = 1")
+    for name, value in {"_ROOT": str(tmp_path), "_hashed": [], "_IMPORTED_AT": file.stat().st_ctime + 1}.items():
+        monkeypatch.setattr(storage, name, value)
+    before = digest("part")
+    assert storage.sources_are_current()
+    monkeypatch.setattr(storage, "_IMPORTED_AT", file.stat().st_ctime)
+    file.write_text("A = 2")
+    assert digest("part") != before
+    assert not storage.sources_are_current()
 
 
 @posix
@@ -259,4 +274,4 @@ def test_default_folder_follows_platform_conventions(
 
 
 def test_key_includes_llvmlite_version() -> None:
-    assert f"'{metadata.version('llvmlite')}'" in caches._version()
+    assert metadata.version("llvmlite") in caches._version()

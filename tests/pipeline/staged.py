@@ -9,7 +9,7 @@ from types import SimpleNamespace
 from quorate.checker.core import Coverage, Result, StopReason, Verdict, Violation
 from quorate.checker.core.recovery import RecoveryResult
 from quorate.checker.core.temporal import TemporalCoverage
-from quorate.checker.frontend import compile as frontend
+from quorate.checker.frontend import translations
 from quorate.checker.pipeline import execute, phases, plan, rules
 from quorate.checker.reporting.formats import ReportCase
 from quorate.checker.strategies import problem, temporal_bounds
@@ -65,7 +65,7 @@ class Stage:
     def __init__(self, monkeypatch):
         self.protocol, self.outcomes, self.ran = Staged(), {}, []
         # Reading the model again for each of several hundred checks would take a minute.
-        for module, name in ((frontend, "_compile"), (shape, "_mark"), (system, "Shape")):
+        for module, name in ((translations, "fingerprint_of"), (shape, "_mark"), (system, "Shape")):
             monkeypatch.setattr(module, name, cache(getattr(module, name)))
         monkeypatch.setattr(plan, "_has_uncompiled_steps", lambda protocol: False)
         monkeypatch.setattr(problem, "check_unused", lambda program: ())

@@ -180,6 +180,12 @@ def declared(hint: Any, maps: bool, origin: object = None, path: Path = ()) -> V
     return PLAIN
 
 
+def forget_field_hints() -> None:
+    """Drop the cached annotations of records, since a name in them may have another value by now."""
+    field_hints.cache_clear()
+    _needs_mutable.cache_clear()
+
+
 @cache
 def field_hints(record: type) -> Mapping[str, Any]:
     """Return the annotations of a record's fields."""

@@ -70,8 +70,13 @@ def _skip_large_functions(parsed: Any, module: str) -> None:
             function.add_function_attribute("optnone")
 
 
+def host_processor() -> tuple[str, str]:
+    """Return LLVM's name for the processor that code is compiled for, and its features."""
+    return llvm().get_host_cpu_name(), llvm().get_host_cpu_features().flatten()
+
+
 def _target_machine(level: int) -> Any:
-    cpu, features = llvm().get_host_cpu_name(), llvm().get_host_cpu_features().flatten()
+    cpu, features = host_processor()
     target = llvm().Target.from_default_triple()
     # The default JIT code model is needed because the loader may place sections more than 2 GiB apart.
     return target.create_target_machine(cpu=cpu, features=features, opt=level, jit=True)

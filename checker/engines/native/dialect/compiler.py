@@ -8,7 +8,7 @@ import signal
 import subprocess
 from collections.abc import Callable
 from contextlib import suppress
-from select import select
+from selectors import EVENT_READ, EVENT_WRITE, DefaultSelector
 from types import TracebackType
 from typing import IO
 
@@ -49,8 +49,7 @@ class CompilerProcess:
         request = {"size": len(data), "optimise": optimise, "memory": self._memory}
         self._send(json.dumps(request).encode() + b"\n" + data)
         arriving = _pipe(self._process.stdout)
-        while not select([arriving], [], [], POLL_SECONDS)[0]:
-            self._poll()
+        self._wait_for(arriving.fileno(), EVENT_READ)
         answer = arriving.read()
         self._check(self._process.wait(), answer)
         return answer
@@ -74,10 +73,14 @@ class CompilerProcess:
         os.set_blocking(pipe, False)
         with suppress(BrokenPipeError):  # the exit status gives the cause
             while rest:
-                if select([], [pipe], [], POLL_SECONDS)[1]:
-                    rest = rest[os.write(pipe, rest) :]
-                else:
-                    self._poll()
+                self._wait_for(pipe, EVENT_WRITE)
+                rest = rest[os.write(pipe, rest) :]
+
+    def _wait_for(self, pipe: int, event: int) -> None:
+        with DefaultSelector() as selector:  # `select` refuses descriptors above 1023
+            selector.register(pipe, event)
+            while not selector.select(POLL_SECONDS):
+                self._poll()
 
     def _failed(self, why: str) -> ModelError:
         return ModelError(

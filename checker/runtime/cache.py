@@ -1,0 +1,187 @@
+"""On-disk cache of what the compiler derives from a model: IR, kernel source and machine code."""
+
+from __future__ import annotations
+
+import contextlib
+import hashlib
+import os
+import stat
+import sys
+import time
+from collections.abc import Iterator
+from functools import cache as once
+from itertools import accumulate
+from pathlib import Path
+from typing import NamedTuple
+
+MAX_BYTES = 256 << 20
+SUFFIX = ".native"
+STALE_SECONDS = 3600  # age at which a temporary file counts as abandoned
+_TEMPORARY_PREFIX, _TEMPORARY_SUFFIX = ".quorate-", ".partial"
+_MAGIC = b"quorate native 2\n"
+_DIGEST = 32
+_ROOT = str(Path(__file__).parents[2])
+_IMPORTED_AT = time.time()
+_hashed: list[str] = []
+
+
+class Cache:
+    """LRU cache of at most `most` bytes. It is always empty without a usable folder.
+
+    Processes may share the folder. Entries are executed, so a file is trusted only if the current user owns it and no
+    other user can write it. The folder may hold other files too: they are never deleted and do not count.
+    """
+
+    def __init__(self, folder: Path | None, most: int = MAX_BYTES) -> None:
+        self.folder = folder
+        self.most = most
+
+    def get(self, key: str) -> bytes | None:
+        """Return an entry, or None. Delete a damaged entry."""
+        if self.folder is None:
+            return None
+        path = self.folder / (key + SUFFIX)
+        data = _read_trusted(path)
+        if data is None:
+            return None
+        content = _unpack(key, data)
+        with contextlib.suppress(OSError):
+            if content is None:
+                path.unlink()
+            else:
+                os.utime(path)  # record the access for LRU eviction
+        return content
+
+    def put(self, key: str, content: bytes) -> None:
+        """Store an entry; does nothing if the folder cannot be written."""
+        if self.folder is None:
+            return
+        with contextlib.suppress(OSError):
+            self.folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+            self._replace(self.folder, key, _pack(key, content))
+            self._shrink(self.folder)
+
+    def _replace(self, folder: Path, key: str, data: bytes) -> None:
+        import tempfile  # slow to import
+
+        handle, name = tempfile.mkstemp(_TEMPORARY_SUFFIX, _TEMPORARY_PREFIX, folder)  # private to this user
+        try:
+            with os.fdopen(handle, "wb") as file:
+                file.write(data)
+            os.replace(name, folder / (key + SUFFIX))
+        except OSError:
+            os.unlink(name)
+            raise
+
+    def _shrink(self, folder: Path) -> None:
+        files = sorted(_files(folder), key=lambda f: f.used, reverse=True)
+        entries = [file for file in files if file.path.suffix == SUFFIX]
+        doomed = [file for file in files if _is_abandoned(file)]
+        if sum(file.size for file in entries) > self.most:  # only then is it worth opening every file
+            entries = [file for file in entries if _is_entry(file.path)]
+            totals = accumulate(file.size for file in entries)
+            doomed += [file for file, total in zip(entries, totals, strict=True) if total > self.most]
+        for file in doomed:
+            with contextlib.suppress(OSError):
+                file.path.unlink()
+
+
+class _File(NamedTuple):
+    path: Path
+    size: int
+    used: float
+
+
+def _files(folder: Path) -> Iterator[_File]:
+    with os.scandir(folder) as entries:
+        for entry in entries:
+            with contextlib.suppress(OSError):  # another process may have removed it
+                status = entry.stat(follow_symlinks=False)
+                if stat.S_ISREG(status.st_mode):
+                    yield _File(Path(entry.path), status.st_size, status.st_mtime)
+
+
+def _is_entry(path: Path) -> bool:
+    """Return whether a file has the header that `Cache.put` writes under its name."""
+    key = os.fsencode(path.stem) + b"\n"
+    header = _read_trusted(path, len(_MAGIC) + _DIGEST + len(key)) or b""
+    return header.startswith(_MAGIC) and header.endswith(key)
+
+
+def _is_abandoned(file: _File) -> bool:
+    """Return whether a file is the start of an entry that a killed process left behind."""
+    is_temporary = file.path.name.startswith(_TEMPORARY_PREFIX) and file.path.suffix == _TEMPORARY_SUFFIX
+    if not is_temporary or file.used > time.time() - STALE_SECONDS:
+        return False
+    header = _read_trusted(file.path, len(_MAGIC))
+    return header is not None and _MAGIC.startswith(header)
+
+
+def _read_trusted(path: Path, size: int = -1) -> bytes | None:
+    """Read a file, or its first `size` bytes, if only the current user can have written it."""
+    try:
+        with open(os.open(path, os.O_RDONLY | getattr(os, "O_NOFOLLOW", 0) | getattr(os, "O_BINARY", 0)), "rb") as file:
+            return file.read(size) if _is_own(os.fstat(file.fileno())) else None
+    except OSError:
+        return None
+
+
+def _is_own(status: os.stat_result) -> bool:
+    if sys.platform == "win32":
+        return True  # user folders are private on Windows
+    others = stat.S_IWGRP | stat.S_IWOTH
+    return stat.S_ISREG(status.st_mode) and status.st_uid == os.geteuid() and not status.st_mode & others
+
+
+def _pack(key: str, content: bytes) -> bytes:
+    keyed = key.encode() + b"\n" + content
+    return _MAGIC + hashlib.blake2b(keyed, digest_size=_DIGEST).digest() + keyed
+
+
+def _unpack(key: str, data: bytes) -> bytes | None:
+    start = len(_MAGIC) + _DIGEST
+    keyed = data[start:]
+    if data[:start] != _MAGIC + hashlib.blake2b(keyed, digest_size=_DIGEST).digest():
+        return None
+    known, _, content = keyed.partition(b"\n")
+    return content if known == key.encode() else None
+
+
+def default_folder() -> Path | None:
+    """Return $QUORATE_CACHE_DIR or the platform's cache folder."""
+    chosen = os.environ.get("QUORATE_CACHE_DIR")
+    if chosen:
+        return Path(chosen)
+    if sys.platform == "win32":
+        local = os.environ.get("LOCALAPPDATA")
+        return Path(local) / "quorate" if local else None
+    caches = "Library/Caches" if sys.platform == "darwin" else ".cache"
+    with contextlib.suppress(RuntimeError):  # no home directory
+        base = os.environ.get("XDG_CACHE_HOME") if sys.platform != "darwin" else None
+        return (Path(base) if base else Path.home() / caches) / "quorate"
+    return None
+
+
+@once
+def source_digest(folder: str) -> bytes:
+    """Hash the Python files under one of quorate's own folders, such as `checker/ir`."""
+    digest = hashlib.blake2b()
+    for file in sorted(_python_files(os.path.join(_ROOT, folder))):
+        _hashed.append(file)
+        with open(file, "rb", buffering=0) as source:
+            digest.update(os.fsencode(file.removeprefix(_ROOT)) + b"\0" + source.read() + b"\0")
+    return digest.digest()
+
+
+def sources_are_current() -> bool:
+    """Return whether `source_digest` describes the running code, which an upgrade during this process would end."""
+    try:
+        return all(os.stat(file).st_ctime < _IMPORTED_AT for file in _hashed)
+    except OSError:
+        return False
+
+
+def _python_files(root: str) -> Iterator[str]:
+    for folder, inner, names in os.walk(root):
+        inner[:] = [name for name in inner if name != "__pycache__"]
+        yield from (os.path.join(folder, name) for name in names if name.endswith(".py"))

@@ -1,0 +1,25 @@
+"""Keep the results of a patched compiler out of the caches that the tests share."""
+
+import pytest
+
+COMPILER = tuple(
+    f"quorate.checker.{part}." for part in ("frontend", "ir", "engines.native.layout", "engines.native.lower")
+)
+
+
+class _MonkeyPatch(pytest.MonkeyPatch):
+    """The keys cover the checker's source files, so they would not notice a patch."""
+
+    def setattr(self, target, *arguments, **options):
+        name = target if isinstance(target, str) else getattr(target, "__module__", getattr(target, "__name__", ""))
+        if f"{name}.".startswith(COMPILER) and arguments[:1] != ("fingerprint_of",):
+            super().setattr("quorate.checker.frontend.translations.fingerprint_of", lambda cls: None)
+            super().setattr("quorate.checker.ir.provenance._keys", {})
+        super().setattr(target, *arguments, **options)
+
+
+@pytest.fixture
+def monkeypatch():
+    """Replace the built-in fixture. A patch of the compiler turns off the caches of IR and kernel source."""
+    with _MonkeyPatch.context() as patch:
+        yield patch
