@@ -7,10 +7,13 @@ from quorate.models.semantics import System
 from quorate.traces import Moment, Trace
 from quorate.traces.violations import explained, find_property
 
+from . import divergences
 from .counterexamples import BUGS, label_successors, read, replay
 
 STORED = read()
 HINT = "if the change is intended, run: python -m tests.models.counterexamples"
+DIVERGENCES = divergences.read()
+DIVERGENCE_HINT = "if the change is intended, run: python -m tests.models.divergences"
 
 
 def test_every_bug_has_a_stored_counterexample():
@@ -40,4 +43,5 @@ def test_each_property_explains_its_violation(name):
 @pytest.mark.parametrize("name", [name for name in BUGS if name in MUTANTS])
 def test_the_same_steps_do_not_break_the_original(name):
     mutant = MUTANTS[name]
+    assert divergences.find(mutant, STORED[name]) == DIVERGENCES.get(name), DIVERGENCE_HINT
     assert replay(mutant.original(**mutant.parameters), STORED[name], mutant.breaks) is None

@@ -10,6 +10,7 @@ from hypothesis import strategies as st
 from quorate.checker.workflows.ci.values import KEYS
 from quorate.models.semantics import domains
 from quorate.models.semantics.cardinality import cardinality
+from quorate.traces.document import load_validator
 from quorate.traces.inputs import MAX_NESTING, walk
 
 CONFIG = '[[check]]\nname = "relay"\nmodel = "relay.py"\n'
@@ -131,10 +132,30 @@ def test_fuzzed_traces(quorate, model, trace, data):
     parent[key] = data.draw(st.sampled_from([..., None]) | VALUES | st.sampled_from(list(walk(json.loads(trace)))))
     if parent[key] is ...:
         del parent[key]
-    Path("trace.json").write_bytes(damage(data.draw, json.dumps(document)))
+    content = damage(data.draw, json.dumps(document))
+    Path("trace.json").write_bytes(content)
     command = data.draw(st.sampled_from([["replay"], ["export", "--format", "html"], ["export", "--format", "itf"]]))
     result = quorate(*command, "trace.json", "--model", model, "--traceback")
-    assert result.exit_code in (0, 1, 2, 3), result.output
+    assert result.exit_code in right_statuses(command[0], content, json.loads(trace)), result.output
+    if result.exit_code == 2:
+        assert "error[" in result.stderr or "stale" in result.stdout
+    elif command == ["replay"]:
+        assert ("fixed", "reproduced")[result.exit_code] in result.stdout
+
+
+def right_statuses(command, content, original):
+    """Return the exit statuses that a damaged copy of a violation's trace may give."""
+    try:
+        document = json.loads(content)
+    except ValueError:
+        return {2}
+    if not load_validator().is_valid(document):
+        return {2}
+    undamaged = 1 if command == "replay" else 0
+    if json.dumps(document, sort_keys=True) == json.dumps(original, sort_keys=True):
+        return {undamaged}
+    # The model still has its bug, so only other steps can count as fixed.
+    return {undamaged, 2} if document["steps"] == original["steps"] else {0, undamaged, 2}
 
 
 def toml(value):
