@@ -10,6 +10,7 @@ import pytest
 from hypothesis import HealthCheck, settings
 
 from .budgets import a_few_bounds, ample_time, given_bounds, no_watchdog, stop_after, until_decided, with_recovery  # noqa: F401
+from .caching import monkeypatch  # noqa: F401
 
 settings.register_profile("exhaustive", derandomize=True, deadline=None, suppress_health_check=list(HealthCheck))
 settings.register_profile("ci", settings.get_profile("exhaustive"), max_examples=30)
