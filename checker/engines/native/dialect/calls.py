@@ -7,6 +7,7 @@ from collections.abc import Callable, Mapping
 
 from .body import FunctionBuilder
 from .expressions import lower_offset, pointer
+from .locals import is_pointer
 
 DECLARATIONS = """\
 declare i64 @llvm.ctpop.i64(i64)
@@ -88,6 +89,19 @@ def _copy(b: FunctionBuilder, node: ast.Call) -> str:
     return "0"
 
 
+def _invoke(b: FunctionBuilder, node: ast.Call) -> str:
+    if not node.args:
+        raise b.illegal(node, "expected an address")
+    function = b.emit(f"inttoptr i64 {b.value(node.args[0])} to ptr")
+    given = [
+        f"ptr {pointer(b, each)}"
+        if is_pointer(each) or getattr(each, "id", "") in b.pointers
+        else f"i64 {b.value(each)}"
+        for each in node.args[1:]
+    ]
+    return b.emit(f"call i64 {function}({', '.join(given)}) nounwind")
+
+
 def _shift(b: FunctionBuilder, node: ast.Call) -> str:
     x, n = _words(b, node, 2)
     if n[0] != "%" and not 0 <= int(n) < 64:
@@ -115,6 +129,8 @@ CALLS: Mapping[str, Call] = {
     "cas": _cas,
     "fetch_add": _fetch_add,
     "copy": _copy,
+    "invoke": _invoke,
+    "pointer": _pointers_only,
     "cells": _pointers_only,
     "at": _pointers_only,
 }

@@ -50,6 +50,8 @@ def pointer(b: FunctionBuilder, node: ast.expr) -> str:
         return _pointer_name(b, node)
     if isinstance(node, ast.Call) and isinstance(node.func, ast.Name) and node.func.id == "at":
         return lower_offset(b, node, node.args)
+    if isinstance(node, ast.Call) and getattr(node.func, "id", "") == "pointer" and len(node.args) == 1:
+        return b.emit(f"inttoptr i64 {b.value(node.args[0])} to ptr")
     if isinstance(node, ast.IfExp):
         return _if_else_of(b, node, "ptr", pointer)
     raise b.illegal(node, "a pointer is expected here")

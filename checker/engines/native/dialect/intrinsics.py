@@ -6,8 +6,9 @@ tests and as machine code in a search.
 
 from __future__ import annotations
 
+import ctypes
 from collections.abc import Callable
-from typing import TypeAlias, TypeVar
+from typing import Any, TypeAlias, TypeVar, cast
 
 Word: TypeAlias = int
 
@@ -63,6 +64,23 @@ def cells(n: int) -> Words:
 def at(p: Words, i: Word) -> Words:
     """Return `p` advanced by `i` cells."""
     return Words(p.cells, p.offset + i)
+
+
+def pointer(address: Word) -> Words:
+    """Return a pointer to the cells at a machine address."""
+    return Words(cast(list[int], ctypes.cast(address, ctypes.POINTER(ctypes.c_int64))))
+
+
+def invoke(address: Word, *arguments: Word | Words) -> Word:
+    """Call a kernel of another module by its machine address. In Python, pointers must lead into real memory."""
+    function = ctypes.CFUNCTYPE(ctypes.c_int64, *[ctypes.c_void_p] * len(arguments))(address)
+    return int(function(*(_address(each) if isinstance(each, Words) else each for each in arguments)))
+
+
+def _address(p: Words) -> int:
+    memory: Any = p.cells
+    first = ctypes.c_int64.from_buffer(memory) if isinstance(memory, memoryview) else memory.contents
+    return ctypes.addressof(first) + p.offset * ctypes.sizeof(first)
 
 
 def lshr(x: Word, n: Word) -> Word:
@@ -158,5 +176,5 @@ def _natural(x: int) -> int:
 
 
 _WORDS = (wrap, lshr, ult, mul, popcount, ctz, clz, udiv, urem)
-_MEMORY = (cells, at, prefetch, load, store, cas, fetch_add, copy)
+_MEMORY = (cells, at, prefetch, load, store, cas, fetch_add, copy, pointer, invoke)
 INTRINSICS: dict[str, Callable[..., object]] = {f.__name__: f for f in (*_WORDS, *_MEMORY)}

@@ -23,10 +23,10 @@ def is_array(node: ast.expr) -> TypeGuard[ast.Call]:
 
 
 def is_pointer(node: ast.expr) -> bool:
-    """Return whether an expression is `cells(n)`, `at(p, i)` or a conditional of these."""
+    """Return whether an expression is `cells(n)`, `at(p, i)`, `pointer(address)` or a conditional of these."""
     if isinstance(node, ast.IfExp):
         return is_pointer(node.body) and is_pointer(node.orelse)
-    return _calls(node, "at") or _calls(node, "cells")
+    return _calls(node, "at") or _calls(node, "cells") or _calls(node, "pointer")
 
 
 def locals_of(function: ast.FunctionDef, parameters: Sequence[KernelParameter]) -> KernelLocals:

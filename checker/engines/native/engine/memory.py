@@ -37,10 +37,10 @@ class MemoryLimitExceeded(LimitExceeded):
 class Region:
     """Zero-initialised 64-bit cells. Python uses `cells`; machine code uses `address`."""
 
-    def __init__(self, size: int) -> None:
+    def __init__(self, size: int, *, dense: bool = True) -> None:
         self.size = size
         self._map = mmap.mmap(-1, size * CELL, flags=mmap.MAP_PRIVATE | mmap.MAP_ANONYMOUS)
-        if sys.platform == "linux" and size * CELL >= _HUGE:
+        if sys.platform == "linux" and dense and size * CELL >= _HUGE:
             with suppress(OSError):  # huge pages are optional
                 self._map.madvise(mmap.MADV_HUGEPAGE)
         self.address = ctypes.addressof(ctypes.c_char.from_buffer(self._map))
@@ -90,18 +90,22 @@ class RegionAllocator:
             self._note(size, purpose)
             return region
 
-    def reserve(self, purpose: str) -> Region:
-        """Reserve the largest possible region. Untouched pages use no memory. Raises: `MemoryLimitExceeded`."""
+    def reserve(self, purpose: str, slack: int = 0, sparse: int | None = None) -> Region:
+        """Reserve the largest possible region. Untouched pages use no memory. Raises: `MemoryLimitExceeded`.
+
+        `slack` cells follow those that `use` grants. A region of at most `sparse` cells gets no huge pages.
+        """
         with self._lock:
-            most = size = max(0, self._limit - self._others - self._held.total()) // CELL
+            free = max(0, self._limit - self._others - self._held.total()) // CELL
+            most = size = free if sparse is None else min(free, sparse)
             while size:
                 with suppress(OSError):
-                    region = Region(size)
+                    region = Region(size + slack, dense=sparse is None)
                     if size < most:  # the system does not overcommit, so leave half for other allocations
                         region.close()
-                        region = Region(max(1, size // 2))
+                        region = Region(max(1, size // 2) + slack, dense=sparse is None)
                     self._open[region.address] = region
-                    self._reserved[purpose] = region.size * CELL
+                    self._reserved[purpose] = (region.size - slack) * CELL
                     return region
                 size //= 2
             raise self._reached()
