@@ -16,6 +16,7 @@ from ..frontend import compile_model
 from ..strategies.auto_bounds.driver import search_with_automatic_bounds
 from ..strategies.exhaustive import explore
 from ..strategies.problem import CompiledProblem, build_problem, compile_problem
+from ..strategies.pruned_steps import explain_pruned_steps
 from ..strategies.query import SearchQuery
 from ..strategies.recovery.bounds import recovery_bounds
 from ..strategies.recovery.search import StuckSearch, describe_stuck
@@ -65,7 +66,7 @@ def _check_safety(phase: Phase, plan: Plan, earlier: Sequence[PhaseResult], prog
     search, compiled, is_second = phase.search, _compile(plan), phase.kind is PhaseKind.DEADLOCK
     if is_second and search.bounds is BoundsMode.AUTOMATIC:  # each search has its own budget
         search = replace(search, limits=replace(search.limits, since=None))
-    result = _search(plan, search, compiled, progress)
+    result = explain_pruned_steps(_search(plan, search, compiled, progress), compiled)
     widest = earlier[-1].result if is_second else result
     if plan.request.never is None and phase.search is plan.main:
         result = require_progress(result, plan.protocol, partial(_probe, plan, result.any_messages))
