@@ -12,7 +12,7 @@ from ...models.language.recovery import RecoveryGoal, recovery_goals
 from ...models.semantics.recovery import RecoveryScope
 from ..core import Limits, Options, Progress, Result, TracePrefix
 from ..core.dead_candidates import require_progress
-from ..frontend import compile_model
+from ..frontend import caching_on_disk, compile_model
 from ..strategies.auto_bounds.driver import search_with_automatic_bounds
 from ..strategies.exhaustive import explore
 from ..strategies.problem import CompiledProblem, build_problem, compile_problem
@@ -37,6 +37,11 @@ from .temporal import check_temporal_properties
 
 def run_check(protocol: Protocol, request: CheckRequest, progress: Progress = lambda statistics: None) -> Result:
     """Run the phases of a request and combine their results. Raises: `ModelError`, `ModelFailed`, `SelfCheckFailed`."""
+    with caching_on_disk(not request.no_cache):
+        return _run_phases(protocol, request, progress)
+
+
+def _run_phases(protocol: Protocol, request: CheckRequest, progress: Progress) -> Result:
     goals = [goal.name for goal in recovery_goals(type(protocol))]
     first, *later = plan(protocol, request)
     ran, skipped = [_run(protocol, first, (), progress)], list[Phase]()
