@@ -93,7 +93,9 @@ def _run_with_fallback(
     return _collect_run("reference", compiled, options, runner, runner.run())
 
 
-def _collect_run(engine: str, compiled: CompiledProblem, options: Options, runner: Runner, stop: Stop) -> FinishedRun:
+def _collect_run(
+    engine: str, compiled: CompiledProblem, options: Options, runner: Runner, stop: Stop, warnings: tuple[str, ...] = ()
+) -> FinishedRun:
     return FinishedRun(
         engine,
         compiled.problem,
@@ -102,5 +104,5 @@ def _collect_run(engine: str, compiled: CompiledProblem, options: Options, runne
         stop,
         runner.usage,
         options.deadlock,
-        compiled.warnings,
+        (*warnings, *compiled.warnings),
     )
