@@ -33,6 +33,20 @@ class DisabledOptimisation:
     name: Literal["symmetry", "network_reduction", "native_engine"]
     reason: str
     place: Place | None = None
+    is_warning: bool = False
+    """Whether the result's warnings mention it too."""
+
+    def __str__(self) -> str:
+        return f"{self.name.replace('_', ' ')}: {self.cause}"
+
+    @property
+    def cause(self) -> str:
+        """The reason with its line."""
+        return f"{self.reason}, at {_format_place(self.place)}" if self.place else self.reason
+
+    def as_data(self) -> dict[str, Any]:
+        """Return the optimisation as JSON-compatible data."""
+        return {"name": self.name, "reason": self.reason, **_locate(self.place)}
 
 
 @dataclass(frozen=True)
@@ -65,9 +79,7 @@ class Diagnosis:
     def _disabled_lines(self) -> Iterator[str]:
         if self.disabled:
             yield "optimisations not used"
-        for each in self.disabled:
-            where = f", at {_format_place(each.place)}" if each.place else ""
-            yield f"  {each.name.replace('_', ' ')}: {each.reason}{where}"
+        yield from (f"  {each}" for each in self.disabled)
 
     def as_data(self) -> dict[str, Any]:
         """Return the diagnosis as JSON-compatible data."""
@@ -76,7 +88,7 @@ class Diagnosis:
             "fields": [{"name": f.name, "values": f.values, "ghost": f.ghost, **_locate(f.place)} for f in self.fields],
             "messages": [{"name": m.name, "values": m.values, **_locate(m.place)} for m in self.messages],
             "most_in_flight": self.most_in_flight,
-            "disabled": [{"name": d.name, "reason": d.reason, **_locate(d.place)} for d in self.disabled],
+            "disabled": [each.as_data() for each in self.disabled],
         }
 
 

@@ -15,6 +15,8 @@ class WarningKind(Enum):
     IDLE_STEP = auto()
     VACUOUS_PROPERTY = auto()
     ENGINE_FALLBACK = auto()
+    NETWORK_FALLBACK = auto()
+    SYMMETRY_FALLBACK = auto()
 
 
 class TaggedWarning(str):

@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from ...models.language import ModelError
 from ..core import Coverage, Limits, ModelFailed, Parameters, Result, Verdict
+from ..core.warning import WarningKind, select_warnings
 from ..ir.roles import ParameterRole
 from ..runtime.deadline import Deadline
 from .bounds import Bounds
@@ -33,6 +34,7 @@ def check_with_increasing_bounds(
     best = last = check(bounds.given, names, limits)
     raisable, round_limits = list(bounds.order), replace(limits, states=FIRST_ROUND_STATES)
     tried: set[str] = set()
+    fallbacks = select_warnings(best.warnings, WarningKind.ENGINE_FALLBACK)
 
     def can_be_raised(name: str) -> bool:
         return bounds.can_be_raised(name, last.cut) and bounds.increase(last.parameters, name) != last.parameters
@@ -45,6 +47,7 @@ def check_with_increasing_bounds(
                 break
             tried.add(name)
             result = _check_if_valid(check, bounds.increase(last.parameters, name), remaining, round_limits)
+            fallbacks += select_warnings(result.warnings if result is not None else (), WarningKind.ENGINE_FALLBACK)
             if result is not None and result.violations:
                 best = best.with_violations(result.violations) if best.violations else result
             elif result is not None and result.interrupted:
@@ -63,6 +66,7 @@ def check_with_increasing_bounds(
     coverage = replace(coverage, unraised=bounds.left_unraised(last.cut, higher))
     faults = [name for name in higher if bounds.roles[name] is ParameterRole.FAULTS and not best.parameters[name]]
     warnings = [f"temporal properties were checked only with {name}=0; add -p {name}=1" for name in faults if best]
+    warnings += [each for each in dict.fromkeys(fallbacks) if each not in best.warnings]
     return replace(best, coverage=coverage, warnings=(*best.warnings, *warnings), elapsed_seconds=budget.elapsed)
 
 

@@ -7,7 +7,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from ...models.language import Bag, Fifo, MessageSet, Protocol
+from ...models.language import Bag, Protocol
 from ...models.language.domains import Bound
 from ...models.semantics import PropertyEvaluator, System
 from ...traces import Trace
@@ -59,12 +59,9 @@ def has_messages(program: Program) -> bool:
     return any(process.handlers for process in program.processes)
 
 
-def describe_fallback(protocol: Protocol, cause: object) -> str:
-    """Return the reason for bounding messages, or an empty string if the network has no bound anyway."""
-    match type(protocol).network:
-        case MessageSet() | Fifo(capacity=None):
-            return ""
-    return str(cause)
+def describe_fallback(protocol: Protocol, cause: str) -> str:
+    """Return the reason for bounding messages."""
+    return cause
 
 
 def check_unbounded_with_fallback(
@@ -81,9 +78,7 @@ def check_unbounded_with_fallback(
             return stopped.result  # respect the limit or interrupt: a bounded search might even pass
         except NotReducible as cause:
             known_reason = str(cause)
-    return replace(
-        run(compiled, known_reason), bounded=describe_fallback(compiled.problem.system.protocol, known_reason)
-    )
+    return replace(run(compiled, known_reason), bounded=known_reason)
 
 
 def check_unbounded(compiled: CompiledProblem, run: Callable[[CompiledProblem], Result], options: Options) -> Result:

@@ -3,16 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from itertools import islice
 
-from ....models.language import Fifo, Place, Protocol
+from ....models.language import Fifo, ModelError, Place, Protocol
 from ....models.language.errors import place_of_attribute
 from ....models.language.protocol import source_class
-from ....models.semantics import Outcome
+from ....models.semantics import Outcome, PropertyFailed
 from ... import ir
 from ...core import Result, symmetry_of
 from ...core.diagnosis import DisabledOptimisation
 from ...core.reduction import STUTTER
-from ...core.warning import WarningKind, select_warnings
+from ...core.warning import TaggedWarning, WarningKind, select_warnings
 from ...ir.callgraph import walk_reachable
 from ...reduction.abstraction import abstract_network
 from ...reduction.network_reads import find_network_reads
@@ -27,27 +29,52 @@ def find_disabled(plan: Plan, compiled: CompiledProblem, result: Result) -> tupl
     return (*_symmetry(plan, compiled, result), *_network_reduction(compiled, result), *_native_engine(plan, result))
 
 
-def _symmetry(plan: Plan, compiled: CompiledProblem, result: Result) -> Iterator[DisabledOptimisation]:
+def wants_symmetry(plan: Plan, result: Result) -> bool:
+    """Return whether the search that gave `result` applied whatever symmetry the model has."""
+    return plan.request.symmetry or result.any_messages or plan.main.bounds is BoundsMode.AUTOMATIC
+
+
+def lost_symmetry(compiled: CompiledProblem) -> Iterator[DisabledOptimisation]:
+    """Yield the causes for which symmetry reduction has to skip a cluster or a symbol class."""
     program, system = compiled.program, compiled.problem.system
     everything = symmetry_of(system)
     for notice in program.notices:
         if notice.name in (*everything.names, *everything.dropped):  # a single process has no symmetry to lose
             yield DisabledOptimisation("symmetry", f"off for {notice.name}: {notice.why}", notice.place)
-    possible = symmetry_of(system, program.asymmetric)
-    for name in possible.dropped:
-        yield DisabledOptimisation("symmetry", f"off for {name}: it has too many members to try every permutation")
-    is_requested = plan.request.symmetry or result.any_messages or plan.main.bounds is BoundsMode.AUTOMATIC
-    if possible.names and not is_requested:
+    for name in symmetry_of(system, program.asymmetric).dropped:
+        place = next((each.place for each in program.clusters if each.name == name), None)
+        yield DisabledOptimisation(
+            "symmetry", f"off for {name}: it has too many members to try every permutation", place
+        )
+
+
+def lost_network_reduction(compiled: CompiledProblem, reason: str) -> DisabledOptimisation:
+    """Locate the reason for which a search could not use the unbounded network."""
+    if isinstance(reason, TaggedWarning) and reason.place:
+        return DisabledOptimisation("network_reduction", reason.subject, reason.place)
+    obstacle = None
+    with suppress(ModelError, PropertyFailed):  # the search itself reports what a first step raises
+        obstacle = next(_network_obstacles(compiled), None)
+    return DisabledOptimisation(
+        "network_reduction", *(obstacle or (str(reason), _locate_network(type(compiled.problem.system.protocol))))
+    )
+
+
+def _symmetry(plan: Plan, compiled: CompiledProblem, result: Result) -> Iterator[DisabledOptimisation]:
+    yield from lost_symmetry(compiled)
+    possible = symmetry_of(compiled.problem.system, compiled.program.asymmetric)
+    if possible.names and not wants_symmetry(plan, result):
         yield DisabledOptimisation("symmetry", f"not requested; --symmetry would permute {', '.join(possible.names)}")
 
 
 def _network_reduction(compiled: CompiledProblem, result: Result) -> Iterator[DisabledOptimisation]:
     """Yield the reason for a fallback, or what would cause one if the request had not bounded messages."""
-    if result.any_messages or not has_messages(compiled.program):
-        return
-    reason, place = next(_network_obstacles(compiled), ("", None))
-    if reason or result.bounded:
-        yield DisabledOptimisation("network_reduction", reason or result.bounded, place)
+    if result.bounded:
+        yield lost_network_reduction(compiled, result.bounded)
+    elif not result.any_messages and has_messages(compiled.program):
+        yield from (
+            DisabledOptimisation("network_reduction", *each) for each in islice(_network_obstacles(compiled), 1)
+        )
 
 
 def _network_obstacles(compiled: CompiledProblem) -> Iterator[tuple[str, Place | None]]:

@@ -28,6 +28,7 @@ from ...core import (
     verify_and_explain,
 )
 from ...core.recovery import RecoveryResult
+from ...core.warning import WarningKind, select_warnings
 from ...runtime.deadline import Deadline
 from ...runtime.pool import WorkerPool
 from .detector import Effort, StuckDetector
@@ -133,6 +134,7 @@ class StuckSearch:
         is_exhaustive = result.exhaustive and not undecided
         report = RecoveryResult(name, parameters, self._given.applied, is_exhaustive, sample.states, undecided)
         violations: tuple[Violation, ...] = ()
+        fallbacks = select_warnings(result.warnings, WarningKind.ENGINE_FALLBACK)
         verdict, reason = Verdict.INCONCLUSIVE, ""
         if sample.found is not None:
             trace = verify_and_explain(replace(sample.found, kind="stuck", violated=name, recovery=self._given.scope))
@@ -159,7 +161,7 @@ class StuckSearch:
             interrupted=stop.reason is StopReason.INTERRUPTED,
             stop_reason=stop.reason,
             elapsed_seconds=time.monotonic() - self._started,
-            warnings=tuple(self._list_caveats(sample)) if verdict is Verdict.HOLDS else (),
+            warnings=(*fallbacks, *(self._list_caveats(sample) if verdict is Verdict.HOLDS else ())),
             recovery=(report,),
         )
 

@@ -1,0 +1,54 @@
+"""The searches of a check that left the native engine or lost a reduction, with the lines of the model responsible."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from ...models.language import Fifo, MessageSet, Network, Place
+from ..core import Result
+from ..core.diagnosis import DisabledOptimisation
+from ..core.warning import WarningKind, select_warnings
+from .diagnosis.optimisations import lost_network_reduction, lost_symmetry, wants_symmetry
+from .phases import PhaseResult
+from .request import BoundsMode
+
+
+def with_fallbacks(result: Result, ran: Sequence[PhaseResult]) -> Result:
+    """Add the fallbacks of all phases to their combined result, once for each cause.
+
+    A lost reduction is no warning, which would fail a strict check, because it may follow from the model's design.
+    """
+    warnings = (*result.warnings, *(text for each in ran for text in each.result.warnings))
+    engine: dict[tuple[str, Place | None], str] = {}
+    for warning in select_warnings(warnings, WarningKind.ENGINE_FALLBACK):
+        engine.setdefault((warning.subject, warning.place), warning)
+    moved = select_warnings(warnings, WarningKind.ENGINE_FALLBACK, WarningKind.NETWORK_FALLBACK)
+    fallbacks = [DisabledOptimisation("native_engine", *cause, is_warning=True) for cause in engine]
+    fallbacks += [fallback for each in ran for fallback in _lost_reductions(each)]
+    # These networks have no bound to fall back to, so only the speed was lost.
+    networks = (each.compiled.program.network for each in ran if each.compiled)
+    is_unlimited = any(map(_is_unlimited, networks))
+    return replace(
+        result,
+        fallbacks=tuple(dict.fromkeys(fallbacks)),
+        warnings=(*engine.values(), *(each for each in result.warnings if each not in moved)),
+        bounded="" if is_unlimited else str(result.bounded),
+    )
+
+
+def _is_unlimited(network: Network) -> bool:
+    return isinstance(network, MessageSet) or (isinstance(network, Fifo) and network.capacity is None)
+
+
+def _lost_reductions(ran: PhaseResult) -> Iterator[DisabledOptimisation]:
+    plan, compiled, result = ran.phase.searches, ran.compiled, ran.result
+    if plan is None or compiled is None or plan.request.walks:
+        return
+    for reason in filter(None, [result.bounded, *select_warnings(result.warnings, WarningKind.NETWORK_FALLBACK)]):
+        yield lost_network_reduction(compiled, reason)
+    if wants_symmetry(plan, result):
+        is_warning = plan.request.symmetry and plan.main.bounds is BoundsMode.FIXED
+        yield from (replace(each, is_warning=is_warning) for each in lost_symmetry(compiled))
+    for warning in select_warnings(result.warnings, WarningKind.SYMMETRY_FALLBACK):
+        yield DisabledOptimisation("symmetry", warning.subject, warning.place, is_warning=True)
