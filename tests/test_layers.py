@@ -11,7 +11,7 @@ ROOT = Path(__file__).parent.parent
 LAYERS = [
     ["models/language"],
     ["models/semantics", "invariants", "checker/runtime"],
-    ["models", "traces", "checker/ir"],
+    ["models", "traces", "checker/ir", "checker/nodes"],
     ["logs", "checker/frontend", "checker/core"],
     ["checker/engines", "checker/reduction", "checker/loading"],
     ["checker/strategies", "checker/reporting"],

@@ -10,7 +10,7 @@ from ..models.semantics.domains import NamedDomain
 from .errors import Json, TraceError
 from .formatting import format_encoded, format_encoded_call, format_encoded_message, format_envelope
 from .similarity import agree, describe_missing_name, find_closest_message
-from .states import decode_state, encode_envelope
+from .states import decode_envelope, decode_state, encode_envelope
 from .steps import MESSAGE_KINDS, encode_step, get_step_parameters, list_step_methods, make_message_step
 from .values import decode, get_record_fields, matches_domain
 from .why import StopSite
@@ -128,9 +128,16 @@ def _match_message(system: System, state: State, recorded: Any) -> Envelope:
 
 def _find_matching_messages(system: System, state: State, recorded: Any) -> dict[Envelope, dict[str, Any]]:
     """Return the exact match if it is in flight, otherwise all messages that agree on the common fields."""
+    if system.nodes:  # nothing is known about the members of a body, so only the whole can match
+        wanted = decode_envelope(system, recorded, "") if _has_ends(system, recorded) else None
+        return {e: recorded for e in system.network_semantics.contents(state.network) if e == wanted}
     under_way = {e: encode_envelope(system, e) for e in system.network_semantics.contents(state.network)}
     same = {e: encoded for e, encoded in under_way.items() if encoded == recorded}
     return same or {e: encoded for e, encoded in under_way.items() if agree(recorded, encoded)}
+
+
+def _has_ends(system: System, recorded: dict[str, Any]) -> bool:
+    return {recorded["src"], recorded["dst"]} <= {*map(repr, system.refs)}
 
 
 def _describe_alternative(recorded: dict[str, Any], found: dict[str, Any]) -> str:
@@ -142,6 +149,8 @@ def _require_known(system: System, recorded: dict[str, Any]) -> None:
     """Raise `StaleStep` if the model cannot represent the message."""
     _find_process(system, recorded["src"])
     receiver = system.shape.shapes[_find_process(system, recorded["dst"]).cluster]
+    if system.nodes:
+        return
     known = {cls.__name__: handler.message for cls, handler in receiver.handlers.items()}
     if recorded["type"] not in known:
         raise StaleStep(describe_missing_name(receiver.cls.__name__, "handler for", recorded["type"], known))

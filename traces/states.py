@@ -7,9 +7,11 @@ from collections.abc import Iterable
 from typing import Any
 
 from ..models.language import Bag, Crash, Fifo, MessageSet, Ref
+from ..models.language.external import Opaque, Packet
 from ..models.semantics import Envelope, State, System
 from ..models.semantics.domains import IdentityDomain, IntDomain, NamedDomain, RecordDomain, SetDomain
 from ..models.semantics.network import NetworkFull
+from ..models.semantics.opaque import OpaqueDomain
 from .errors import Json, TraceError, as_array, as_object, join_pointer, make_mismatch_error
 from .values import decode, decode_fields, encode, encode_fields, require_names
 
@@ -61,12 +63,27 @@ def _decode_processes(system: System, data: Json, at: str) -> tuple[tuple[Any, .
 def encode_envelope(system: System, envelope: Envelope) -> dict[str, Any]:
     """Encode a message with its sender and receiver."""
     kind = type(envelope.message)
-    return {
-        "src": repr(envelope.source),
-        "dst": repr(envelope.target),
-        "type": kind.__name__,
-        "fields": encode(system.shape.resolver.record(kind), envelope.message),
-    }
+    name, fields = kind.__name__, encode(system.shape.resolver.record(kind), envelope.message)
+    if kind is Packet:
+        name, fields = _unwrap_packet(envelope.message.body)
+    return {"src": repr(envelope.source), "dst": repr(envelope.target), "type": name, "fields": fields}
+
+
+def _unwrap_packet(text: Opaque) -> tuple[str, Json]:
+    """Show a body like a message of a model, if it has a `type` and plain names."""
+    body = text.load()
+    name = body.get("type") if isinstance(body, dict) else None
+    if isinstance(name, str) and name not in ("", Packet.__name__) and all(map(str.isprintable, (name, *body))):
+        return name, {member: value for member, value in body.items() if member != "type"}
+    return Packet.__name__, {"body": body}
+
+
+def _decode_packet(members: dict[str, Json], at: str) -> Packet:
+    fields = as_object(members["fields"], at)
+    if members["type"] == Packet.__name__:
+        require_names(("body",), fields, at)
+    body = fields["body"] if members["type"] == Packet.__name__ else {**fields, "type": members["type"]}
+    return Packet(decode(OpaqueDomain(), body, at))
 
 
 def decode_envelope(system: System, data: Json, at: str) -> Envelope:
@@ -76,6 +93,8 @@ def decode_envelope(system: System, data: Json, at: str) -> Envelope:
     source, target = (
         decode(IdentityDomain(system.refs), members[end], join_pointer(at, end)) for end in ("src", "dst")
     )
+    if system.nodes:
+        return Envelope(source, target, _decode_packet(members, join_pointer(at, "fields")))
     domain = _find_message_domain(system, target, members["type"], join_pointer(at, "type"))
     return Envelope(source, target, decode(domain, members["fields"], join_pointer(at, "fields")))
 

@@ -12,6 +12,7 @@ from typing import Any
 
 from ..models.language import Map
 from ..models.language.aliases import field_name
+from ..models.language.external import Opaque
 from ..models.semantics.domains import (
     BoolDomain,
     DictDomain,
@@ -30,6 +31,7 @@ from ..models.semantics.domains import (
     TupleDomain,
     UnionDomain,
 )
+from ..models.semantics.opaque import HistoryDomain, OpaqueDomain
 from .errors import Json, TraceError, as_array, as_object, join_pointer, make_mismatch_error
 
 
@@ -75,6 +77,25 @@ def _(domain: NoneDomain, data: Json, at: str) -> Any:
     if data is None:
         return None
     raise make_mismatch_error(at, "null", data)
+
+
+@encode.register
+def _(domain: OpaqueDomain, value: Any) -> Json:
+    data: Json = value.load()
+    return data
+
+
+@decode.register
+def _(domain: OpaqueDomain, data: Json, at: str) -> Any:
+    try:
+        return Opaque.of(data)
+    except ValueError:
+        raise make_mismatch_error(at, "numbers of a finite size", data) from None
+
+
+@encode.register
+def _(domain: HistoryDomain, value: Any) -> Json:
+    return None
 
 
 @encode.register
@@ -195,7 +216,11 @@ def matches_domain(domain: Domain, data: Json) -> bool:
 
 def encode_fields(fields: Iterable[NamedDomain], values: Iterable[Any]) -> dict[str, Json]:
     """Encode values by field name, in declaration order."""
-    return {f.name: encode(f.domain, v) for f, v in zip(fields, values, strict=True)}
+    return {f.name: encode(f.domain, v) for f, v in zip(fields, values, strict=True) if _is_recorded(f)}
+
+
+def _is_recorded(field: NamedDomain) -> bool:
+    return type(field.domain) is not HistoryDomain
 
 
 def decode_fields(fields: Iterable[NamedDomain], data: Json, at: str, owner: type = object) -> tuple[Any, ...]:
@@ -205,8 +230,10 @@ def decode_fields(fields: Iterable[NamedDomain], data: Json, at: str, owner: typ
     for name in members.keys() - {f.name for f in fields}:
         if (current := field_name(owner, name)) not in members:
             members = {current if key == name else key: value for key, value in members.items()}
-    require_names([f.name for f in fields], members, at)
-    return tuple(decode(f.domain, members[f.name], join_pointer(at, f.name)) for f in fields)
+    require_names([f.name for f in fields if _is_recorded(f)], members, at)
+    return tuple(
+        decode(f.domain, members[f.name], join_pointer(at, f.name)) if _is_recorded(f) else None for f in fields
+    )
 
 
 def require_names(names: Iterable[str], found: dict[str, Json], at: str) -> None:

@@ -13,6 +13,7 @@ from typing import TypeVar
 from ... import models
 from ...models import classic
 from ...models.language import Protocol
+from ...models.language.external import is_external
 from ...models.language.inheritance import most_derived
 from ...models.language.proofs import is_proof_class
 
@@ -92,10 +93,11 @@ def default_protocol(module: ModuleType) -> type[Protocol] | None:
     return chosen[0] if chosen else None
 
 
-def everything() -> Iterator[BundledModel]:
-    """Import and yield every bundled model, with the classic examples last."""
+def everything(*, external: bool = False) -> Iterator[BundledModel]:
+    """Import and yield every bundled model, with the classic examples last. `external` adds those that need a node."""
     for module, name in sorted(_listed_names().items(), key=_listing_order):
-        yield from _models_in(importlib.import_module(module), name)
+        models = _models_in(importlib.import_module(module), name)
+        yield from (each for each in models if external or not is_external(each.model))
 
 
 def _listed_names() -> dict[str, str]:

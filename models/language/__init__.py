@@ -30,6 +30,7 @@ from .decorators import (
 from .domains import AtMost, Range
 from .errors import ModelError, Place
 from .explanations import explanation
+from .external import External, Opaque
 from .faults import Crash, LostDisk, Partition
 from .fields import durable, ghost, parameter, shared, volatile
 from .networks import Bag, Fifo, MessageSet, Network
@@ -49,6 +50,7 @@ __all__ = [
     "Bag",
     "Cluster",
     "Crash",
+    "External",
     "Fairness",
     "Faults",
     "Fifo",
@@ -61,6 +63,7 @@ __all__ = [
     "MessageSet",
     "ModelError",
     "Network",
+    "Opaque",
     "Partition",
     "Place",
     "Process",

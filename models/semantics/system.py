@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from functools import cached_property
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ..language import MessageSet, ModelError, Protocol, Ref
+from ..language.external import is_external
 from .choices import choices
 from .envelopes import EnvelopeIndex
 from .facts import facts_of
@@ -20,6 +21,9 @@ from .state import Envelope, State, freeze_value
 from .steps import DUPLICATE, Cut, Kind, Outcome, Step, StepFailed, Tried
 from .views import View
 
+if TYPE_CHECKING:
+    from .external import ExternalTransitions
+
 
 class System:
     """The transition system of a protocol instance, over plain Python values.
@@ -29,7 +33,7 @@ class System:
     assumption are omitted. A step that exceeds a bound gives `Cut`.
 
     Steps whose titles are in `without` are never taken, which leaves a subset of the state space. If `first` is given,
-    it is the only initial state.
+    it is the only initial state. `nodes` runs the real code of external processes, and is None without them.
     """
 
     def __init__(self, protocol: Protocol, without: Iterable[str] = (), first: State | None = None) -> None:
@@ -49,7 +53,12 @@ class System:
         self.fault_semantics = tuple(build_fault_semantics(f, self.shape.members, count) for f in type(protocol).faults)
         self._running, self._before, self._after = self.new_view(), self.new_view(), self.new_view()
         self.protocol_steps = [step for m in self.shape.actions for step in self._choices(Kind.ACTION, m)]
-        self.moves = LocalTransitions(self.shape, self._running, self._envelopes)
+        self.nodes: ExternalTransitions | None = None
+        if is_external(protocol):
+            from .external import ExternalTransitions  # ordinary models start sooner without it
+
+            self.nodes = ExternalTransitions(self.shape, self._running, self._envelopes)
+        self.moves = self.nodes or LocalTransitions(self.shape, self._running, self._envelopes)
         self.same = self.moves.same
 
     carrier = property(lambda self: self.network_semantics, doc="Deprecated name of `network_semantics`.")
@@ -59,7 +68,7 @@ class System:
     def keeps_sent(self) -> bool:
         """Whether states record the message history. On a `MessageSet`, the network is that history."""
         model = type(self.protocol)
-        return not isinstance(model.network, MessageSet) and facts_of(model).calls_sent
+        return not isinstance(model.network, MessageSet) and not self.nodes and facts_of(model).calls_sent
 
     def initial(self) -> Iterator[tuple[Step, Tried]]:
         """Yield the initial states with the steps that produce them. Raise `StepFailed` if one fails."""
@@ -77,12 +86,27 @@ class System:
             frozenset(),
         )
         if not self.shape.initials:
-            yield Step(Kind.INITIAL, "initial"), Outcome(blank)
+            yield Step(Kind.INITIAL, "initial"), self._started(self.nodes, blank) if self.nodes else Outcome(blank)
         for method in self.shape.initials:
             for step in self._choices(Kind.INITIAL, method):
                 tried = self.run_protocol_step(blank, step)
                 if tried is not None:
                     yield step, tried
+
+    def _started(self, nodes: ExternalTransitions, blank: State) -> Tried:
+        """Return the state in which every node has answered `start`."""
+        processes, sent = [], list[Envelope]()
+        for number, fields in enumerate(blank.processes):
+            done = nodes.start(number, fields)
+            if isinstance(done, Cut):
+                return done
+            processes.append(done.fields)
+            sent += done.sent
+        try:
+            network = self.network_semantics.send(blank.network, sent)
+        except NetworkFull as full:
+            return Cut(full.bound)
+        return Outcome(blank._replace(processes=tuple(processes), network=network), tuple(sent))
 
     def successors(self, state: State) -> Iterator[tuple[Step, Tried]]:
         """Yield the enabled steps and their results in order. Raise `StepFailed` if one fails."""

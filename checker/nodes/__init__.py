@@ -1,0 +1,1 @@
+"""The real code behind external processes: programs and Python functions that answer request lines."""

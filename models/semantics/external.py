@@ -1,0 +1,266 @@
+"""Local transitions of external processes. A node's state is its input history, and the real code gives the rest."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping, Sequence
+from enum import Enum
+from functools import cached_property
+from typing import Any, NamedTuple, cast
+
+from ..language import Crash, External, Map, ModelError, Protocol, Ref, Symbol
+from ..language.errors import place_of
+from ..language.external import PENDING_CALL, Connection, Implementation, NodePanicked, Opaque, Packet, canonical_json
+from ..language.fields import StorageClass
+from ..language.records import is_record_like, record_fields
+from ..language.recovery import recovery_goals
+from .domains import NamedDomain, OutOfDomainError
+from .envelopes import EnvelopeIndex
+from .local_transitions import Effect, LocalTransitions, check_changed_fields, run_guarded
+from .node_protocol import (
+    BadReply,
+    Offer,
+    Reply,
+    describe_json,
+    describe_request,
+    excerpt,
+    format_request,
+    from_json,
+    parse_offer,
+    parse_reply,
+)
+from .shape import Shape
+from .state import Envelope, Locals, freeze_value
+from .steps import Cut, Step, StepFailed
+from .views import View
+
+HISTORY = "input_history"
+
+
+class Intent(NamedTuple):
+    """What a step does before the node runs: its input `line`, if any, and the fields with their ghosts updated."""
+
+    line: str | None
+    fields: Locals
+
+
+class ExternalTransitions(LocalTransitions):
+    """An executor that asks the real code. Equal histories are the only states that it merges.
+
+    It has its own connection and cache, so a new `System` runs the code again.
+
+    Raises: `ModelError` if the protocol uses something that external processes do not support.
+    """
+
+    def __init__(self, shape: Shape, view: View, envelopes: EnvelopeIndex) -> None:
+        _validate(shape)
+        super().__init__(shape, view, envelopes)
+        self._classes = [cast("type[External]", each.cls) for each in self._shapes]
+        self._history_at = [[field.name for field in each.fields].index(HISTORY) for each in self._shapes]
+        self._replies: dict[tuple[str, ...], bytes | NodePanicked] = {}
+        self._offers: dict[int, Offer] = {}
+        self._reported: dict[int, list[tuple[int, NamedDomain]]] = {}
+
+    def __getstate__(self) -> dict[str, Any]:
+        return {name: value for name, value in vars(self).items() if name != "connection"}
+
+    @cached_property
+    def connection(self) -> Connection:
+        """The connection to the real code. Raises: `ModelError` if there is none."""
+        return implementation_of(self._shape.protocol, self._classes).connect()
+
+    def start_line(self, number: int) -> str:
+        """Return the first input of a node."""
+        cluster = {"cluster": self._shape.refs[number].cluster} if len(self._shape.classes) > 1 else {}
+        return canonical_json({"input": "start", "node": number, "nodes": len(self._shape.refs), **cluster})
+
+    def start_reply(self, number: int) -> bytes:
+        """Return a node's reply to its first input. Raises: `ModelError`, also for a panic."""
+        history = (self.start_line(number),)
+        line = self._ask(history)
+        if isinstance(line, NodePanicked):
+            raise ModelError(
+                "node-start",
+                f"the node did not start: {line}",
+                because=describe_request(format_request(history)),
+                instead="run the command yourself and give it that line; it must reply, and wait for the next",
+            )
+        return line
+
+    def offer(self, number: int) -> Offer:
+        """Return what a node opts in to. Raises: `ModelError`."""
+        if number not in self._offers:
+            try:
+                self._offers[number] = parse_offer(self.start_reply(number), [*self._classes[number].optional_inputs])
+            except BadReply as bad:
+                raise bad.error([self.start_line(number)]) from None
+        return self._offers[number]
+
+    def declined(self, number: int) -> list[str]:
+        """Return the optional inputs that a node does not accept."""
+        return [name for name in self._classes[number].optional_inputs if name not in self.offer(number).inputs]
+
+    def start(self, number: int, fields: Locals) -> Effect | Cut:
+        """Return the effect of starting a node. Raises: `ModelError`."""
+        return self._effect(number, fields, (self.start_line(number),), self.start_reply(number))
+
+    def _run(self, step: Step, number: int, fields: Locals, method: str) -> Effect | Cut | None:
+        intent = self.intent(step, number, fields, method)
+        if not isinstance(intent, Intent):
+            return intent
+        if intent.line is None:
+            return Effect(intent.fields)
+        earlier = fields[self._history_at[number]]
+        if earlier is None:
+            raise ModelError("cannot-begin", "a node cannot continue from a recorded state, only from its inputs")
+        history = (*(earlier or [self.start_line(number)]), intent.line)  # a lost disk empties the history
+        line = self._ask(history)
+        if isinstance(line, NodePanicked):
+            raise StepFailed(step, line)
+        return self._effect(number, intent.fields, history, line)
+
+    def _ask(self, history: tuple[str, ...]) -> bytes | NodePanicked:
+        if history not in self._replies:
+            (self._replies[history],) = self.connection.ask([format_request(history)])
+        return self._replies[history]
+
+    def _effect(self, number: int, fields: Locals, history: tuple[str, ...], line: bytes) -> Effect | Cut:
+        refs, at = self._shape.refs, self._history_at[number]
+        try:
+            reply = parse_reply(line, len(refs))
+            after = self.observe(number, fields, reply)
+        except BadReply as bad:
+            raise bad.error(history) from None
+        if isinstance(after, Cut):
+            return after
+        sent = tuple(Envelope(refs[number], refs[to], Packet(Opaque(body))) for to, body in reply.sent)
+        return Effect(self.same(refs[number].cluster, (*after[:at], history, *after[at + 1 :])), sent)
+
+    def intent(self, step: Step, number: int, fields: Locals, method: str) -> Intent | Cut | None:
+        """Run a step's own method, but not the node. Return None if it is disabled. Raises: `StepFailed`."""
+        process, cls = self._view.lend(number, fields), self._classes[number]
+        outbox, attributes = process._seat.outbox, vars(process)
+        outbox.clear()
+        arguments = self._shape.thaw_arguments(step.process, method, step.arguments)
+        try:
+            is_enabled = run_guarded(step, getattr(process, method), arguments)
+        finally:
+            object.__setattr__(process, "__class__", cls)
+            name, given = attributes.pop(PENDING_CALL, (None, {}))
+        if not is_enabled or (name in cls.optional_inputs and name not in self.offer(number).inputs):
+            return None
+        after, named = freeze_value(self._view.locals(number)), self._shapes[number].fields
+        written = (field.name for field, old, new in zip(named, fields, after, strict=True) if old != new)
+        if outbox or any(cls._declared[each].keeping is not StorageClass.GHOST for each in written):
+            raise ModelError(
+                "external-step",
+                f"{cls.__name__}.{method} sends a message or assigns a reported field",
+                place=place_of(getattr(cls, method)),
+                because="only the node's replies do that",
+                instead="end the step with self.call(...), and declare a field that it assigns with ghost(...)",
+            )
+        if bound := check_changed_fields(step, named, fields, after):
+            return Cut(bound)
+        return Intent(None if name is None else canonical_json({**self._as_json(given), "input": name}), after)
+
+    def _as_json(self, value: Any) -> Any:
+        """Convert an argument of `call` to the form in which a node reports such a value."""
+        match value:
+            case Opaque():
+                return value.load()
+            case Ref():
+                return self._numbers[value]
+            case Symbol():
+                return value.index
+            case Enum():
+                return value.name
+            case None | bool() | int() | str():
+                return value
+            case Map():
+                return [self._as_json(each) for each in value.values()]
+            case dict() if all(type(name) is str for name in value):
+                return {name: self._as_json(each) for name, each in value.items()}
+            case _ if is_record_like(type(value)):
+                return {name: self._as_json(getattr(value, name)) for name in record_fields(type(value))}
+            case tuple() | list():
+                return [self._as_json(each) for each in value]
+            case set() | frozenset():
+                return sorted(map(self._as_json, value), key=canonical_json)
+        raise ModelError("external-step", f"call() cannot write {value!r} as JSON", instead="pass a value of the model")
+
+    def observe(self, number: int, fields: Locals, reply: Reply) -> Locals | Cut:
+        """Return the fields with the values that a reply reports. Raises: `BadReply`."""
+        after, refs, cut = list(fields), self._shape.refs, None
+        for at, field in self.reported(number):
+            if field.name not in reply.fields:
+                names = ", ".join(each.name for _, each in self.reported(number))
+                raise BadReply(f"the node's reply has no field {field.name}", f"report {names} in `fields`")
+            try:
+                after[at] = from_json(field.domain, reply.fields[field.name], refs)
+                cut = field.domain.check(after[at]) or cut
+            except OutOfDomainError as error:
+                shown = excerpt(json.dumps(reply.fields[field.name]))
+                advice = f"in place of {excerpt(repr(error.value))}, report {describe_json(error.domain, refs)}"
+                raise BadReply(f"the node reports an invalid {field.name}: {shown}", advice) from None
+        return Cut(cut) if cut else tuple(after)
+
+    def reported(self, number: int) -> list[tuple[int, NamedDomain]]:
+        """Return the fields that a node must report, with their positions."""
+        if number not in self._reported:
+            cls = self._classes[number]
+            needed = {name for each in self.offer(number).inputs for name in cls.optional_inputs[each]}
+            absent = {HISTORY, *(name for names in cls.optional_inputs.values() for name in names)} - needed
+            self._reported[number] = [
+                (at, field)
+                for at, field in enumerate(self._shapes[number].fields)
+                if field.name not in absent and cls._declared[field.name].keeping is not StorageClass.GHOST
+            ]
+        return self._reported[number]
+
+
+def implementation_of(protocol: Protocol, classes: Sequence[type[External]]) -> Implementation:
+    """Return the real code of a protocol's processes. Raises: `ModelError` unless they have one and the same."""
+    given = getattr(protocol, "_node", None)
+    first, *others = [given] if given else [cls.implementation for cls in classes]
+    name = type(protocol).__name__
+    if first is None:
+        raise ModelError(
+            "no-node",
+            f"{name} checks real code, and no command was given to run it",
+            because="a command is never read from a trace",
+            instead='add --node "COMMAND", set node in quorate.toml, or call with_node(model, command)',
+        )
+    if not isinstance(first, Implementation):
+        advice = 'write implementation = Executable("./node") or Function(reply), both from quorate.checker'
+        what = f"the implementation of {name} is a {type(first).__name__}"
+        raise ModelError("no-node", what, place=place_of(classes[0]), instead=advice)
+    if any(other != first for other in others):
+        advice = "use one program, which reads its role from the member `cluster` of the input `start`"
+        raise ModelError(
+            "external-unsupported", f"the clusters of {name} have different implementations", instead=advice
+        )
+    return first
+
+
+def _validate(shape: Shape) -> None:
+    model = type(shape.protocol)
+    titles = [fault.title for fault in model.faults]
+    unsupported: Mapping[str, object] = {
+        "a cluster of modelled processes": any(not issubclass(cls, External) for cls in shape.classes.values()),
+        "an action of the protocol": shape.actions,
+        "an @initial method": shape.initials,
+        "a recovery goal": recovery_goals(model),
+        "a Partition fault, which adds nothing to the delay of messages": any(
+            not isinstance(fault, Crash) for fault in model.faults
+        ),
+        "two faults of one kind": len(set(titles)) < len(titles),
+        "a handler other than deliver": any(
+            (kind, handler.name, handler.keeps) != (Packet, "deliver", False)
+            for each in shape.shapes.values()
+            for kind, handler in each.handlers.items()
+        ),
+    }
+    for feature, is_used in unsupported.items():
+        if is_used:
+            what = f"{model.__name__} has external processes, so it cannot have {feature}"
+            raise ModelError("external-unsupported", what, place=place_of(model), instead="remove it")

@@ -1,0 +1,213 @@
+"""The line protocol of external nodes: requests, replies, and the JSON form of fields and arguments."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Sequence
+from typing import Any, NamedTuple, NoReturn
+
+from ..language import Map, ModelError, Ref
+from ..language.external import Opaque, canonical_json
+from . import domains as d
+from .opaque import OpaqueDomain
+
+VERSION = 1
+
+MAX_DEPTH = 32
+"""The deepest nesting of a message body or an opaque field, which a trace file must be able to hold."""
+
+SHOWN_CHARACTERS = 300
+
+ONE_REPLY = 'write {"sent": [...], "fields": {...}, "hidden": ...} on one line for each request'
+
+
+class Reply(NamedTuple):
+    """A reply with a valid outline. `sent` has each receiver's number with a body, ordered by receiver.
+
+    `hidden` is JSON text, or None if the node gave no state key.
+    """
+
+    sent: tuple[tuple[int, str], ...]
+    fields: dict[str, Any]
+    hidden: str | None
+
+
+class Offer(NamedTuple):
+    """What a node opts in to in its reply to `start`."""
+
+    inputs: frozenset[str]
+    resumes: bool
+
+
+class BadReply(Exception):
+    """A reply breaks the protocol. `error` adds the request."""
+
+    def __init__(self, problem: str, instead: str = ONE_REPLY, code: str = "bad-reply") -> None:
+        super().__init__(problem)
+        self.instead = instead
+        self.code = code
+
+    def error(self, history: Sequence[str]) -> ModelError:
+        """Return the error for the user."""
+        return ModelError(self.code, str(self), because=describe_request(format_request(history)), instead=self.instead)
+
+
+def format_request(history: Sequence[str]) -> str:
+    """Return the line that asks for the reply to the last of these inputs."""
+    return f"[{','.join(history)}]"
+
+
+def describe_request(request: str) -> str:
+    """Quote a request in full, so that the user can feed it to the node."""
+    return f"the request was\n{request}"
+
+
+def excerpt(text: bytes | str) -> str:
+    """Return the start of a node's output in printable form."""
+    shown = text[:SHOWN_CHARACTERS]
+    shown = (shown.decode(errors="replace") if isinstance(shown, bytes) else shown).strip()
+    return "".join(c if c.isprintable() else repr(c)[1:-1] for c in shown) + "..." * (len(text) > SHOWN_CHARACTERS)
+
+
+def _reject_constant(name: str) -> NoReturn:
+    raise ValueError(f"{name} is not JSON")
+
+
+_decode = json.JSONDecoder(parse_constant=_reject_constant).decode
+
+
+def _parse_object(line: bytes) -> dict[str, Any]:
+    try:
+        data = _decode(line.decode())
+    except (ValueError, RecursionError) as error:
+        if line.lstrip().startswith(b"{"):
+            raise BadReply(f"the node's reply is not valid JSON ({error}): {excerpt(line)}") from None
+        data = None
+    if type(data) is not dict or ("sent" not in data and "fields" not in data):
+        problem = f"the node wrote a line that is not a reply: {excerpt(line) or '(an empty line)'}"
+        raise BadReply(problem, f"send logs to standard error, and {ONE_REPLY}", "stray-output")
+    return data
+
+
+def parse_reply(line: bytes, nodes: int) -> Reply:
+    """Parse a reply in a system of this many nodes. Raises: `BadReply`."""
+    data = _parse_object(line)
+    fields, listed, hidden = data.get("fields"), data.get("sent", False), data.get("hidden")
+    if type(fields) is not dict or (type(listed) is not list and listed is not None):
+        raise BadReply(f"the node's reply needs an array `sent` and an object `fields`: {excerpt(line)}")
+    try:
+        sent = [_parse_message(each, nodes) for each in listed or ()]
+        key = None if "hidden" not in data else f"'{hidden}" if type(hidden) is str else canonical_json(hidden)
+    except ValueError:
+        raise BadReply(f"the node's reply has a number that is too large: {excerpt(line)}") from None
+    if len(sent) > 1:
+        sent.sort(key=lambda each: each[0])
+    return Reply(tuple(sent), fields, key)
+
+
+def _parse_message(data: Any, nodes: int) -> tuple[int, str]:
+    if type(data) is not dict or "to" not in data or "body" not in data:
+        problem = f"the node sent a message without `to` and `body`: {excerpt(json.dumps(data))}"
+        raise BadReply(problem, 'write each message as {"to": 1, "body": ...}')
+    to = data["to"]
+    if type(to) is not int or not 0 <= to < nodes:
+        problem = f"the node sent a message to {excerpt(json.dumps(to))}, but the nodes are 0 to {nodes - 1}"
+        raise BadReply(problem, "convert your IDs to node numbers, which start at 0", "unknown-receiver")
+    return to, _as_text(data["body"])
+
+
+def _as_text(value: Any) -> str:
+    text = canonical_json(value)
+    if text.count("[") + text.count("{") > MAX_DEPTH and _depth(value) > MAX_DEPTH:
+        raise BadReply(f"a value in the node's reply is nested deeper than {MAX_DEPTH} levels", "flatten it")
+    if "\\ud" in text and not _is_unicode(json.dumps(value, ensure_ascii=False)):
+        raise BadReply(f"the node's reply has an unpaired surrogate: {excerpt(text)}", "encode bytes in base64")
+    return text
+
+
+def _is_unicode(text: str) -> bool:
+    return text.encode(errors="replace").decode() == text
+
+
+def _depth(value: Any) -> int:
+    depth, level = 0, [value]
+    while level := [each for each in level if type(each) in (list, dict)]:
+        depth, level = depth + 1, [part for each in level for part in (each.values() if type(each) is dict else each)]
+    return depth
+
+
+def parse_offer(line: bytes, optional: Sequence[str]) -> Offer:
+    """Parse the opt-ins in the reply to `start`, given the inputs that are `optional`. Raises: `BadReply`."""
+    data = _parse_object(line)
+    version, inputs, resumes = data.get("version", VERSION), data.get("inputs") or [], data.get("resume", False)
+    if type(version) is not int or version != VERSION:
+        problem = f"the node speaks version {excerpt(json.dumps(version))} of the line protocol, not {VERSION}"
+        raise BadReply(problem, f'update quorate, or reply with "version": {VERSION}', "node-version")
+    if type(inputs) is not list or any(each not in optional for each in inputs):
+        advice = f"list only inputs from {json.dumps(optional)}" if optional else "remove `inputs`"
+        raise BadReply(f"the node opts in to unknown inputs: {excerpt(json.dumps(inputs))}", advice)
+    if type(resumes) is not bool:
+        raise BadReply(f"`resume` is {excerpt(json.dumps(resumes))} in the node's reply", "write true or false")
+    return Offer(frozenset(inputs), resumes)
+
+
+def from_json(domain: d.Domain, data: Any, refs: Sequence[Ref[Any]]) -> Any:
+    """Convert a reported value to its stored form, without checking bounds.
+
+    Raises: `OutOfDomainError` if it has the wrong shape, `BadReply`.
+    """
+    match domain:
+        case d.IntDomain() if type(data) is int:
+            return data
+        case OpaqueDomain():
+            return Opaque(_as_text(data))
+        case d.RecordDomain() if type(data) is dict and all(name in data for name in domain.field_names):
+            parts = zip(domain.field_names, domain.items, strict=True)
+            return domain.cls(*[from_json(item, data[name], refs) for name, item in parts])
+        case d.BoolDomain() if type(data) is bool:
+            return data
+        case d.OptionalDomain() | d.NoneDomain() if data is None:
+            return None
+        case d.OptionalDomain():
+            return from_json(domain.item, data, refs)
+        case d.IdentityDomain() if type(data) is int and 0 <= data < len(refs):
+            return refs[data]
+        case d.SequenceDomain() | d.SetDomain() if type(data) is list or data is None:  # Go writes a nil slice as null
+            items = [from_json(domain.item, each, refs) for each in data or ()]
+            return frozenset(items) if isinstance(domain, d.SetDomain) else tuple(items)
+        case d.TupleDomain() if type(data) is list and len(data) == len(domain.items):
+            return tuple(from_json(item, each, refs) for item, each in zip(domain.items, data, strict=True))
+        case d.EnumDomain() if type(data) is str and data in domain.cls.__members__:
+            return domain.cls[data]
+        case d.SymbolDomain() if type(data) is int and 0 <= data < domain.size:
+            return domain.cls.nth(data)
+        case d.DictDomain() if type(data) is list or data is None:
+            pairs = (from_json(d.TupleDomain((domain.index, domain.value)), each, refs) for each in data or ())
+            return Map(dict.fromkeys(domain.keys) | {key: domain.box(item) for key, item in pairs})
+        case d.MapDomain() if type(data) is list and len(data) == len(domain.keys):
+            return Map({key: from_json(domain.item, each, refs) for key, each in zip(domain.keys, data, strict=True)})
+        case d.UnionDomain() if type(data) is dict:
+            for item in domain.items:
+                if item.cls.__name__ == data.get("type"):
+                    return from_json(item, data, refs)
+    raise d.OutOfDomainError(data, domain)
+
+
+def describe_json(domain: d.Domain, refs: Sequence[Ref[Any]]) -> str:
+    """Describe the JSON that `from_json` accepts for a domain."""
+    match domain:
+        case d.IdentityDomain():
+            return f"one of the node numbers {', '.join(str(refs.index(each)) for each in domain.refs)}"
+        case d.BoolDomain():
+            return "true or false"
+        case d.IntDomain():
+            return f"an integer from {domain.lo}" + (" up" if domain.bound else f" to {domain.hi}")
+        case d.RecordDomain():
+            return f"an object with the members {', '.join(domain.field_names)}"
+        case d.EnumDomain():
+            return f"one of the strings {', '.join(domain.cls.__members__)}"
+        case d.OptionalDomain():
+            return f"null or {describe_json(domain.item, refs)}"
+        case d.SequenceDomain() | d.SetDomain() | d.TupleDomain() | d.MapDomain():
+            return f"an array for {domain}"
+    return str(domain)
