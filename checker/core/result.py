@@ -13,7 +13,7 @@ from ...traces import Trace
 from ...traces.show import format_keyword_call, show
 from ..runtime.stop import StopReason
 from .coverage import Coverage
-from .diagnosis import Diagnosis
+from .diagnosis import Diagnosis, DisabledOptimisation
 from .finding import FindingKind
 from .plots import notebook
 from .recovery import RecoveryResult
@@ -187,6 +187,8 @@ class Result:
     """The fairness and bounds under which temporal properties were checked, if any were."""
     reached: frozenset[object] = field(default=frozenset(), compare=False, repr=False)
     """Internal: the watched branches that a single search took, and the unchecked design rules that it broke."""
+    fallbacks: tuple[DisabledOptimisation, ...] = field(default=(), compare=False)
+    """The causes for which a search left the native engine or lost a reduction, each with its line."""
 
     def __bool__(self) -> bool:
         """Return whether the verdict is *holds*, so that `assert check(model)` fails otherwise."""
@@ -196,7 +198,8 @@ class Result:
         counted = f"{self.distinct_states:,} distinct states, depth {self.depth}" if self.distinct_states else ""
         warnings = "\n".join(f"warning: {text}" for text in self.warnings)
         recovery = "\n".join(f"recovery: {each}" for each in self.recovery)
-        head = "\n".join(filter(None, (self._headline, counted, recovery, str(self.diagnosis or ""), warnings)))
+        lost = "\n".join(f"fallback: {each}" for each in self.fallbacks if not each.is_warning)
+        head = "\n".join(filter(None, (self._headline, counted, recovery, lost, str(self.diagnosis or ""), warnings)))
         head += f"\ntemporal properties: {self.temporal}" if self.temporal else ""
         return "\n\n".join([head, *(str(violation.found) for violation in self.violations if violation.found)])
 

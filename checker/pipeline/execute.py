@@ -28,6 +28,7 @@ from .caveats import list_caveats
 from .combine import Ranking, combine
 from .commands import follow_up_arguments
 from .diagnosis.explosion import diagnose
+from .fallbacks import with_fallbacks
 from .phases import Phase, PhaseKind, PhaseResult, is_due, narrow, plan
 from .plan import Plan, SearchPlan, plan_searches
 from .recovery import plan_budget, plan_enumeration
@@ -53,7 +54,7 @@ def _run_phases(protocol: Protocol, request: CheckRequest, progress: Progress) -
         elif phase is not None:
             skipped.append(phase)
     ranking = Ranking(ran, skipped, request.expected)
-    return _with_diagnosis(combine(ranking, goals), ranking.lead)
+    return _with_diagnosis(with_fallbacks(combine(ranking, goals), ran), ranking.lead)
 
 
 def _run(protocol: Protocol, phase: Phase, earlier: Sequence[PhaseResult], progress: Progress) -> PhaseResult:

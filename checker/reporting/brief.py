@@ -14,6 +14,7 @@ from ...traces.show import format_bounds, pluralise
 from ..core import ANY, Coverage, Parameters, Result, StopReason, Verdict, Violation
 from ..core.recovery import RecoveryResult
 from . import coverage_text, shards, text
+from .fallbacks import fallback_rows
 from .verdicts import headline_label
 
 Rows = Iterator[tuple[str, str]]
@@ -68,8 +69,7 @@ def _coverage_rows(result: Result) -> Rows:
     yield ("simulated", _describe_simulation(result)) if is_simulation else _search_row(result)
     if result.beginning:
         yield "from", f"{result.beginning}; only states reachable from there are checked"
-    if result.bounded:
-        yield "messages", f"bounded: {result.bounded}"
+    yield from fallback_rows(result, is_short=True)
     if restrictions := (*result.assumptions, *result.constraints):
         yield "assumes", f"{', '.join(restrictions)}: other executions are not checked"
     if result.waived:

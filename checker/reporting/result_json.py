@@ -51,6 +51,7 @@ def _verdicts(result: Result) -> dict[str, Any]:
         "exhaustive": result.exhaustive,
         "any_messages": result.any_messages,
         "bounded": result.bounded or None,
+        "fallbacks": [each.as_data() for each in result.fallbacks],
         "interrupted": result.interrupted,
         "properties": {name: verdict.value for name, verdict in result.properties.items()},
         "design_rules": list(result.design_rules),

@@ -20,6 +20,7 @@ from ...traces.lasso import describe_loop
 from ...traces.show import format_bounds, pluralise
 from ..core import ANY, Coverage, Result, StartState, Verdict, Violation
 from . import coverage_text, shards
+from .fallbacks import fallback_rows
 from .verdicts import VERDICT_WIDTH, headline_label, verdict_label
 
 MIN_STATES_FOR_AVERAGE = 100_000
@@ -154,8 +155,7 @@ def _search_rows(result: Result) -> Iterator[tuple[str, str]]:
     yield "covered", result.covered
     if result.beginning:
         yield "from", f"{result.beginning}; only states reachable from there are checked"
-    if result.bounded:
-        yield "messages", f"bounded: {result.bounded}"
+    yield from fallback_rows(result)
     yield from (("recovery", text) for text in describe_recovery(result))
     yield from _temporal_rows(result)
     yield "pruned", _format_pruned(result)

@@ -12,6 +12,7 @@ from random import Random
 from typing import NamedTuple
 
 from ..core import Parameters, Result, Stop, StopReason, WalkOptions, explain_no_transitions
+from ..core.warning import WarningKind, select_warnings
 from ..engines.native.engine import NativeWalker
 from ..engines.reference import Walker
 from .auto_bounds.coverage import simulation_coverage
@@ -84,6 +85,7 @@ class _Simulation:
         results = [batch.result for batch in batches]
         last, walked = results[-1], sum(result.generated_states for result in results)
         is_finished = last.stop_reason is StopReason.WALKS and max(result.depth for result in results) > 1
+        later = [text for result in results[1:] for text in result.warnings]
         return replace(
             last,
             parameters=last.parameters if last.violations else self.bounds.given,
@@ -94,6 +96,6 @@ class _Simulation:
             cut=sum((Counter(result.cut) for result in results), Counter()),
             actions=sum((Counter(result.actions) for result in results), Counter()),
             elapsed_seconds=time.monotonic() - (self.query.options.limits.since or 0),
-            warnings=results[0].warnings,
+            warnings=(*results[0].warnings, *select_warnings(later, WarningKind.ENGINE_FALLBACK)),
             coverage=simulation_coverage(self.bounds, [batch.parameters for batch in batches], walked),
         )
