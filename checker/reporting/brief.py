@@ -61,12 +61,14 @@ def _violation_rows(result: Result, violation: Violation) -> Rows:
     if trace and (result.coverage or result.any_messages) and (needed := needs(trace)):
         yield "needs", needed
     if result.coverage and (raised := text.format_raised(result, result.coverage)):
-        yield "requires", raised
+        yield coverage_text.label_raised(result.coverage), raised
 
 
 def _coverage_rows(result: Result) -> Rows:
     is_simulation = result.stop_reason is StopReason.WALKS and not result.exhaustive
     yield ("simulated", _describe_simulation(result)) if is_simulation else _search_row(result)
+    if result.coverage and result.exhaustive and result.coverage.also_explored:
+        yield "also", coverage_text.summarise_others(result.coverage)
     if result.beginning:
         yield "from", f"{result.beginning}; only states reachable from there are checked"
     yield from fallback_rows(result, is_short=True)
@@ -93,8 +95,6 @@ def _search_row(result: Result) -> tuple[str, str]:
         searched = f"every run of at most {pluralise(result.depth - 1, 'step')}" if result.depth else "no runs"
     else:
         searched = pluralise(result.distinct_states, "state")
-    others = result.coverage.also_explored if result.coverage and result.exhaustive else ()
-    searched += "".join(f"; also {format_bounds(each.changed)}" for each in others)
     return label, f"{scope}: {searched}" if scope else searched
 
 

@@ -196,7 +196,8 @@ def _temporal_rows(result: Result) -> Iterator[tuple[str, str]]:
 def _automatic_bounds_rows(result: Result, coverage: Coverage) -> Iterator[tuple[str, str]]:
     """Yield the bounds that a violation requires or the coverage of random walks, and the follow-up command."""
     if result.violations:
-        yield "requires", format_raised(result, coverage) or "only the initial bounds"
+        raised = format_raised(result, coverage)
+        yield (coverage_text.label_raised(coverage), raised) if raised else ("requires", "only the initial bounds")
         yield "rerun", coverage_text.command(result)
     elif coverage.complete:
         yield "bounds", "complete: raising them would add no states"
