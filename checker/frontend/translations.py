@@ -14,6 +14,7 @@ from types import FunctionType, MappingProxyType
 from typing import Any
 
 from ...models.language import Protocol
+from ...models.language.external import reject_external
 from ...models.language.literals import StringLiteral
 from ...models.semantics.facts import ModelFacts, set_facts
 from .. import ir
@@ -47,6 +48,7 @@ def compile_model(model: Protocol | type[Protocol]) -> ir.Program:
     Raises:
         ModelError: The first error in source order. A `ModelErrors` has the rest in `others`.
     """
+    reject_external(model)
     cls = model if isinstance(model, type) else type(model)
     inputs = fingerprint_of(cls)
     program, facts = _reuse_or_translate(cls, inputs) if inputs else _translate(cls)
