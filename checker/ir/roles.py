@@ -13,7 +13,20 @@ from ...models.language.fields import StorageClass
 from ...models.language.parameters import Derived, dependent_parameters
 from ...models.semantics.lineage import is_bundled_class
 from .callgraph import reachable_functions
-from .expressions import Arithmetic, ArithmeticOp, Call, Concat, Domain, Expr, Local, Order, Parameter, ReadField, Slice
+from .expressions import (
+    Arithmetic,
+    ArithmeticOp,
+    Call,
+    Concat,
+    Domain,
+    Expr,
+    Length,
+    Local,
+    Order,
+    Parameter,
+    ReadField,
+    Slice,
+)
 from .fits import parts
 from .frozen import Node
 from .parameter_uses import ParameterUses, Use
@@ -241,6 +254,19 @@ def history_only_bounds(program: Program) -> set[str]:
         _names(bound for field in program.shared for type_ in _walk_types([field.type]) for bound in _bounds(type_))
         - local
     )
+
+
+def item_count_bounds(program: Program) -> set[str]:
+    """Return the parameters that bound a count of items: it follows a length, or a step that appends updates it."""
+    names = set[str]()
+    for root in (*program.histories, *program.actions):
+        nodes = list(walk(*reachable_functions(program, root)))
+        appends = root in program.actions and any(isinstance(node, Concat) for node in nodes)
+        for node in nodes:
+            for target, value in zip(node.targets, node.values, strict=True) if isinstance(node, Assign) else ():
+                if isinstance(target, ToField) and isinstance(target.type, Int):
+                    names |= _names([target.type.hi]) if appends or Length in _operators(value) else set()
+    return names
 
 
 def constrained_parameters(program: Program) -> set[str]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from typing import Any
 
 from ...models.language.parameters import format_parameter_value
 from ...traces.show import format_bounds
@@ -16,14 +17,31 @@ HEADER = ("bound", "initial", "exhaustive", "partial", "random walks", "pruned")
 def format_coverage(coverage: Coverage, cut: Mapping[str, int]) -> str:
     """Tabulate the highest value of each bound in exhaustive searches, partial searches and random walks."""
     others = (
-        f"also explored exhaustively with {_format_changes(each.changed)}: {each.distinct_states:,} states"
+        f"also explored exhaustively with {format_bounds(each.changed)}: {each.distinct_states:,} states"
         for each in coverage.also_explored
     )
     return "\n".join(filter(None, [align_columns([HEADER, *_rows(coverage, cut)]), *others]))
 
 
-def _format_changes(changed: Mapping[str, object]) -> str:
-    return format_bounds(changed)
+def summarise_others(coverage: Coverage) -> str:
+    """Name each other exhaustive search by the bounds in which it exceeds the main one."""
+    seen = coverage.seen or coverage.given
+    higher = [
+        {name: value for name, value in each.changed.items() if value is ANY or _exceeds(value, seen[name])}
+        for each in coverage.also_explored
+    ]
+    pairs = list(zip(higher, coverage.also_explored, strict=True))
+    text = "; ".join(dict.fromkeys(format_bounds(raised or each.changed) for raised, each in pairs))
+    return text + " (with other bounds lower)" * any(raised and raised != each.changed for raised, each in pairs)
+
+
+def _exceeds(value: int, other: Any) -> bool:
+    return other is not ANY and value > other
+
+
+def label_raised(coverage: Coverage) -> str:
+    """Return the label of a violation's raised bounds, which it requires only if the initial ones were ruled out."""
+    return "found with" if coverage.seen is None else "requires"
 
 
 def align_columns(rows: Sequence[Sequence[str]]) -> str:

@@ -6,19 +6,23 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import dataclass
 from functools import cached_property, reduce
 from random import Random
+from typing import Any
 
 from ...models.language import ModelError, Protocol
 from ...models.language.parameters import dependent_parameters, without_derived
 from ...models.language.protocol import explicit_parameters, try_parameters
 from .. import ir
-from ..core import Parameters
+from ..core import ANY, Parameters
 from ..ir.parameter_uses import SILENT, ParameterUses, Use
 from ..ir.quorums import majority_groups
 from ..ir.roles import (
     ParameterRole,
     classify_parameters,
     counted_groups,
+    counter_bounds,
+    history_only_bounds,
     indirect_bounds,
+    item_count_bounds,
     length_bounds,
     message_only_bounds,
     round_bound,
@@ -48,6 +52,12 @@ class Bounds:
     """The bound on the round number, such as the term or ballot."""
     followers: Collection[str] = ()
     """The derived bounds that change only with the parameters of their rule, so that the two stay consistent."""
+    counters: Collection[str] = ()
+    """The bounds that a run can use up, because they bound a number or a sequence that steps read."""
+    totals: Collection[str] = ()
+    """The bounds on shared fields alone, such as the count of all requests."""
+    item_counts: Collection[str] = ()
+    """The bounds on a count of the items that were added to sequences."""
 
     @classmethod
     def of(cls, program: ir.Program, protocol: Protocol, *, grows: bool = True) -> Bounds:
@@ -64,7 +74,8 @@ class Bounds:
         own = without_derived(type(protocol), protocol.parameters)
         followers = dependent_parameters(type(protocol), sources) - own.keys()
         on_messages, lengths = message_only_bounds(program), length_bounds(program)
-        return cls(protocol, roles, uses, on_messages, False, grows, majorities, lengths, rounds, followers)
+        counts = counter_bounds(program), history_only_bounds(program), item_count_bounds(program)
+        return cls(protocol, roles, uses, on_messages, False, grows, majorities, lengths, rounds, followers, *counts)
 
     @property
     def given(self) -> Parameters:
@@ -100,6 +111,27 @@ class Bounds:
         """The clusters that suit any size: they decide by majority, and the user did not set their size."""
         explicit = explicit_parameters(self.protocol)
         return [name for name in self.clusters if name in self.majorities and name not in explicit]
+
+    @property
+    def raisable_lengths(self) -> list[str]:
+        """The bounds on sequences that are no protocol constants."""
+        return [name for name in self._names_with_role(ParameterRole.BOUND) if name in self.lengths]
+
+    @property
+    def budgets(self) -> list[str]:
+        """The bounds on the events of a whole run, such as requests or timeouts. Other bounds need them to grow too."""
+        totals = (name for name in self._names_with_role(ParameterRole.BOUND) if name in self.totals)
+        return [name for name in totals if name not in (self.rounds, *self.lengths) and not self._is_index(name)]
+
+    @property
+    def other_ranges(self) -> list[str]:
+        """The bounds on ranges, apart from the rounds, the lengths and the budgets."""
+        known = self.rounds, *self.lengths, *self.budgets
+        return [name for name in self._names_with_role(ParameterRole.BOUND) if name not in known]
+
+    def _is_index(self, name: str) -> bool:
+        """Return whether a range may number processes, in which case the model need not work with fewer."""
+        return name not in self.lengths and Use.MAP_KEY in self.uses.of(name)
 
     def _names_with_role(self, role: ParameterRole) -> tuple[str, ...]:
         ignored = (*self.free, *self.followers)
@@ -159,14 +191,16 @@ class Bounds:
             for name in own
         )
 
-    def _value_subsumes(self, name: str, higher: int, lower: int) -> bool:
+    def _value_subsumes(self, name: str, higher: Any, lower: Any) -> bool:
         """Return whether the higher value of a bound allows every behaviour of the lower one.
 
         A larger cluster does so only if the majority size stays the same, so that the new process can stay silent.
         """
+        if higher is ANY or lower is ANY:
+            return higher is ANY
         if self.roles[name] is ParameterRole.CLUSTER:
-            return higher == lower + 1 and lower % 2 == 0
-        return name in self.order and higher > lower
+            return bool(higher == lower + 1 and lower % 2 == 0)
+        return name in self.order and bool(higher > lower)
 
     def _set_all(self, value_of: Callable[[str], int]) -> Parameters:
         """Set each raisable parameter to `value_of(name)`, skipping invalid combinations."""
@@ -226,8 +260,30 @@ class Bounds:
 
     def shorten(self, current: Parameters, most: int) -> Parameters:
         """Return `current` with sequences of at most `most` items, to afford a higher bound elsewhere."""
-        lengths = [name for name in self._names_with_role(ParameterRole.BOUND) if name in self.lengths]
-        return self._lower(current, lengths, most)
+        return self._lower(current, self.raisable_lengths, most)
+
+    def raise_to(self, current: Parameters, least: Mapping[str, int]) -> Parameters:
+        """Return `current` with at least these values, where the model allows them."""
+        return self.set_to(current, {name: value for name, value in least.items() if value > current[name]})
+
+    def set_to(self, current: Parameters, values: Mapping[str, int]) -> Parameters:
+        """Return `current` with these bounds, as far as the model allows. Only ranges that are no index are lowered."""
+        kept = {*self._kept(values), *filter(self._is_index, values)}
+        wanted = {name: max(value, self.given[name]) if name in kept else value for name, value in values.items()}
+        if (together := self.update(current, wanted)) != current:
+            return together
+        # a parameter constraint may allow one value only after another has changed
+        return reduce(lambda each, name: self._set_one(each, name, wanted[name]), (*wanted, *wanted), current)
+
+    def lowest(self, rounds: int) -> Parameters:
+        """Return the initial bounds with at most that round number, and lengths and budgets of at most 1."""
+        lower = self._lower(self.given, [*self.raisable_lengths, *self.budgets], 1)
+        return lower if self.rounds is None else self._lower(lower, [self.rounds], rounds)
+
+    def with_faults(self, current: Parameters) -> Parameters:
+        """Return `current` with each tolerated fault as often as the initial bounds allow it, and at least once."""
+        faults = self._names_with_role(ParameterRole.FAULTS)
+        return self.raise_to(current, {name: max(1, self.given[name]) for name in faults})
 
     def without_faults(self, current: Parameters) -> Parameters:
         """Return `current` with no crashes, partitions or duplicates."""
@@ -238,10 +294,13 @@ class Bounds:
         return reduce(self.increase, self._names_with_role(ParameterRole.FAULTS), current)
 
     def _lower(self, current: Parameters, names: Collection[str], most: int) -> Parameters:
-        # a start state may need the initial bounds, just as it needs the initial processes
-        kept = explicit_parameters(self.protocol) if self.grows else names
-        lowered = [name for name in names if current[name] > most and name not in kept]
+        lowered = [name for name in names if current[name] > most and name not in self._kept(names)]
         return reduce(lambda lower, name: self._set_one(lower, name, most), lowered, current)
+
+    def _kept(self, names: Collection[str]) -> Collection[str]:
+        """Return the parameters that must not be lowered."""
+        # a start state may need the initial bounds, just as it needs the initial processes
+        return explicit_parameters(self.protocol) if self.grows else names
 
     def add_capacity(self, current: Parameters) -> Parameters:
         """Return `current` with enough room in the network for random walks."""

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from dataclasses import replace
 from functools import reduce
 
-from ...core import ANY, Coverage, Parameters, PartialSearch, Result
+from ...core import Coverage, Parameters, PartialSearch, Result, Verdict
+from ...core.warning import WarningKind, drop_warnings
 from ..bounds import Bounds
 from ..unbounded_network import with_any
 from .jobs import JobResult, Purpose
@@ -24,11 +26,15 @@ class CoverageTracker:
         self._widest = bounds.given
         self._sizes: dict[str, set[int]] = {}
         self._reached: dict[object, Parameters] = {}
+        self._taken: dict[str, int] = {}
+        self._held: set[str] = set()
 
     def record(self, outcome: JobResult) -> None:
         """Record what a job reached and, unless it explored its state space exhaustively, how far it got."""
         if outcome.result is not None:
-            taken = (name for name, times in outcome.result.actions.items() if times)
+            taken = {name: times for name, times in outcome.result.actions.items() if times}
+            self._taken = taken | self._taken
+            self._held.update(name for name, each in outcome.result.properties.items() if each is Verdict.HOLDS)
             self._reached = dict.fromkeys((*taken, *outcome.result.reached), outcome.job.parameters) | self._reached
         if outcome.result is None or outcome.result.exhaustive or not outcome.result.distinct_states:
             return
@@ -51,6 +57,19 @@ class CoverageTracker:
         """Record an exhaustive search of the minimum, which the bound schedule may never include."""
         self._explored.append(result)
 
+    def with_usage(self, result: Result) -> Result:
+        """Count a step as taken if any job took it, and a property as exercised if any exhaustive search did."""
+        if not result.exhaustive or result.verdict is Verdict.INCONCLUSIVE:
+            return result
+        held = [name for name, each in result.properties.items() if each is Verdict.INCONCLUSIVE and name in self._held]
+        warnings = drop_warnings(result.warnings, WarningKind.IDLE_STEP, self._taken)
+        return replace(
+            result,
+            properties={**result.properties, **dict.fromkeys(held, Verdict.HOLDS)},
+            actions={name: times or self._taken.get(name, 0) for name, times in result.actions.items()},
+            warnings=drop_warnings(warnings, WarningKind.VACUOUS_PROPERTY, held),
+        )
+
     def coverage(self, schedule: BoundSchedule) -> Coverage:
         """Return the coverage so far."""
         explored = schedule.explored
@@ -60,8 +79,8 @@ class CoverageTracker:
             name: schedule.bounds.increase(base, name)[name] for name in (schedule.raisable() if explored else ())
         }
         tried = {name for changed, _ in partial.values() for name in changed}
-        others = [each for each in self._explored if not _includes(schedule.bounds, base, each.parameters)]
         seen = with_any(base, schedule.bounds.free)
+        others = _highest(schedule.bounds, seen, self._explored)
         simulated = self._simulated_only
         return Coverage(
             given=self._bounds.given,
@@ -79,7 +98,7 @@ class CoverageTracker:
             also_explored=tuple(
                 PartialSearch(_difference(each.parameters, seen), each.distinct_states, each.depth) for each in others
             ),
-            simulated_only=None if simulated and _includes(schedule.bounds, base, simulated) else simulated,
+            simulated_only=None if simulated and schedule.bounds.subsumes(seen, simulated) else simulated,
             unraised=schedule.unraised() if explored else (),
             reached=self._reached,
         )
@@ -100,9 +119,15 @@ def _widest(parameters: Parameters, others: Parameters) -> Parameters:
     return {name: _maximum(value, others[name]) for name, value in parameters.items()}
 
 
-def _includes(bounds: Bounds, higher: Parameters, lower: Parameters) -> bool:
-    comparable = {**lower, **{name: higher[name] for name in bounds.free}}
-    return ANY not in comparable.values() and bounds.subsumes(higher, comparable)
+def _highest(bounds: Bounds, seen: Parameters, results: Iterable[Result]) -> list[Result]:
+    """Return the searches that neither `seen` nor another one includes, in an order that no timing affects."""
+    distinct = {tuple(map(str, each.parameters.values())): each for each in results}
+    return [
+        each
+        for _, each in sorted(distinct.items())
+        if not bounds.subsumes(seen, each.parameters)
+        and not any(bounds.subsumes(one.parameters, each.parameters) for one in distinct.values() if one is not each)
+    ]
 
 
 def _difference(parameters: Parameters, base: Parameters) -> Parameters:

@@ -56,6 +56,8 @@ class Purpose(Enum):
     """A pass of a small model requires it."""
     LEADER_CHANGE = auto()
     """A pass requires it, and the bound schedule continues from its bounds."""
+    THIN = auto()
+    """A pass requires it. It does not affect the bound schedule, so any worker can run it."""
 
 
 @dataclass(frozen=True)
@@ -81,6 +83,10 @@ class Job:
     purpose: Purpose = Purpose.SCHEDULE
     fallback: Job | None = None
     """The job to run if this search gives up."""
+    later: tuple[Job, ...] = ()
+    """The rest of this job's series."""
+    covers: Parameters | None = None
+    """The bounds of the search that a simulation stands in for, which have less room for messages."""
     steps: int = MAX_WALK_STEPS
     """The maximum length of a walk."""
 
@@ -88,6 +94,11 @@ class Job:
     def is_required(self) -> bool:
         """Whether the job belongs to the minimum for a pass."""
         return self.purpose is not Purpose.SCHEDULE
+
+    @property
+    def moves_schedule(self) -> bool:
+        """Whether the bound schedule may continue from this job's bounds. Such jobs must not overlap."""
+        return not self.walks and self.purpose is not Purpose.THIN
 
 
 @dataclass(frozen=True)
@@ -161,14 +172,12 @@ def _run_engine(options: Options, job: Job, deadline: float, problem: CompiledPr
     reference, native = (Walker, NativeWalker) if job.walks else (make_reference_explorer, NativeExplorer)
 
     def start(runner: Callable[..., Runner], slowdown: int, model: object, _: Options) -> Runner:
-        count, generated = math.ceil(job.count / slowdown), math.ceil(job.max_generated / slowdown)
+        count, generated = math.ceil(job.count / slowdown), math.ceil(generated_limit(job) / slowdown)
         # the job's clock starts here, after compilation
         is_counted = count or job.is_required
         timed = _with_deadline(options, deadline if is_counted else min(deadline, time.monotonic() + job.seconds))
         if generated:  # `Limits.states` would record every path, and the cost of a distinct state varies too much
-            timed = replace(
-                timed, progress=partial(_stop_after, generated * (1 if job.any_messages else BOUNDED_SPEEDUP))
-            )
+            timed = replace(timed, progress=partial(_stop_after, generated))
         if job.walks:
             return runner(model, timed, WalkOptions(count or UNLIMITED_WALKS, job.steps, job.seed))
         return runner(model, replace(timed, limits=replace(timed.limits, states=count or timed.limits.states)))
@@ -184,6 +193,11 @@ def _run_engine(options: Options, job: Job, deadline: float, problem: CompiledPr
         ).result()
 
     return check_unbounded(problem, run, _with_deadline(options, deadline)) if job.any_messages else run(problem)
+
+
+def generated_limit(job: Job) -> int:
+    """Return the number of generated states after which a search gives up on the native engine, or 0."""
+    return job.max_generated * (1 if job.any_messages else BOUNDED_SPEEDUP)
 
 
 def _stop_after(generated: int, statistics: Statistics) -> None:

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
-from itertools import islice, product
+from itertools import count, islice, product
 
 from ....models.language import Fifo
 from ....models.language.never import NEVER_PREFIX
@@ -14,13 +14,17 @@ from ...ir import Program, walk
 from ..bounds import Bounds
 from ..query import SearchQuery
 from ..unbounded_network import has_messages
-from .jobs import BOUNDED_SPEEDUP, Job, JobResult, Purpose
+from .jobs import BOUNDED_SPEEDUP, MAX_WALK_STEPS, Job, JobResult, Purpose, generated_limit
+from .thin import Point, balanced_series, thin_series
 
 MAX_GENERATED_STATES = 1_200_000
 """Generated states on an unbounded network after which a required search gives up: up to 30 s on one core."""
 
-EXTRA_STATES = 300_000
-"""The limit for the search with a fourth voter or more faults, which random walks also cover."""
+THIN_STATES = 600_000
+"""The usual limit for a search at thin bounds."""
+
+GROWTH = 4
+"""The least factor by which the next bounds of a series are expected to multiply the work."""
 
 NEXT_SIZE_STATES = 50_000
 """The limit for each search of a small model one or two sizes above its initial bounds."""
@@ -40,9 +44,29 @@ def plan_minimum(query: SearchQuery, bounds: Bounds, seed: int) -> list[Job]:
     walks: dict[tuple[object, ...], Job] = {}
     for job in _simulations(query, bounds):
         walks.setdefault(tuple(job.parameters.values()), job)
-    jobs = [*walks.values(), *_leader_change(query, bounds), *_extra_search(query, bounds)]
+    jobs = [*walks.values(), *_leader_change(query, bounds)]
+    jobs += _series(query, bounds, balanced_series(bounds), Purpose.MINIMUM)
     jobs += _next_sizes(query, bounds) if is_small(query.program) else []
+    jobs += (job for points in thin_series(bounds) for job in _series(query, bounds, points, Purpose.THIN))
     return [replace(job, seed=(seed << 32) + number) for number, job in enumerate(jobs)]
+
+
+def lowest_walks(bounds: Bounds, seed: int) -> Iterator[Job]:
+    """Yield ever larger simulations at the initial bounds and below, for a model whose state space explodes.
+
+    Most steps of such a model do not lead to its bug, so the walks are long and have as few choices as possible.
+    """
+    lowest = {tuple(each.values()): each for each in (bounds.lowest(0), bounds.lowest(1), bounds.given)}
+    for number, (turn, parameters) in enumerate((turn, each) for turn in count(1) for each in lowest.values()):
+        job = Job(parameters, 0.0, walks=True, count=turn * WALKS // 8, is_trial=parameters != bounds.given)
+        yield replace(job, steps=4 * MAX_WALK_STEPS, seed=(seed << 32) + 2**15 + number)
+
+
+def planned_jobs(jobs: Iterable[Job]) -> Iterator[Job]:
+    """Yield the jobs with all that may follow or replace them."""
+    for job in jobs:
+        yield job
+        yield from planned_jobs([*job.later, *filter(None, [job.fallback])])
 
 
 def is_small(program: Program) -> bool:
@@ -51,8 +75,11 @@ def is_small(program: Program) -> bool:
 
 
 def next_attempt(outcome: JobResult) -> Job | None:
-    """Return the job that replaces a required search which the model's size or network did not allow."""
+    """Return the next job of a series, or the one that replaces a search which the model did not allow."""
     job, result = outcome.job, outcome.result
+    if job.later:
+        rest = [each for each in job.later if _is_open(each, outcome)] if outcome.is_finished else []
+        return replace(rest[0], later=tuple(rest[1:]), seed=job.seed) if rest else None
     if outcome.bounded and (job.purpose is Purpose.NEXT_SIZE or (job.fallback and job.fallback.walks)):
         return replace(job, any_messages=False)
     is_covered = result is not None and result.exhaustive and result.verdict is not Verdict.INCONCLUSIVE
@@ -102,18 +129,36 @@ def _leader_change(query: SearchQuery, bounds: Bounds) -> Iterator[Job]:
     yield job
 
 
-def _extra_search(query: SearchQuery, bounds: Bounds) -> Iterator[Job]:
-    """Yield a search with a fourth voter if shorter sequences can pay for it, or else with one more of each fault."""
-    wanted = bounds.allow_rounds(2)
-    shortest = bounds.shorten(wanted, 1)
-    if shortest != wanted and (resized := _resize(bounds, bounds.without_faults(shortest), 4)):
-        yield replace(_search(query, resized, EXTRA_STATES), is_trial=_is_unusual(bounds, 4))
-    elif bounds.rounds is not None:
-        one_round = bounds.shorten(bounds.allow_rounds(1), 1)
-        search = _search(query, one_round, EXTRA_STATES)
-        faultier = replace(bounds, any_messages=search.any_messages).add_faults(one_round)
-        if faultier != one_round:
-            yield replace(search, parameters=faultier)
+def _series(query: SearchQuery, bounds: Bounds, points: Iterable[Point], purpose: Purpose) -> list[Job]:
+    """Return the first job of a series, unless the initial bounds include all its points."""
+    jobs: dict[tuple[object, ...], Job] = {}
+    for parameters, effort, walks in points:
+        job = _search(query, parameters, round(effort * THIN_STATES))
+        ignored = bounds.on_messages if job.any_messages else ()
+        if not bounds.subsumes(bounds.given, {**parameters, **{name: bounds.given[name] for name in ignored}}):
+            job = _walks(bounds.add_capacity(parameters), WALKS // 2) if walks else job
+            is_resized = any(parameters[name] > max(3, bounds.given[name]) for name in bounds.resizable)
+            job = replace(job, purpose=purpose, is_trial=is_resized and _is_unusual(bounds, 4), covers=parameters)
+            jobs.setdefault((walks, *parameters.values()), job)
+    return [replace(first, later=tuple(jobs.values())[1:]) for first in islice(jobs.values(), 1)]
+
+
+def _is_open(job: Job, earlier: JobResult) -> bool:
+    """Return whether a job is still worth running after an earlier one of its series."""
+    if earlier.job.walks or earlier.invalid:
+        return True
+    result, own, done = earlier.result, job.covers or job.parameters, earlier.job.parameters
+    is_complete = result is not None and result.exhaustive
+    if is_complete and _is_within(own, done):
+        return False
+    if job.walks or not _is_within(done, own):
+        return True
+    limit = generated_limit(replace(job, any_messages=earlier.job.any_messages))
+    return result is not None and is_complete and GROWTH * result.generated_states <= limit
+
+
+def _is_within(lower: Parameters, higher: Parameters) -> bool:
+    return all(value == higher[name] or value < higher[name] for name, value in lower.items())
 
 
 def _next_sizes(query: SearchQuery, bounds: Bounds) -> list[Job]:

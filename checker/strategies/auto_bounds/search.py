@@ -14,8 +14,20 @@ from functools import partial
 from itertools import chain, cycle, repeat
 from random import Random
 
-from ...core import COMPLETED, Coverage, LimitExceeded, Parameters, Result, Stop, StopReason, Verdict
-from ...core.warning import WarningKind, drop_warnings, select_warnings
+from ...core import (
+    COMPLETED,
+    Ceiling,
+    Coverage,
+    LimitExceeded,
+    ModelFailed,
+    NotSymmetric,
+    Parameters,
+    Result,
+    Stop,
+    StopReason,
+    Verdict,
+)
+from ...core.warning import WarningKind, select_warnings
 from ...runtime.deadline import Deadline
 from ...runtime.pool import WorkerPool
 from ..bounds import Bounds
@@ -23,7 +35,7 @@ from ..query import SearchQuery
 from ..unbounded_network import describe_fallback, has_messages
 from .coverage import CoverageTracker
 from .jobs import UNLIMITED_WALKS, Job, JobResult, Purpose, run_job
-from .minimum import next_attempt, plan_minimum
+from .minimum import lowest_walks, next_attempt, plan_minimum, planned_jobs
 from .schedule import BoundSchedule
 from .swarm import reproduce_error, run_swarm
 
@@ -51,6 +63,12 @@ REPEATED_SIMULATIONS = 3
 SIMULATION_PER_SETUP = 2
 """Minimum ratio of a simulation's time to the previous job's set-up time, so that compiling does not dominate."""
 
+STALLED_SHARE = 0.5
+"""The part of the budget after which unfinished initial bounds start walks at the lowest bounds, in a spare worker."""
+
+INITIAL_WAIT_SECONDS = 8.0
+"""Time for which a violation at other bounds waits for the search at the initial ones, which may have one too."""
+
 
 class AutoBoundsSearch:
     """A search with automatic bounds, and its results so far.
@@ -73,12 +91,14 @@ class AutoBoundsSearch:
         self._required = {job.seed: job for job in self._unstarted}
         compiled = [job.parameters for job in self._unstarted if job.walks and not job.is_trial][:REPEATED_SIMULATIONS]
         self._simulations = self._simulation_jobs(chain(compiled, map(bounds.sample, repeat(Random(seed)))))
+        self._lowest = lowest_walks(bounds, seed)
+        self._ceilings = _plan_ceilings(query, bounds, self._unstarted)
+        self._spare_slot = max(2, self._workers)
         self._queued: list[Job] = []
         self._started: dict[tuple[bool, Purpose, int], float] = {}
         self._lost_twice = self._lacks_memory = False
         self._fell_back = False
         self._untraced: Result | None = None
-        self._earlier: Result | None = None
         self._setup_seconds = 0.0
         self._current_bounds = bounds.given
         self._warnings: dict[str, None] = {}
@@ -121,19 +141,21 @@ class AutoBoundsSearch:
         Raises: `ModelError` if the model is invalid at the initial bounds or a step fails; `SelfCheckFailed`;
         exceptions of `heartbeat`.
         """
-        with WorkerPool[JobResult](max(2, self._workers)) as pool:
+        with WorkerPool[JobResult](self._spare_slot + 1) as pool:
             if self._query.cluster:
                 remote = Job(self._bounds.given, 0.0, walks=True, on_cluster=True)
                 pool.stream(partial(self._swarm, self._query.cluster), lost=JobResult(remote, lost=True))
             try:
                 while self.found is None and not self._is_complete and self._advance(pool, heartbeat):
                     pass
+                self._await_initial(pool, heartbeat)
             except (KeyboardInterrupt, LimitExceeded):
                 for outcome in pool.interrupt(GRACE_SECONDS):
                     if not outcome.lost:
                         self._handle_result(outcome)
                 raise
             finally:
+                self.best = None if self.best is None else self._tracker.with_usage(self.best)
                 if self.found is None:
                     self.found = self._untraced
 
@@ -145,8 +167,11 @@ class AutoBoundsSearch:
                 continue
             deadline = self._final_deadline if job.count or job.is_required else self._deadline
             self._started[job.walks, job.purpose, job.seed] = time.monotonic()
-            pool.submit(slot, partial(run_job, self._query, job, deadline.end), lost=JobResult(job, lost=True))
-        finished = pool.collect(self._final_deadline.end + GRACE_SECONDS, heartbeat)
+            query = replace(self._query, options=replace(self._query.options, ceiling=self._ceilings[job.walks]))
+            pool.submit(slot, partial(run_job, query, job, deadline.end), lost=JobResult(job, lost=True))
+        stall = self._budget.share(STALLED_SHARE)
+        is_watching = self._schedule.initial_pending and not stall.is_over and len(pool.idle) <= self._spare_slot
+        finished = pool.collect(stall.end if is_watching else self._final_deadline.end + GRACE_SECONDS, heartbeat)
         for outcome in finished:
             # this search has sent no signal yet, so an interrupted job was terminated from outside
             is_terminated = outcome.result is not None and outcome.result.interrupted and not outcome.result.violations
@@ -154,7 +179,27 @@ class AutoBoundsSearch:
                 self._retry(outcome.job)
             else:
                 self._handle_result(outcome)
-        return bool(finished)
+        return bool(finished) or is_watching
+
+    def _await_initial(self, pool: WorkerPool[JobResult], heartbeat: Callable[[], None]) -> None:
+        """After a violation at other bounds, prefer one at the initial bounds if their search ends soon."""
+        if self.found is None or self.found.parameters == self._bounds.given:
+            return
+        end = min(time.monotonic() + INITIAL_WAIT_SECONDS, self._deadline.end)
+        while self._schedule.initial_pending and 0 not in pool.idle and time.monotonic() < end:
+            # the violation stands, whatever happens to another job
+            try:
+                finished = pool.collect(end, heartbeat)
+            except (ModelFailed, NotSymmetric):
+                return
+            for outcome in finished:
+                result = outcome.result
+                if result is None or outcome.job.walks or outcome.job.parameters != self._bounds.given:
+                    continue
+                if self._is_violated(result) and all(each.found for each in result.violations):
+                    self.found = max(result, self.found, key=_breaks_guarantee)
+                elif result.exhaustive and not result.violations:
+                    self._handle_exhaustive(outcome, result)
 
     def _retry(self, job: Job) -> None:
         """Run a job whose worker died once more, and extend the budget by the time it lost."""
@@ -195,18 +240,19 @@ class AutoBoundsSearch:
     def _next_job(self, slot: int) -> Job | None:
         if self._final_deadline.remaining <= MIN_JOB_SECONDS:
             return None
+        if slot == self._spare_slot:
+            is_stalled = self._schedule.initial_pending and self._budget.share(STALLED_SHARE).is_over
+            return next(self._lowest, None) if is_stalled and self._deadline.remaining > MIN_JOB_SECONDS else None
         has_time = self._deadline.remaining > MIN_JOB_SECONDS + self._setup_seconds
         for job in self._queued:
-            # exhaustive jobs must not overlap
-            if (job.walks or slot == 0) and (has_time or job.count or job.is_required):
+            if (slot == 0 or not job.moves_schedule) and (has_time or job.count or job.is_required):
                 self._queued.remove(job)
                 return job
         is_open = has_time and not self._schedule.is_complete
         is_exhaustive_turn = is_open and slot == 0 and next(self._exhaustive_turns)
         if slot == 0 and not self._schedule.initial_pending:
             for job in self._unstarted:
-                if not job.walks:  # it can move the schedule, so they must not overlap
-                    self._current_bounds = job.parameters
+                if not job.walks:
                     return self._start_required(job)
         iteration = self._schedule.next(self._deadline.remaining) if is_exhaustive_turn else None
         if iteration is None:
@@ -218,15 +264,17 @@ class AutoBoundsSearch:
         return Job(self._current_bounds, seconds, any_messages=any_messages, threads=threads, count=count)
 
     def _next_unscheduled(self, *, is_open: bool) -> Job | None:
-        """Return the next simulation of the minimum or, if the budget `is_open`, a timed one."""
+        """Return the next required job that any worker can run or, if the budget `is_open`, a timed simulation."""
         for job in self._unstarted:
-            if job.walks:
+            # the search at the initial bounds decides whether messages are bounded
+            if job.walks or not (job.moves_schedule or self._schedule.initial_pending):
                 return self._start_required(job)
         seconds = max(SIMULATION_SECONDS, SIMULATION_PER_SETUP * self._setup_seconds)
         return replace(next(self._simulations), seconds=seconds) if is_open else None
 
     def _start_required(self, job: Job) -> Job:
         self._unstarted.remove(job)
+        self._current_bounds = self._current_bounds if job.walks else job.parameters
         return replace(job, any_messages=job.any_messages and self._schedule.bounds.any_messages)
 
     def _simulation_jobs(self, bounds: Iterable[Parameters]) -> Iterator[Job]:
@@ -251,7 +299,7 @@ class AutoBoundsSearch:
         if result is not None and result.engine == "reference" and not self._fell_back:
             self._fell_back = True  # a slower job covers less, even if it does not give the verdict
             self._warnings.update(dict.fromkeys(select_warnings(result.warnings, WarningKind.ENGINE_FALLBACK)))
-        if result is not None and any(each.name != self._query.ignored for each in result.violations):
+        if result is not None and self._is_violated(result):
             self._handle_violation(outcome.job, result)
         elif outcome.job.is_required:
             self._handle_required(outcome)
@@ -266,11 +314,18 @@ class AutoBoundsSearch:
             if self.best is None:
                 self.best = result
 
+    def _is_violated(self, result: Result) -> bool:
+        return any(each.name != self._query.ignored for each in result.violations)
+
     def _handle_required(self, outcome: JobResult) -> None:
         """Count a job towards the minimum, or plan its replacement."""
         job, result = outcome.job, outcome.result
         if job.seed not in self._required:
             return
+        if result is not None and result.exhaustive and result.verdict is Verdict.HOLDS:
+            self._tracker.record_explored(result)
+            if job.moves_schedule:
+                self._continue_from(job, result)
         if again := next_attempt(outcome):
             if outcome.bounded and job.purpose is Purpose.LEADER_CHANGE and again.parameters == job.parameters:
                 changes = self._query.describe_changes(job.parameters)
@@ -281,22 +336,18 @@ class AutoBoundsSearch:
             self._lacks_memory |= result is None or result.stop_reason is StopReason.MEMORY
         else:
             del self._required[job.seed]
-            if result is not None and result.exhaustive and result.verdict is Verdict.HOLDS:
-                self._tracker.record_explored(result)
-                self._continue_from(job, result)
 
     def _continue_from(self, job: Job, result: Result) -> None:
         """Make a required search the verdict if it has the change of leader, or subsumes the verdict so far."""
-        explored, initial = self._schedule.explored, self.best
-        if explored is None or initial is None or job.any_messages != self._schedule.bounds.any_messages:
+        explored, previous = self._schedule.explored, self.best
+        if explored is None or previous is None or job.any_messages != self._schedule.bounds.any_messages:
             return
         if not self._bounds.subsumes(job.parameters, explored):
             if job.purpose is not Purpose.LEADER_CHANGE:
                 return
-            self._earlier = initial
-            self._tracker.record_explored(initial)
+            self._tracker.record_explored(previous)
         self._schedule.restart_from(job.parameters, result.cut)
-        self.best = _merge_usage(result, self._earlier)
+        self.best = result
 
     def _needs_bounded_network(self, outcome: JobResult) -> bool:
         """Return whether to explore the initial bounds again with bounded messages."""
@@ -314,7 +365,7 @@ class AutoBoundsSearch:
         """Make an exhaustive result the verdict if it is not vacuous and subsumes the previous one."""
         is_usable = result.verdict is not Verdict.INCONCLUSIVE or outcome.job.parameters == self._bounds.given
         if is_usable and self._schedule.mark_explored(outcome.job.parameters, result.cut):
-            self.best = _merge_usage(result, self._earlier)
+            self.best = result
             if self._schedule.is_complete and set(self._schedule.unraised()) <= set(self._bounds.fixed):
                 self._waive_jobs(outcome.job.parameters)
         else:
@@ -342,16 +393,13 @@ class AutoBoundsSearch:
             self._budget = self._budget.with_at_least(TRACE_RECOVERY_SECONDS + self._setup_seconds)
 
 
-def _merge_usage(result: Result, earlier: Result | None) -> Result:
-    """Count an action or property as exercised if it was in the `earlier` search, at bounds that were lowered since."""
-    if earlier is None:
-        return result
-    held = {name: verdict for name, verdict in earlier.properties.items() if verdict is Verdict.HOLDS}
-    taken = [name for name, times in earlier.actions.items() if times]
-    warnings = drop_warnings(result.warnings, WarningKind.IDLE_STEP, taken)
-    return replace(
-        result,
-        properties={**result.properties, **held},
-        actions={name: times or earlier.actions.get(name, 0) for name, times in result.actions.items()},
-        warnings=drop_warnings(warnings, WarningKind.VACUOUS_PROPERTY, held),
-    )
+def _breaks_guarantee(result: Result) -> bool:
+    return any(each.name not in result.design_rules for each in result.violations)
+
+
+def _plan_ceilings(query: SearchQuery, bounds: Bounds, minimum: Iterable[Job]) -> dict[bool, Ceiling]:
+    """Return the ceilings of the searches and of the simulations, by the value of `Job.walks`."""
+    planned = list(planned_jobs(minimum))
+    searched = [bounds.given, *(job.parameters for job in planned if not job.walks)]
+    walked = [bounds.lowest(0), *(job.parameters for job in planned if job.walks)]
+    return {False: Ceiling(query.program, searched), True: Ceiling(query.program, walked)}

@@ -1,0 +1,83 @@
+"""Thin bounds: one or two bounds well above the others, which stay at their least.
+
+Deep bugs need many rounds, a long log or a fourth voter, but rarely all at once. The bounds for each such direction
+form a series. Its searches run in order, and each removes the later ones that it covers or shows to be too large.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import NamedTuple
+
+from ...core import Parameters
+from ...ir.roles import ParameterRole
+from ..bounds import Bounds
+
+
+class Point(NamedTuple):
+    """The bounds of one search or, if `walks` is set, of the simulation that stands in for it."""
+
+    parameters: Parameters
+    effort: float = 1.0
+    """The factor on the usual limit of work."""
+    walks: bool = False
+
+
+def balanced_series(bounds: Bounds) -> list[Point]:
+    """Return bounds that combine faults, rounds and lengths. A pass reports the highest that was explored."""
+    if bounds.rounds is None:
+        return []
+    second, third = (bounds.raise_to(bounds.allow_rounds(2), _levels(bounds, rounds, length=2)) for rounds in (2, 3))
+    second, third = bounds.shorten(second, 2), bounds.shorten(third, 2)
+    return [
+        Point(bounds.add_faults(bounds.shorten(bounds.allow_rounds(1), 1)), 0.5),
+        Point(bounds.with_faults(second)),
+        Point(bounds.with_faults(third), 3.0),
+        Point(bounds.with_faults(_thin(bounds, 2)), 0.5),
+        Point(_thin(bounds, 2, length=2)),
+        Point(_thin(bounds, 3, length=2)),
+    ]
+
+
+def thin_series(bounds: Bounds) -> Iterator[list[Point]]:
+    """Yield a series for the rounds, the lengths, the voters, each other counter, and the other sizes."""
+    if bounds.rounds is not None:
+        four = _thin(bounds, 4)
+        yield [Point(_thin(bounds, 3)), Point(four), Point(four, walks=True)]
+    if bounds.raisable_lengths:
+        # a bound that no run uses up, such as the size of a batch, matters only for longer sequences
+        sizes = {name: 2 for name in bounds.other_ranges if name not in bounds.counters}
+        long = bounds.with_faults(_thin(bounds, 1, length=3))
+        yield [Point(long), Point(bounds.raise_to(_thin(bounds, 2, length=3), sizes))]
+    if bounds.resizable:
+        second, third = (bounds.resize(_thin(bounds, rounds), bounds.resizable, 4) for rounds in (2, 3))
+        if any(second[name] > bounds.given[name] and second[name] == 4 for name in bounds.resizable):
+            yield [Point(second), Point(third), *[Point(third, walks=True)] * (third != second)]
+    for name in bounds.other_ranges:
+        if name in bounds.counters or not bounds.raisable_lengths:
+            next_value = {name: bounds.given[name] + 1}
+            yield [
+                Point(bounds.raise_to(_thin(bounds, 2, length=2), next_value)),
+                Point(bounds.raise_to(_thin(bounds, 2), {name: max(3, bounds.given[name] + 2)}), 0.5),
+            ]
+    symbols = {name: 2 for name in bounds.order if bounds.roles[name] is ParameterRole.SYMBOLS}
+    if bounds.rounds is not None and any(bounds.given[name] < 2 for name in symbols):
+        yield [Point(bounds.raise_to(_thin(bounds, 2, length=2), symbols), 0.5)]
+
+
+def _thin(bounds: Bounds, rounds: int, length: int = 1) -> Parameters:
+    """Return bounds with three voters, no faults, and these many rounds and items in each sequence."""
+    return bounds.set_to(bounds.without_faults(bounds.allow_rounds(2)), _levels(bounds, rounds, length))
+
+
+def _levels(bounds: Bounds, rounds: int, length: int) -> Mapping[str, int]:
+    """Return the rounds, the lengths, and the least budgets that let a run use them up.
+
+    Each change of leader may need an event, such as a timeout. Sequences of one item need an item more than one process
+    holds, so that two processes can differ. A budget of unknown purpose gets enough for both.
+    """
+    events, items = max(1, rounds - 1), length if length > 1 else len(bounds.raisable_lengths) + 1
+    levels = dict.fromkeys(bounds.raisable_lengths, length)
+    for name in bounds.budgets:
+        levels[name] = items if name in bounds.item_counts else events if bounds.item_counts else max(events, items)
+    return levels if bounds.rounds is None else levels | {bounds.rounds: rounds}
