@@ -1,15 +1,19 @@
-"""Measure how many known bugs automatic bounds find.
+"""Measure how many known bugs automatic bounds find, with the design rules and with the rules deleted.
 
     python -m benchmarks.bounds --out bounds
-    python -m benchmarks.bounds --minimum --kind mutant --only 'raft-*' 'zab-*' --out minimum
+    python -m benchmarks.bounds --minimum --kind mutant --rules deleted --only 'raft-*' 'zab-*' --out minimum
 
 Runs `quorate check MODEL` without parameters on each mutant, each file in `benchmarks/candidates` and each bundled
 protocol. A violation in a negative control or an unchanged protocol is a false alarm. Updates `bounds.json` after each
 run, skips runs that it already holds for the same budget, and writes `bounds.md`. Exits with 1 on a false alarm or a
 failed run.
 
-`--minimum` runs only the jobs that every default check runs, one at a time, and does not shrink counterexamples. It
-takes a fraction of the time, and finds the same bugs on every machine.
+The rules were written with these bugs in view, so each bug is run again on a model without them, if it is known to
+break a guarantee. `guarantees.txt` has those violations for the bugs whose own record names only a rule.
+
+`--minimum` runs only the jobs that every default check runs, one at a time, stops at the first violation and does not
+shrink it. It takes a fraction of the time, and finds the same bugs on every machine. It also ignores a violation whose
+steps break the unchanged protocol too.
 """
 
 from __future__ import annotations
@@ -22,21 +26,20 @@ import statistics
 import sys
 import tempfile
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
 from functools import partial
-from itertools import groupby
+from itertools import groupby, product
 from pathlib import Path
 from typing import Any
 
-from quorate.checker.core import Options
+from quorate.checker.core import Options, Violation
 from quorate.checker.frontend import compile_model
 from quorate.checker.loading.bundled import everything
-from quorate.checker.loading.model import load
-from quorate.checker.runtime.pool import map_unordered
+from quorate.checker.runtime.pool import map_unordered, run_forked
 from quorate.checker.strategies.auto_bounds.jobs import Job, JobResult, run_job
-from quorate.checker.strategies.auto_bounds.minimum import next_attempt, plan_minimum
+from quorate.checker.strategies.auto_bounds.minimum import next_attempt, plan_ceilings, plan_minimum
 from quorate.checker.strategies.auto_bounds.search import MAX_UNBOUNDED_STATES
 from quorate.checker.strategies.bounds import Bounds
 from quorate.checker.strategies.query import SearchQuery
@@ -44,9 +47,13 @@ from quorate.checker.strategies.unbounded_network import has_messages
 from quorate.models.language import Process, Protocol
 from quorate.models.mutants import MUTANTS
 from quorate.models.mutants.mutant import Mutant
+from quorate.models.semantics import System
+from quorate.models.semantics.properties import properties
+from quorate.traces.partial_replay import PartialReplayer
 
 from .peers.process import MeasuredProcess, last_line, run
 from .reported import CANDIDATES
+from .without_rules import delete_rules, load_arguments
 
 Row = dict[str, Any]
 
@@ -77,26 +84,33 @@ UNSAFE_ELSEWHERE = (
 
 AMPLE_SECONDS = 3600.0
 
-COLUMNS = ("name", "verdict", "property", "length", "shortest", "seconds", "cpu")
+RULES = ("kept", "deleted")
+
+GUARANTEES = Path(__file__).with_name("guarantees.txt")
+"""For each bug that is recorded only with a rule: its name, a guarantee that it breaks, the bounds and the steps."""
+
+COLUMNS = ("name", "rules", "verdict", "property", "length", "shortest", "seconds", "cpu")
 
 
 @dataclass(frozen=True)
 class BoundsCase:
-    """A model's arguments, the number of known bugs that it represents, and its shortest counterexample length."""
+    """A model's arguments, the properties that it is known to break, and its shortest counterexample length."""
 
     name: str
     kind: str
     arguments: Sequence[str]
-    bugs: int = 0
+    breaks: frozenset[str] = frozenset()
     shortest: int | None = None
+    original: type[Protocol] | None = None
+    rules: str = "kept"
 
 
 def cases() -> Iterator[BoundsCase]:
-    """Yield all cases, mutants first."""
+    """Yield all cases with their rules, mutants first."""
     yield from mutant_cases()
-    for candidate in CANDIDATES:
-        kind = "candidate" if candidate.breaks else "control"
-        yield BoundsCase(candidate.name, kind, candidate.words, int(kind == "candidate"), candidate.length)
+    for each in CANDIDATES:
+        kind, breaks = ("candidate", [each.breaks]) if each.breaks else ("control", [])
+        yield BoundsCase(each.name, kind, each.words, frozenset(breaks), each.length)
     for bundled in everything():
         if (
             not bundled.model.__module__.startswith(UNSAFE_MODULES)
@@ -106,15 +120,29 @@ def cases() -> Iterator[BoundsCase]:
 
 
 def mutant_cases() -> Iterator[BoundsCase]:
-    """Yield the mutants, merging those that differ only in their parameters."""
+    """Yield the mutants, merging those that differ only in their parameters and the property that they break."""
     named = sorted(MUTANTS.values(), key=lambda mutant: (mutant_arguments(mutant), mutant.name))
     for command, group in groupby(named, mutant_arguments):
-        variants = list(group)
-        lengths = [mutant.length for mutant in variants if mutant.length is not None]
-        if lengths:
-            yield BoundsCase(variants[0].name, "mutant", command, len(lengths), min(lengths))
-        elif variants[0].name not in UNSAFE_ELSEWHERE and variants[0].original.__name__ not in UNSAFE_AS_PUBLISHED:
-            yield BoundsCase(variants[0].name, "control", command)
+        first, *_ = variants = list(group)
+        if lengths := [mutant.length for mutant in variants if mutant.length is not None]:
+            breaks = frozenset(mutant.breaks for mutant in variants if mutant.breaks)
+            yield BoundsCase(first.name, "mutant", command, breaks, min(lengths), first.original)
+        elif first.name not in UNSAFE_ELSEWHERE and first.original.__name__ not in UNSAFE_AS_PUBLISHED:
+            yield BoundsCase(first.name, "control", command)
+
+
+def breaks_only_rules(case: BoundsCase) -> bool:
+    """Return whether a bug's own records name no guarantee."""
+    known = properties(System(load_arguments(case.arguments)()).shape)
+    return bool(case.breaks) and case.breaks <= {each.name for each in known if each.is_rule}
+
+
+def without_rules(chosen: Iterable[BoundsCase]) -> Iterator[BoundsCase]:
+    """Yield the bugs that are known to break a guarantee, for a run with the rules deleted."""
+    recorded = {line.split()[0] for line in GUARANTEES.read_text().splitlines()}
+    for case in chosen:
+        if case.breaks and (case.name in recorded or not breaks_only_rules(case)):
+            yield replace(case, rules="deleted", shortest=None)
 
 
 def mutant_arguments(mutant: Mutant) -> list[str]:
@@ -129,45 +157,69 @@ def qualified_name(found: type[Process] | type[Protocol]) -> str:
 
 
 def measure(budget: Budget, case: BoundsCase) -> Row:
-    """Run one case and return its row."""
-    labels = {"name": case.name, "kind": case.kind, "bugs": case.bugs, "time": budget, "shortest": case.shortest}
-    return labels | (measure_minimum(case) if budget == "minimum" else measure_command(case, budget))
-
-
-def measure_command(case: BoundsCase, budget: Budget) -> Row:
-    """Run `quorate check` with an empty compilation cache."""
-    options = [*([] if budget == "default" else ["--time", f"{budget:g}"]), "--format", "json", "--progress", "off"]
+    """Run one case with an empty cache, and return its row."""
+    labels = {"name": case.name, "kind": case.kind, "rules": case.rules, "time": budget, "shortest": case.shortest}
     with tempfile.TemporaryDirectory() as folder:
-        environment = {**os.environ, "QUORATE_CACHE_DIR": folder}
-        command = [sys.executable, "-m", "quorate.checker", "check", *case.arguments, *options]
-        process = run(command, Path(folder), environment)
+        if budget != "minimum":
+            return labels | measure_command(case, budget, folder)
+        # in a worker, because deleting the rules changes classes that other cases share
+        [row] = run_forked(lambda: [measure_minimum(case, folder)])
+        return labels | row
+
+
+def measure_command(case: BoundsCase, budget: Budget, folder: str) -> Row:
+    """Run `quorate check`."""
+    options = [*([] if budget == "default" else ["--time", f"{budget:g}"]), "--format", "json", "--progress", "off"]
+    module = "benchmarks.without_rules" if case.rules == "deleted" else "quorate.checker"
+    command = [sys.executable, "-m", module, "check", *case.arguments, *options]
+    process = run(command, Path(__file__).parents[1], {**os.environ, "QUORATE_CACHE_DIR": folder})
     return {"seconds": round(process.seconds, 2), "cpu": round(process.cpu, 2)} | parse_result(process)
 
 
-def measure_minimum(case: BoundsCase) -> Row:
+def measure_minimum(case: BoundsCase, folder: str) -> Row:
     """Run the minimum for a pass in this process, up to the first violation."""
     started, cpu = time.monotonic(), sum(os.times()[:4])
-    protocol = load(case.arguments[0], case.arguments[2:]).model()
+    os.environ["QUORATE_CACHE_DIR"] = folder
+    model = load_arguments(case.arguments)
+    if case.rules == "deleted":
+        delete_rules(model)
     row: Row = {"verdict": "holds", "property": None, "length": None}
-    for number, outcome in enumerate(run_minimum(protocol), 1):
-        if outcome.result is not None and (violation := outcome.result.violation):
+    for number, outcome in enumerate(run_minimum(model()), 1):
+        if violation := own_violation(case, outcome):
             row = {"verdict": "violated", "property": violation.name, "length": violation.length, "job": number}
             row["parameters"] = dict(outcome.job.parameters)
             break
     return {"seconds": round(time.monotonic() - started, 2), "cpu": round(sum(os.times()[:4]) - cpu, 2)} | row
 
 
-def run_minimum(protocol: Protocol) -> Iterator[JobResult]:
+def own_violation(case: BoundsCase, outcome: JobResult) -> Violation | None:
+    """Return a job's violation, unless the same steps break the protocol that the case changes."""
+    violation = outcome.result.violation if outcome.result is not None else None
+    if violation and violation.found and case.original and case.original.__name__ in UNSAFE_AS_PUBLISHED:
+        original = System(case.original(**violation.trace.system.protocol.parameters))
+        if PartialReplayer(original, violation.trace).follow(violation.trace):
+            return None
+    return violation
+
+
+def run_minimum(protocol: Protocol, checked: tuple[str, ...] | None = None) -> Iterator[JobResult]:
     """Run the jobs that a default check requires, with the initial bounds after the first simulation."""
     program = compile_model(protocol)
-    query = SearchQuery(program, protocol, None, (), True, Options(cached=False), any_messages=True)
-    first, *others = plan_minimum(query, Bounds.of(program, protocol), 0)
-    initial = Job(protocol.parameters, math.inf, any_messages=has_messages(program), count=MAX_UNBOUNDED_STATES)
+    query = SearchQuery(program, protocol, checked, (), True, Options(), any_messages=True)
+    bounds = Bounds.of(program, protocol)
+    first, *others = planned = plan_minimum(query, bounds, 0)
+    ceilings, any_messages = plan_ceilings(query, bounds, planned), has_messages(program)
+    initial = Job(protocol.parameters, math.inf, any_messages=any_messages, count=MAX_UNBOUNDED_STATES)
     job: Job | None
     for job in (first, initial, *others):
         while job is not None:
-            yield (outcome := run_job(query, job, time.monotonic() + AMPLE_SECONDS))
-            job = replace(job, any_messages=False) if job is initial and outcome.bounded else next_attempt(outcome)
+            shared = replace(query, options=replace(query.options, ceiling=ceilings[job.walks]))
+            attempt = replace(job, any_messages=job.any_messages and any_messages)
+            yield (outcome := run_job(shared, attempt, time.monotonic() + AMPLE_SECONDS))
+            if job is initial and outcome.bounded:
+                job, any_messages = replace(job), False
+            else:
+                job = next_attempt(outcome)
 
 
 def parse_result(process: MeasuredProcess) -> Row:
@@ -188,14 +240,14 @@ def is_false_alarm(row: Row) -> bool:
 
 def is_miss(row: Row) -> bool:
     """Return whether a known bug was not found."""
-    return bool(row["bugs"]) and row["verdict"] != "violated"
+    return row["kind"] in ("mutant", "candidate") and row["verdict"] != "violated"
 
 
 def markdown(table: list[Row]) -> str:
     """Render the summary and one table for each kind of case."""
     lines = [*summary(table)]
     for kind in KINDS:
-        rows = sorted((row for row in table if row["kind"] == kind), key=lambda row: str(row["name"]))
+        rows = sorted((row for row in table if row["kind"] == kind), key=lambda row: (row["name"], row["rules"]))
         lines += ["", f"| {kind} | " + " | ".join(COLUMNS[1:]) + " |", "|---" * len(COLUMNS) + "|"]
         lines += ["| " + " | ".join(cell(row[column]) for column in COLUMNS) + " |" for row in rows]
     return "\n".join(lines) + "\n"
@@ -210,6 +262,7 @@ def summary(table: list[Row]) -> Iterator[str]:
     """Yield the summary lines: bugs found over time, trace lengths, false alarms and failures."""
     columns = (
         "",
+        "rules",
         "bugs",
         "found",
         *(f"within {seconds} s" for seconds in THRESHOLD_SECONDS),
@@ -220,30 +273,34 @@ def summary(table: list[Row]) -> Iterator[str]:
     )
     yield "| " + " | ".join(columns) + " |"
     yield "|---" * len(columns) + "|"
-    for kind in ("mutant", "candidate"):
-        yield "| " + " | ".join(map(cell, summary_cells(kind, [row for row in table if row["kind"] == kind]))) + " |"
+    for kind, rules in product(("mutant", "candidate"), RULES):
+        if rows := [row for row in table if (row["kind"], row["rules"]) == (kind, rules)]:
+            yield "| " + " | ".join(map(cell, (kind, rules, *summary_cells(rows)))) + " |"
     correct = [row for row in table if row["kind"] in ("control", "unchanged")]
     alarms = ", ".join(row["name"] for row in correct if is_false_alarm(row)) or "none"
-    yield from ("", f"Missed: {', '.join(row['name'] for row in table if is_miss(row)) or 'none'}.")
+    for rules in dict.fromkeys(row["rules"] for row in table):
+        missed = ", ".join(row["name"] for row in table if is_miss(row) and row["rules"] == rules)
+        yield from ("", f"Missed with the rules {rules}: {missed or 'none'}.")
     yield from ("", f"False alarms in {len(correct)} runs of correct models: {alarms}.")
     failed = ", ".join(row["name"] for row in table if row["verdict"] == "failed")
     yield from (["", f"Failed: {failed}."] if failed else [])
 
 
-def summary_cells(kind: str, rows: list[Row]) -> Iterator[object]:
+def summary_cells(rows: list[Row]) -> Iterator[object]:
     """Yield the summary cells for one kind of bug. Lengths and times are medians over the bugs found."""
     violated = [row for row in rows if row["verdict"] == "violated"]
-    yield from (kind, sum(row["bugs"] for row in rows), sum(row["bugs"] for row in violated))
-    yield from (sum(row["bugs"] for row in violated if row["seconds"] <= seconds) for seconds in THRESHOLD_SECONDS)
+    yield from (len(rows), len(violated))
+    yield from (sum(row["seconds"] <= seconds for row in violated) for seconds in THRESHOLD_SECONDS)
     for column in ("length", "shortest", "seconds", "cpu"):
-        yield round(statistics.median(row[column] for row in violated), 2) if violated else None
+        values = [row[column] for row in violated if row[column] is not None]
+        yield round(statistics.median(values), 2) if values else None
 
 
 def load_rows(out: Path, budget: Budget) -> list[Row]:
     """Return the stored rows that have the same budget and did not fail."""
     file = out.with_suffix(".json")
     rows: list[Row] = json.loads(file.read_text()) if file.exists() else []
-    return [row for row in rows if row["time"] == budget and row["verdict"] != "failed"]
+    return [row for row in rows if row["time"] == budget and "rules" in row and row["verdict"] != "failed"]
 
 
 def write(out: Path, table: list[Row]) -> None:
@@ -261,21 +318,25 @@ def main() -> None:
     budgets.add_argument("--minimum", action="store_true", help="run only the minimum for a pass")
     parser.add_argument("--only", nargs="+", default=["*"], metavar="PATTERN", help="names to run, such as 'raft-*'")
     parser.add_argument("--kind", nargs="+", default=KINDS, choices=KINDS, help="kinds of case to run")
+    parser.add_argument("--rules", nargs="+", default=RULES, choices=RULES, help="models to run each bug on")
     parser.add_argument("--retry-missed", action="store_true", help="run stored cases again if their bug was missed")
     parser.add_argument("--jobs", type=int, default=1, help="concurrent checks; each uses all cores")
     parser.add_argument("--out", type=Path, default=Path("bounds"), metavar="FILE", help="path without extension")
     args = parser.parse_args()
     budget = "minimum" if args.minimum else "default" if args.time is None else args.time
-    chosen = {
-        case.name: case
+    kept = [
+        case
         for case in cases()
         if case.kind in args.kind and any(fnmatchcase(case.name, pattern) for pattern in args.only)
-    }
-    table = [
-        row for row in load_rows(args.out, budget) if not (args.retry_missed and row["name"] in chosen and is_miss(row))
     ]
-    finished = {row["name"] for row in table}
-    missing = [case for name, case in chosen.items() if name not in finished]
+    chosen = {(case.name, case.rules): case for case in (*without_rules(kept), *kept) if case.rules in args.rules}
+    table = [
+        row
+        for row in load_rows(args.out, budget)
+        if not (args.retry_missed and (row["name"], row["rules"]) in chosen and is_miss(row))
+    ]
+    finished = {(row["name"], row["rules"]) for row in table}
+    missing = [case for key, case in chosen.items() if key not in finished]
     for row in map_unordered(partial(measure, budget), missing, args.jobs):
         table.append(row)
         write(args.out, table)

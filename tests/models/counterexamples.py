@@ -80,9 +80,14 @@ def search(bug):
     violation = check(bug.instance(), properties=[bug.breaks], symmetry=True).violation
     if violation is None or violation.length != bug.length:
         sys.exit(f"expected a violation of {bug.breaks} in {bug.length} steps, found {violation and violation.length}")
+    yield from label_trace(violation.trace)
+
+
+def label_trace(trace):
+    """Yield the label of each step of a trace."""
     before = None
-    for moment in violation.trace.moments:
-        successors = label_successors(violation.trace.system, before)
+    for moment in trace.moments:
+        successors = label_successors(trace.system, before)
         yield next(label for label, step, state in successors if (step, state) == (moment.step, moment.state))
         before = moment.state
 

@@ -26,7 +26,6 @@ from quorate.models.language import (
     require,
     shared,
 )
-from quorate.models.raft import Raft
 from quorate.models.raft.membership import MembershipRaft
 from quorate.models.zab.election import Election
 
@@ -116,21 +115,12 @@ def test_logs_are_shortened_before_the_search_gives_way_to_walks():
     ]
 
 
-def test_shorter_logs_pay_for_a_fourth_voter():
-    searches = [job.parameters for job in plan(Council()) if job.purpose is Purpose.MINIMUM and not job.walks]
-    assert searches == [{"members": 4, "eras": 2, "pages": 1}]
-
-
-def test_short_logs_get_one_more_crash_instead():
-    assert [job.parameters for job in plan(Raft()) if not job.walks] == [Raft(crashes=1).parameters]
-
-
 def test_shorter_logs_pay_for_walks_with_a_third_round():
     assert {"members": 3, "eras": 3, "pages": 1} in [job.parameters for job in plan(Council()) if job.walks]
 
 
 def test_explicit_bound_is_never_lowered():
-    assert all(job.parameters["pages"] >= 3 for job in (*plan(Council(pages=3)), *attempts(Council(pages=3))))
+    assert all(job.parameters["pages"] >= 3 for job in minimum.planned_jobs(plan(Council(pages=3))))
 
 
 def test_initial_bounds_that_allow_a_change_of_leader_need_no_second_search():

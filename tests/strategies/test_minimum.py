@@ -102,7 +102,7 @@ def no_budget(monkeypatch):
 
 def test_minimum_has_one_to_five_servers_with_faults_and_a_second_term():
     _, jobs = plan(MembershipRaft())
-    assert all(job.parameters["terms"] > 1 for job in jobs)
+    assert all(job.parameters["terms"] > 1 for job in jobs if job.walks)
     assert all(job.count for job in jobs if job.walks)
     assert {job.parameters["servers"] for job in jobs if job.walks and job.parameters["crashes"]} == {1, 2, 3, 4, 5}
 

@@ -9,7 +9,7 @@ from itertools import count, islice, product
 from ....models.language import Fifo
 from ....models.language.never import NEVER_PREFIX
 from ....models.language.protocol import explicit_parameters
-from ...core import Parameters, Verdict
+from ...core import Ceiling, Parameters, Verdict
 from ...ir import Program, walk
 from ..bounds import Bounds
 from ..query import SearchQuery
@@ -20,7 +20,7 @@ from .thin import Point, balanced_series, thin_series
 MAX_GENERATED_STATES = 1_200_000
 """Generated states on an unbounded network after which a required search gives up: up to 30 s on one core."""
 
-THIN_STATES = 600_000
+THIN_STATES = 100_000
 """The usual limit for a search at thin bounds."""
 
 GROWTH = 4
@@ -60,6 +60,14 @@ def lowest_walks(bounds: Bounds, seed: int) -> Iterator[Job]:
     for number, (turn, parameters) in enumerate((turn, each) for turn in count(1) for each in lowest.values()):
         job = Job(parameters, 0.0, walks=True, count=turn * WALKS // 8, is_trial=parameters != bounds.given)
         yield replace(job, steps=4 * MAX_WALK_STEPS, seed=(seed << 32) + 2**15 + number)
+
+
+def plan_ceilings(query: SearchQuery, bounds: Bounds, minimum: Iterable[Job]) -> dict[bool, Ceiling]:
+    """Return the ceilings of the searches and of the simulations, by the value of `Job.walks`."""
+    planned = list(planned_jobs(minimum))
+    searched = [bounds.given, *(job.parameters for job in planned if not job.walks)]
+    walked = [bounds.lowest(0), *(job.parameters for job in planned if job.walks)]
+    return {False: Ceiling(query.program, searched), True: Ceiling(query.program, walked)}
 
 
 def planned_jobs(jobs: Iterable[Job]) -> Iterator[Job]:

@@ -16,7 +16,6 @@ from random import Random
 
 from ...core import (
     COMPLETED,
-    Ceiling,
     Coverage,
     LimitExceeded,
     ModelFailed,
@@ -35,7 +34,7 @@ from ..query import SearchQuery
 from ..unbounded_network import describe_fallback, has_messages
 from .coverage import CoverageTracker
 from .jobs import UNLIMITED_WALKS, Job, JobResult, Purpose, run_job
-from .minimum import lowest_walks, next_attempt, plan_minimum, planned_jobs
+from .minimum import lowest_walks, next_attempt, plan_ceilings, plan_minimum
 from .schedule import BoundSchedule
 from .swarm import reproduce_error, run_swarm
 
@@ -92,7 +91,7 @@ class AutoBoundsSearch:
         compiled = [job.parameters for job in self._unstarted if job.walks and not job.is_trial][:REPEATED_SIMULATIONS]
         self._simulations = self._simulation_jobs(chain(compiled, map(bounds.sample, repeat(Random(seed)))))
         self._lowest = lowest_walks(bounds, seed)
-        self._ceilings = _plan_ceilings(query, bounds, self._unstarted)
+        self._ceilings = plan_ceilings(query, bounds, self._unstarted)
         self._spare_slot = max(2, self._workers)
         self._queued: list[Job] = []
         self._started: dict[tuple[bool, Purpose, int], float] = {}
@@ -395,11 +394,3 @@ class AutoBoundsSearch:
 
 def _breaks_guarantee(result: Result) -> bool:
     return any(each.name not in result.design_rules for each in result.violations)
-
-
-def _plan_ceilings(query: SearchQuery, bounds: Bounds, minimum: Iterable[Job]) -> dict[bool, Ceiling]:
-    """Return the ceilings of the searches and of the simulations, by the value of `Job.walks`."""
-    planned = list(planned_jobs(minimum))
-    searched = [bounds.given, *(job.parameters for job in planned if not job.walks)]
-    walked = [bounds.lowest(0), *(job.parameters for job in planned if job.walks)]
-    return {False: Ceiling(query.program, searched), True: Ceiling(query.program, walked)}
