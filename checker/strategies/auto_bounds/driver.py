@@ -6,6 +6,7 @@ import time
 from dataclasses import replace
 
 from ...core import FinishedRun, NotSymmetric, Options, Result, Statistics, Stop, StopReason, Verdict, run_until_stopped
+from ...core.warning import TaggedWarning, WarningKind
 from ...runtime.deadline import Deadline
 from ...runtime.resources import divide_memory
 from ..bounds import Bounds
@@ -42,7 +43,8 @@ def search_with_automatic_bounds(
         stop = run_until_stopped(run)
     except NotSymmetric as difference:
         # the user did not ask for symmetry, so an asymmetric model is no error
-        warnings = (f"states were not merged under symmetry: {difference}",)
+        text = f"states were not merged under symmetry: {difference}"
+        warnings = (TaggedWarning(text, WarningKind.SYMMETRY_FALLBACK, str(difference), compiled.program.place),)
         search = AutoBoundsSearch(replace(query, symmetry=False), bounds, seed, deadline, overtime)
         stop = run_until_stopped(run)
     stop = stop or search.lost or search.shortfall

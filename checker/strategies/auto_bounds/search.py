@@ -26,12 +26,12 @@ from ...core import (
     StopReason,
     Verdict,
 )
-from ...core.warning import WarningKind, select_warnings
+from ...core.warning import TaggedWarning, WarningKind, select_warnings
 from ...runtime.deadline import Deadline
 from ...runtime.pool import WorkerPool
 from ..bounds import Bounds
 from ..query import SearchQuery
-from ..unbounded_network import describe_fallback, has_messages
+from ..unbounded_network import has_messages
 from .coverage import CoverageTracker
 from .jobs import UNLIMITED_WALKS, Job, JobResult, Purpose, run_job
 from .minimum import lowest_walks, next_attempt, plan_ceilings, plan_minimum
@@ -96,7 +96,6 @@ class AutoBoundsSearch:
         self._queued: list[Job] = []
         self._started: dict[tuple[bool, Purpose, int], float] = {}
         self._lost_twice = self._lacks_memory = False
-        self._fell_back = False
         self._untraced: Result | None = None
         self._setup_seconds = 0.0
         self._current_bounds = bounds.given
@@ -295,8 +294,7 @@ class AutoBoundsSearch:
         if outcome.invalid and outcome.invalid.warning:
             self._warnings[outcome.invalid.warning] = None
         result = outcome.result
-        if result is not None and result.engine == "reference" and not self._fell_back:
-            self._fell_back = True  # a slower job covers less, even if it does not give the verdict
+        if result is not None:  # a slower job covers less, even if it does not give the verdict
             self._warnings.update(dict.fromkeys(select_warnings(result.warnings, WarningKind.ENGINE_FALLBACK)))
         if result is not None and self._is_violated(result):
             self._handle_violation(outcome.job, result)
@@ -305,7 +303,7 @@ class AutoBoundsSearch:
         elif result is not None and result.exhaustive:
             self._handle_exhaustive(outcome, result)
         elif self._needs_bounded_network(outcome):
-            self.bounded = describe_fallback(self._query.protocol, outcome.bounded or TOO_MANY_STATES)
+            self.bounded = outcome.bounded or TOO_MANY_STATES
             self._restart_schedule(any_messages=False)
         elif not outcome.job.walks:
             self._lacks_memory |= result is None and bool(outcome.job.count)
@@ -329,6 +327,9 @@ class AutoBoundsSearch:
             if outcome.bounded and job.purpose is Purpose.LEADER_CHANGE and again.parameters == job.parameters:
                 changes = self._query.describe_changes(job.parameters)
                 self._warnings[f"a search fell back to bounded messages{changes}: {outcome.bounded}"] = None
+            if (reason := outcome.bounded) and not job.later:  # a series only skips these bounds
+                place = reason.place if isinstance(reason, TaggedWarning) else None
+                self._warnings[TaggedWarning(reason, WarningKind.NETWORK_FALLBACK, str(reason), place)] = None
             self._required[job.seed] = again
             self._unstarted.insert(0, again)
         elif not outcome.is_finished:
