@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from .core import Limits, ModelFailed, Result, Scale, SelfCheckFailed, Verdict, Violation
     from .core.proof import Answer, Proof, ProofOutcome
+    from .nodes.implementations import Executable, Function, with_node
     from .pipeline.api import check, check_for, simulate
     from .pipeline.proving.api import bmc, prove
     from .runtime.stop import StopReason
@@ -25,6 +26,7 @@ else:
         "strategies.shrinking": ("shrink",),
         "strategies.test_generation": ("Tour", "tour"),
         "pipeline.api": ("check", "check_for", "simulate"),
+        "nodes.implementations": ("Executable", "Function", "with_node"),
         "runtime.stop": ("StopReason",),
         "pipeline.proving.api": ("bmc", "prove"),
         "core": ("Limits", "ModelFailed", "Result", "Scale", "SelfCheckFailed", "Verdict", "Violation"),
@@ -41,6 +43,8 @@ else:
 
 __all__ = [
     "Answer",
+    "Executable",
+    "Function",
     "Limits",
     "ModelFailed",
     "Proof",
@@ -62,4 +66,5 @@ __all__ = [
     "shrink",
     "simulate",
     "tour",
+    "with_node",
 ]

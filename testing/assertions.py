@@ -21,6 +21,7 @@ from ..checker.reporting import coverage_text
 from ..checker.reporting.formats import CaseOutcome, ReportCase
 from ..checker.workflows.saved_traces import find_trace_files, read_saved_trace
 from ..models.language import ModelError, Protocol
+from ..models.language.external import node_arguments
 from ..models.language.protocol import explicit_parameters
 from .budget import BUDGET
 from .failures import report_failure, report_warnings
@@ -99,7 +100,9 @@ def _replay_all(traces: Path, model: type[Protocol], waived: tuple[str, ...] = (
         if recording.header.violated not in waived and (
             not file.among or trace_matches_model(recording.header, loaded)
         ):
-            command = shlex.join(["quorate", "replay", str(file.path), *options_for(loaded.name)])
+            command = shlex.join(
+                ["quorate", "replay", str(file.path), *options_for(loaded.name), *node_arguments(model)]
+            )
             yield ReportCase(str(file.path), command, follow(recording, model), time.monotonic() - started)
 
 

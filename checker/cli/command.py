@@ -23,7 +23,7 @@ MAX_UNGROUPED = 12
 """Subcommands with at most this many options list them in a single section."""
 
 _SECTIONS = {
-    "Model": "--model --with --without --from",
+    "Model": "--model --node --with --without --from",
     "Logs": "--log --unlogged --live",
     "Bounds": "--parameter --size --exactly --time --depth --unbounded --any",
     "Properties": "--property --waive --never --deadlock --recovery --no-recovery --all --invariant --lemma"

@@ -8,6 +8,7 @@ from pathlib import Path
 import click
 
 from ...models.language import ModelError
+from ...models.language.external import Implementation
 from ...traces import EXPORTERS, Recording, Replay, Trace, read
 from ..reporting.output import require_not_input, require_writable, write_output
 from ..reporting.trace_files import format_of
@@ -22,6 +23,7 @@ from .command import Subcommand
     "--format", "form", type=click.Choice(list(EXPORTERS)), help="Output format. Default: from the suffix of FILE."
 )
 @options.trace_model
+@options.node
 @options.candidates
 @options.watch
 @options.output
@@ -29,6 +31,7 @@ def command(
     trace: Path,
     form: str | None,
     model: str | None,
+    node: Implementation | None,
     candidates: tuple[str, ...],
     watched: tuple[str, ...],
     output: Path | None,
@@ -47,7 +50,7 @@ def command(
     require_writable(output)
     if form != "json":  # no other format can be read back
         require_not_input([trace], output)
-    counterexample = _load(read_saved_trace(trace), ModelResolver(model, candidates, {}))
+    counterexample = _load(read_saved_trace(trace), ModelResolver(model, candidates, {}, node))
     write_output(EXPORTERS[form](replace(counterexample, watched=watched)), output)
 
 

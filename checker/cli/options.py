@@ -15,6 +15,7 @@ from .quantities import as_bytes, as_seconds
 from .reporting import parse_report_targets
 
 if TYPE_CHECKING:
+    from ...models.language.external import Implementation
     from ..loading.model import ModelSpec
 
 F = TypeVar("F", bound=Callable[..., Any])
@@ -70,6 +71,26 @@ candidates = click.option(
 )
 
 
+def _parse_node(context: click.Context, option: click.Parameter, command: str | None) -> Implementation | None:
+    if command is None:
+        return None
+    from ...models.language import ModelError
+    from ..nodes.implementations import Executable
+
+    try:
+        return Executable(command)
+    except ModelError as error:
+        raise click.BadParameter(f"{error.what}; {error.instead}", context, option) from error
+
+
+node = click.option(
+    "--node",
+    metavar="COMMAND",
+    callback=_parse_node,
+    help="Run your own implementation with COMMAND, for a model such as raft.external. No shell is used.",
+)
+
+
 def model(function: F) -> F:
     """Add MODEL, `--with`, `--size` and `-p`, and pass them as one model specification."""
 
@@ -85,20 +106,22 @@ def model(function: F) -> F:
 
 
 def request(function: F) -> F:
-    """Collect the search options into one argument, `request`. Apply it below `model`."""
+    """Add `--node`, and collect the search options into one argument, `request`. Apply it below `model`."""
 
     @wraps(function)
-    def command(spec: ModelSpec, begin: str | None, properties: tuple[str, ...], **given: Any) -> Any:
+    def command(
+        spec: ModelSpec, begin: str | None, properties: tuple[str, ...], node: Implementation | None, **given: Any
+    ) -> Any:
         from ..pipeline.request import CheckRequest
         from ..workflows.saved_traces import read_trace_prefix  # deferred, so that --help starts fast
 
-        spec = replace(spec, begin=read_trace_prefix(begin))
+        spec = replace(spec, begin=read_trace_prefix(begin), node=node)
         values = {field.name: given.pop(field.name) for field in fields(CheckRequest) if field.name in given}
         since = click.get_current_context().obj or time.monotonic()
         built = CheckRequest(properties=properties or None, since=since, **values)
         return function(spec, built.for_model(spec), **given)
 
-    return cast(F, command)
+    return cast(F, node(command))
 
 
 trace_model = click.option(

@@ -12,6 +12,7 @@ from typing import Any
 import click
 
 from ...models.language import ModelError
+from ...models.language.external import Implementation
 from ...traces import Replay, Replayed
 from ..loading.model_errors import relativize_error
 from ..reporting.console import print_stderr, print_stdout
@@ -42,12 +43,14 @@ class FileReplay:
 @click.command("replay", cls=Subcommand)
 @click.argument("traces", nargs=-1, required=True, metavar="TRACE...", type=click.Path(path_type=Path))
 @options.trace_model
+@options.node
 @options.candidates
 @options.parameter
 @options.text_or_json
 def command(
     traces: tuple[Path, ...],
     model: str | None,
+    node: Implementation | None,
     candidates: tuple[str, ...],
     parameters: dict[str, str],
     style: str,
@@ -58,7 +61,7 @@ def command(
     trace is reproduced, fixed (with the reason), or stale (it refers to something that the model no longer has). The
     exit status is 1 if any violation is reproduced, 2 if any trace is stale or invalid, and 0 otherwise.
     """
-    models = ModelResolver(model, candidates, parameters)
+    models = ModelResolver(model, candidates, parameters, node)
     results = [_replay_file(file, models) for file in find_trace_files(traces)]
     print_stdout(_as_json(results) if style == "json" else fit_terminal(_as_text(results)))
     for message in dict.fromkeys(_error_messages(results)):

@@ -8,6 +8,7 @@ from pathlib import Path
 import click
 
 from ...models.language import ModelError
+from ...models.language.external import Implementation
 from ...traces import Recording, Replay, name_of, open_recording, write
 from ...traces.show import pluralise
 from .. import Refound, refind
@@ -31,17 +32,22 @@ def command() -> None:
 @command.command("update", cls=Subcommand)
 @click.argument("traces", nargs=-1, required=True, metavar="FOLDER...", type=click.Path(path_type=Path))
 @options.trace_model
+@options.node
 @options.candidates
 @options.parameter
 def update(
-    traces: tuple[Path, ...], model: str | None, candidates: tuple[str, ...], parameters: dict[str, str]
+    traces: tuple[Path, ...],
+    model: str | None,
+    node: Implementation | None,
+    candidates: tuple[str, ...],
+    parameters: dict[str, str],
 ) -> None:
     """Migrate stale traces after renames in the model.
 
     A file is replaced only by a trace that replays. Files that are current, unreadable or cannot be migrated stay
     unchanged. The exit status is 2 if a trace is still stale or invalid, and 0 otherwise.
     """
-    models = ModelResolver(model, candidates, parameters)
+    models = ModelResolver(model, candidates, parameters, node)
     statuses = {_update(file, models) for file in find_trace_files(traces)}
     raise click.exceptions.Exit(
         ExitStatus.HOLDS if statuses <= {ExitStatus.HOLDS, None} != {None} else ExitStatus.ERROR

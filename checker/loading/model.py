@@ -9,7 +9,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from types import ModuleType
-from typing import Any, Generic, TypeVar
+from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from ...models.language import ModelError, Process, Protocol
 from ...models.language.errors import suggest_names
@@ -19,6 +19,9 @@ from . import bundled
 from .importing import can_import, import_file, import_module, shared_imports
 from .parameters import instantiate_model
 from .suggestions import did_you_mean
+
+if TYPE_CHECKING:
+    from ...models.language.external import Implementation
 
 T = TypeVar("T")
 
@@ -31,12 +34,20 @@ class LoadedModel:
     model: type[Protocol]
     parameters: Mapping[str, object] = field(default_factory=dict)
 
+    def with_node(self, node: Implementation | None) -> LoadedModel:
+        """Return the model with this code, if any, behind its external processes. Raises: `ModelError` without such."""
+        if node is None:
+            return self
+        from ..nodes.implementations import with_node
+
+        return replace(self, model=with_node(self.model, node))
+
 
 @dataclass(frozen=True)
 class ModelSpec:
     """A model as specified on the command line: MODEL, candidate changes, a named size and `-p` overrides.
 
-    If `begin` is a trace to start from, its parameters are the defaults.
+    If `begin` is a trace to start from, its parameters are the defaults. `node` is the code of external processes.
     """
 
     model: str
@@ -44,6 +55,7 @@ class ModelSpec:
     size: str | None
     parameters: Mapping[str, str]
     begin: Recording | None = None
+    node: Implementation | None = None
 
     def __str__(self) -> str:
         return WITH.join((self.model, *self.candidates))
@@ -72,7 +84,7 @@ class ModelSpec:
 
         Raises: `ModelError` if loading fails, or for an unknown size or parameter.
         """
-        loaded = load(self.model, self.candidates)
+        loaded = load(self.model, self.candidates).with_node(self.node)
         sized = loaded.model.size_named(self.size).parameters if self.size else {}
         recorded = recorded_parameters(self.begin.header, loaded.model) if self.begin else {}
         needed = {name: value for name, value in loaded.parameters.items() if name not in recorded}

@@ -7,6 +7,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from ...models.language import Fifo, ModelError, Protocol
+from ...models.language.external import is_external
 from ...models.language.never import NEVER_PREFIX
 from ...models.language.protocol import substituted_processes
 from ...models.semantics.lineage import is_bundled_protocol
@@ -94,7 +95,12 @@ def plan_searches(protocol: Protocol, request: CheckRequest, share: float = 1.0)
 def has_safety_search(plan: Plan) -> bool:
     """Return whether a plan has a property, an assertion or deadlocks to check."""
     is_selected = declares_invariants(type(plan.protocol)) if plan.properties is None else bool(plan.properties)
-    return is_selected or plan.request.deadlock or has_safety_properties(compile_model(plan.protocol), ())
+    return is_selected or plan.request.deadlock or _has_assertions(plan.protocol)
+
+
+def _has_assertions(protocol: Protocol) -> bool:
+    """Return whether a step can fail an assertion. An external node can always panic."""
+    return is_external(protocol) or has_safety_properties(compile_model(protocol), ())
 
 
 def plan_remainder(protocol: Protocol, request: CheckRequest, checked: Iterable[str], share: float) -> Plan | None:
@@ -105,7 +111,7 @@ def plan_remainder(protocol: Protocol, request: CheckRequest, checked: Iterable[
         deadlock=request.deadlock and request.expected != "deadlock",
         keep_going=request.keep_going or request.expected == "assertion",  # assertions cannot be deselected
     )
-    has_assertions = request.expected != "assertion" and has_safety_properties(compile_model(protocol), ())
+    has_assertions = request.expected != "assertion" and _has_assertions(protocol)
     if not (rest.properties or rest.never or rest.deadlock or has_assertions):
         return None
     planned = plan_searches(protocol, rest, share)
@@ -145,7 +151,9 @@ def is_exact(protocol: Protocol, request: CheckRequest) -> bool:
 
 
 def choose_network(protocol: Protocol, request: CheckRequest) -> NetworkMode:
-    """Leave messages unbounded unless the user bounded them."""
+    """Leave messages unbounded unless the user bounded them. External nodes keep the network that they declare."""
+    if is_external(protocol):
+        return NetworkMode.BOUNDED
     if request.network in (NetworkMode.BOUNDED, NetworkMode.UNBOUNDED):
         return request.network
     if names_message_bounds(protocol, request) or exact_options(request) or request.walks:

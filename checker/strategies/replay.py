@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Container, Mapping
+from collections.abc import Callable, Container, Mapping
 from dataclasses import replace
 from types import MappingProxyType
 
 from ...models.language import ModelError, Protocol
+from ...models.language.external import is_external
 from ...models.language.parameters import without_derived
 from ...models.language.protocol import try_parameters
 from ...models.semantics import System
@@ -16,6 +17,7 @@ from ...traces.similarity import describe_missing_name
 from ..frontend import compile_model
 from ..ir.roles import ParameterRole, classify_parameters
 from ..loading.trace_matching import with_recorded_proofs
+from ..nodes.lifetime import closing_nodes
 from .recovery.bounds import recovery_bounds
 
 NO_PARAMETERS: Mapping[str, object] = MappingProxyType({})
@@ -41,7 +43,7 @@ def replay(trace: Source, model: type[Protocol], parameters: Mapping[str, object
     except ModelError as error:
         model(**parameters)  # raise if the caller's parameters are invalid regardless of the trace
         return stale(recording, f"{model.__name__} no longer accepts the recorded parameters: {error.what}")
-    replayed = _replay_raising_bounds(recording, protocol, parameters)
+    replayed = _replay_on(recording, protocol, parameters)
     missing = [name for name in recording.header.parameters if name not in recorded]
     if not missing or replayed.outcome is Replay.REPRODUCED:
         return replayed
@@ -49,19 +51,30 @@ def replay(trace: Source, model: type[Protocol], parameters: Mapping[str, object
     return stale(recording, describe_missing_name(model.__name__, "parameter", missing[0], new))
 
 
-def _replay_raising_bounds(recording: Recording, protocol: Protocol, given: Container[str]) -> Replayed:
-    """Replay a trace, raising bounds that prune its steps: a change that merely sends more messages is not a fix."""
+def _replay_on(recording: Recording, protocol: Protocol, given: Container[str]) -> Replayed:
+    if is_external(protocol):
+        from .external.bounds import bound_names  # other models start sooner without these
+        from .external.replay import replay_on_nodes
+
+        with closing_nodes():
+            raisable = [name for name in bound_names(protocol) if name not in given]
+            return _raise_bounds(lambda each: replay_on_nodes(recording, System(each)), protocol, raisable)
     program = compile_model(protocol)
-    known, raised = classify_parameters(program), {}
     bounds = recovery_bounds(program, protocol) if recording.header.kind == "stuck" else None
-    replayed = follow(recording, System(protocol), bounds)
+    roles, limits = classify_parameters(program), (ParameterRole.CAPACITY, ParameterRole.BOUND)
+    raisable = [name for name, role in roles.items() if role in limits and name not in given]
+    return _raise_bounds(lambda each: follow(recording, System(each), bounds), protocol, raisable)
+
+
+def _raise_bounds(attempt: Callable[[Protocol], Replayed], protocol: Protocol, raisable: Container[str]) -> Replayed:
+    """Replay a trace, raising bounds that prune its steps: a change that merely sends more messages is not a fix."""
+    replayed, raised = attempt(protocol), {}
     for _ in range(MAX_BOUND_INCREASES):
-        bound = replayed.cut_by
-        if bound in given or known.get(bound) not in (ParameterRole.CAPACITY, ParameterRole.BOUND):
+        if (bound := replayed.cut_by) not in raisable:
             break
         raised[bound] = protocol.parameters[bound] + 1
         if (larger := try_parameters(protocol, {bound: raised[bound]})) is None:
             break
         protocol = larger
-        replayed = replace(follow(recording, System(protocol), bounds), raised=dict(raised))
+        replayed = replace(attempt(protocol), raised=dict(raised))
     return replayed

@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from ...models.language import ModelError
+from ...models.language.external import Implementation, is_external
 from ...models.semantics import System
 from ...traces import Recording, Replayed, open_recording, recorded_parameters
 from ..frontend import compile_model
@@ -58,20 +59,31 @@ def read_trace_prefix(named: str | None) -> Recording | None:
 class ModelResolver:
     """A resolver from traces to models: the model that the user named, or else the bundled one in the trace.
 
-    The candidate changes in `candidates` apply in both cases.
+    The candidate changes in `candidates` apply in both cases, and so does `node` if the model has external processes.
     """
 
-    def __init__(self, named: str | None, candidates: Sequence[str], parameters: Mapping[str, str]) -> None:
-        self._named = None if named is None else load(named, candidates)
-        self._recorded = cache(lambda name: load_recorded(name, candidates))
+    def __init__(
+        self,
+        named: str | None,
+        candidates: Sequence[str],
+        parameters: Mapping[str, str],
+        node: Implementation | None = None,
+    ) -> None:
+        self._named = None if named is None else load(named, candidates).with_node(node)
+        self._recorded = cache(lambda name: self._with_node(load_recorded(name, candidates)))
+        self._node = node
         self._candidates = candidates
         self._parameters = parameters
+
+    def _with_node(self, loaded: LoadedModel) -> LoadedModel:
+        return loaded.with_node(self._node) if is_external(loaded.model) else loaded
 
     def system(self, recording: Recording) -> System:
         """Return the trace's model at the recorded parameters. Raises: `ModelError` if unknown or incompatible."""
         loaded = self.model(recording)
         protocol = with_recorded_proofs(loaded.model, recording)(**recorded_parameters(recording.header, loaded.model))
-        compile_model(protocol)
+        if not is_external(protocol):
+            compile_model(protocol)
         return System(protocol)
 
     def model(self, recording: Recording) -> LoadedModel:
@@ -99,7 +111,7 @@ class ModelResolver:
         except ModelError as error:
             if not self._candidates or error.code not in ("no-place-for-process", "needs-model"):
                 raise
-        return _load_bundled(name), True
+        return self._with_node(_load_bundled(name)), True
 
     def replay(self, recording: Recording, loaded: LoadedModel) -> Replayed:
         """Replay a trace on a loaded model. Raises: `ModelError`."""

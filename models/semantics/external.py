@@ -74,6 +74,10 @@ class ExternalTransitions(LocalTransitions):
         cluster = {"cluster": self._shape.refs[number].cluster} if len(self._shape.classes) > 1 else {}
         return canonical_json({"input": "start", "node": number, "nodes": len(self._shape.refs), **cluster})
 
+    def history_of(self, number: int, fields: Locals) -> tuple[str, ...] | None:
+        """Return the inputs that led a node to these fields, or None if they were read from a trace."""
+        return cast("tuple[str, ...] | None", fields[self._history_at[number]])
+
     def start_reply(self, number: int) -> bytes:
         """Return a node's reply to its first input. Raises: `ModelError`, also for a panic."""
         history = (self.start_line(number),)
@@ -110,7 +114,7 @@ class ExternalTransitions(LocalTransitions):
             return intent
         if intent.line is None:
             return Effect(intent.fields)
-        earlier = fields[self._history_at[number]]
+        earlier = self.history_of(number, fields)
         if earlier is None:
             raise ModelError("cannot-begin", "a node cannot continue from a recorded state, only from its inputs")
         history = (*(earlier or [self.start_line(number)]), intent.line)  # a lost disk empties the history

@@ -42,14 +42,15 @@ class LocalTransitions:
         self._envelopes = envelopes
         self._shapes = [shape.shapes[ref.cluster] for ref in shape.refs]
         self._numbers = {ref: number for number, ref in enumerate(shape.refs)}
-        self._choices = [list(self._actions_of(number)) for number in range(len(shape.refs))]
+        self._choices = [list(self.actions_of(number)) for number in range(len(shape.refs))]
         self._actions: list[dict[Locals, tuple[LocalTransition, ...]]] = [{} for _ in shape.refs]
         self._receipts: dict[tuple[Envelope, Locals], LocalTransition | None] = {}
         self._restarts: dict[tuple[int, str, Locals], Effect | Cut | StepFailed | None] = {}
         self._known: dict[str, dict[Locals, Locals]] = {}
         self._validated: set[int] = set()
 
-    def _actions_of(self, number: int) -> Iterator[Step]:
+    def actions_of(self, number: int) -> Iterator[Step]:
+        """Yield a process's actions with every choice of arguments."""
         for method in self._shapes[number].actions:
             for arguments in combinations([p.domain for p in method.parameters]):
                 yield Step(Kind.ACTION, method.name, self._shape.refs[number], arguments)

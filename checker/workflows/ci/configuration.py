@@ -11,6 +11,7 @@ from typing import Any
 
 from ....models.language import ModelError, Place
 from ....models.language.errors import suggest_names
+from ....models.language.external import Implementation
 from ...loading.model import ModelSpec
 from ...pipeline.plan import validate
 from ...pipeline.proving.request import ProofRequest
@@ -121,7 +122,8 @@ def _parse_entry(document: TomlDocument, number: int, table: Mapping[str, object
     except ModelError as error:
         error.place = error.place or places["from"]
         raise
-    spec = ModelSpec(model, candidates, values.get("size"), values.get("parameters", {}), begin)
+    node = _parse_node(values["node"], folder, places["node"]) if "node" in values else None
+    spec = ModelSpec(model, candidates, values.get("size"), values.get("parameters", {}), begin, node)
     return ConfiguredCheck(
         name=values["name"],
         asked=spec,
@@ -133,6 +135,15 @@ def _parse_entry(document: TomlDocument, number: int, table: Mapping[str, object
         places=places,
         proof=proof,
     )
+
+
+def _parse_node(command: str | list[str], folder: Path, place: Place) -> Implementation:
+    from ...nodes.implementations import Executable
+
+    try:
+        return Executable(command, folder)
+    except ModelError as error:
+        raise ModelError("bad-configuration", error.what, place=place, instead=error.instead) from error
 
 
 def _parse_proof(values: Mapping[str, Any], places: Mapping[str, Place]) -> ProofRequest | None:

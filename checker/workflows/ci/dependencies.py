@@ -8,6 +8,7 @@ import sys
 from pathlib import Path
 
 from ....models.language import ModelError
+from ....models.language.external import is_external
 from ...loading.model import is_bundled
 from .entry import ConfiguredCheck
 
@@ -23,9 +24,12 @@ _IMPURE_NAMES = {"open", "input", "eval", "exec", "__import__", "__builtins__", 
 def known_inputs(entry: ConfiguredCheck) -> set[Path] | None:
     """Return the source files and saved traces of a check, or None if its verdict may depend on anything else.
 
-    Installed packages, data files, environment variables and dynamic imports all give None.
+    Installed packages, data files, environment variables and dynamic imports all give None. So does an external node,
+    whose program may be rebuilt from any file.
     """
     try:
+        if is_external(entry.protocol()):
+            return None
         sources = entry.sources()
         trees = [ast.parse(file.read_bytes()) for file in entry.imported.files]
     except (ModelError, OSError, SyntaxError, ValueError):

@@ -28,6 +28,7 @@ _KEY_BY_ERROR_CODE = {
     "unknown-design-rule": "waive",
     "not-a-design-rule": "waive",
     "unknown-step": "without",
+    **dict.fromkeys(("not-external", "node-command", "node-start"), "node"),
 }
 """The configuration key that each error code points to. The default is `model`."""
 
@@ -68,6 +69,7 @@ class ConfiguredCheck:
             asked.model,
             *(argument for each in asked.candidates for argument in ("--with", each)),
         ]
+        arguments += asked.node.arguments if asked.node else []
         arguments += ["--size", asked.size] if asked.size else []
         arguments += ["--from", self.start] if self.start else []
         if self.proof:

@@ -29,7 +29,7 @@ def replay_saved_traces(entry: ConfiguredCheck) -> list[ReportCase]:
     if not (entry.traces.is_dir() and any(entry.traces.glob("*.json"))):
         return []
     with entry.imported.activate(), importable_from(entry.folder):
-        return [*_replay_folder(entry, ModelResolver(entry.asked.model, entry.asked.candidates, {}))]
+        return [*_replay_folder(entry, ModelResolver(entry.asked.model, entry.asked.candidates, {}, entry.asked.node))]
 
 
 def orphan_traces(configuration: Configuration) -> list[ReportCase]:
@@ -71,7 +71,8 @@ def _replay_folder(entry: ConfiguredCheck, models: ModelResolver) -> Iterator[Re
         started = time.monotonic()
         case = _replay_file(file, models, entry.request.waive)
         if case is not None:
-            command = shlex.join(["quorate", "replay", str(file.path), *options_for(str(entry.asked))])
+            node = entry.asked.node.arguments if entry.asked.node else ()
+            command = shlex.join(["quorate", "replay", str(file.path), *options_for(str(entry.asked)), *node])
             yield ReportCase(str(file.path), command, case, time.monotonic() - started, entry.known)
 
 

@@ -48,6 +48,12 @@ def _strings(value: object) -> tuple[str, ...]:
     raise InvalidConfigValue("a string or a list of strings")
 
 
+def _command(value: object) -> str | list[str]:
+    if isinstance(value, str) or (isinstance(value, list) and all(isinstance(each, str) for each in value)):
+        return value
+    raise InvalidConfigValue('a command, such as "python node.py" or ["python", "node.py"]')
+
+
 def _flag(value: object) -> bool:
     if isinstance(value, bool):
         return value
@@ -113,6 +119,7 @@ KEYS: Mapping[str, Callable[[object], Any]] = {
     "name": _name,
     "model": _string,
     "with": _strings,
+    "node": _command,
     "size": _string,
     "parameters": _parameters,
     "exactly": _flag,

@@ -1,0 +1,192 @@
+"""Exhaustive search of external nodes."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from ...core import Statistics
+from .node_table import BATCH
+from .observations import PRUNED
+from .paths import Found, Path, take_alarms
+from .tables import Configuration, Tables
+
+PAUSE_STATES = 200
+"""The number of states between two pauses, in which the caller checks its limits."""
+
+Control = tuple[tuple[int, ...], int, int]
+"""A configuration without its network."""
+
+
+def explore(tables: Tables, statistics: Statistics) -> Iterator[Found | None]:
+    """Search breadth first. Yield each violation, and None for a pause, which also comes before each level."""
+    assert tables.first is not None
+    taken: Counter[int] = Counter()
+    search = _SetSearch(tables, statistics, taken).run if tables.is_set else _PlainSearch(tables, statistics, taken).run
+    for each in search(tables.first):
+        for event, times in taken.items():
+            statistics.actions[tables.events[event].step.title] += times
+            statistics.generated += times
+        taken.clear()
+        yield each
+    statistics.complete = True
+
+
+@dataclass
+class _PlainSearch:
+    """A search that stores every configuration."""
+
+    tables: Tables
+    statistics: Statistics
+    taken: Counter[int]
+
+    def run(self, first: Configuration) -> Iterator[Found | None]:
+        tables, statistics = self.tables, self.statistics
+        paths: dict[Configuration, Path] = {first: None}
+        level, actions = [first], [event for events in tables.actions for event in events]
+        while level:
+            statistics.start_level(len(level), len(paths))
+            current, level = level, []
+            for count, state in enumerate(current):
+                if not count % PAUSE_STATES:
+                    statistics.distinct = len(paths)
+                    yield None
+                for event in (*actions, *tables.network_events(state.network), *tables.faults(state.faults).steps):
+                    after, _ = tables.take(state, event)
+                    if tables.observations.alarms:
+                        yield from take_alarms(tables, (paths[state], event))
+                    if after is not None:
+                        self.taken[event] += 1
+                        if after not in paths:
+                            paths[after] = paths[state], event
+                            level.append(after)
+        statistics.distinct = len(paths)
+        yield None
+
+
+@dataclass(slots=True)
+class _Local:
+    """The events tried in a local state, as bit masks. `staying` ones keep the state; `sending` ones also send."""
+
+    tried: int = 0
+    moving: int = 0
+    staying: int = 0
+    sending: int = 0
+
+
+class _SetSearch:
+    """A search of a `MessageSet` that keeps only the largest sets of messages for each control state.
+
+    No step needs a message to be absent, so more messages allow every behaviour that fewer do. For the same reason,
+    all steps that only send are taken at once. A set is a bit mask of the events that it allows, with all actions.
+    """
+
+    def __init__(self, tables: Tables, statistics: Statistics, taken: Counter[int]) -> None:
+        self._tables = tables
+        self._statistics = statistics
+        self._taken = taken
+        self._antichains: dict[Control, list[int]] = {}
+        self._locals: defaultdict[int, _Local] = defaultdict(_Local)
+        self._for_node = [0] * len(tables.actions)
+        self._known_events = 0
+        self._sent: dict[tuple[int, ...], int] = {}
+        self._level: list[tuple[Control, int, Path]] = []
+
+    def run(self, first: Configuration) -> Iterator[Found | None]:
+        tables, statistics = self._tables, self._statistics
+        events = (*(event for own in tables.actions for event in own), *(each.message for each in first.network))
+        self._visit(first[:3], self._mask(events), None)
+        while self._level:
+            statistics.start_level(len(self._level), len(self._antichains))
+            current, self._level = sorted(self._level, key=lambda each: -each[1].bit_count()), []
+            for count, (control, messages, path) in enumerate(current):
+                if not count % PAUSE_STATES:
+                    statistics.distinct = len(self._antichains)
+                    yield None
+                if messages in self._antichains[control]:
+                    yield from self._expand(control, messages, path)
+        statistics.distinct = len(self._antichains)
+        yield None
+
+    def _mask(self, events: tuple[int, ...]) -> int:
+        mask = self._sent.get(events)
+        if mask is None:
+            mask = self._sent[events] = sum(1 << event for event in set(events))
+            for event in range(self._known_events, len(self._tables.events)):
+                self._for_node[self._tables.events[event].target] |= 1 << event
+            self._known_events = len(self._tables.events)
+        return mask
+
+    def _visit(self, control: Control, messages: int, path: Path) -> None:
+        known = self._antichains.get(control, ())
+        for each in known:
+            if messages | each == each:
+                return
+        self._antichains[control] = [messages, *[each for each in known if messages | each != messages]]
+        self._level.append((control, messages, path))
+
+    def _expand(self, control: Control, messages: int, path: Path) -> Iterator[Found]:
+        tables, (states, observation, faults) = self._tables, control
+        allowed = tables.faults(faults)
+        up = [(number, local) for number, local in enumerate(states) if number not in allowed.down]
+        done, events = 0, list(allowed.steps)
+        while new := messages & ~done:
+            done = messages
+            for number, local in up:
+                own, known = new & self._for_node[number], self._locals[local]
+                if own & ~known.tried:
+                    yield from self._classify(local, own & ~known.tried, path)
+                events += _bits(own & known.moving)
+                if not (staying := own & known.staying):
+                    continue
+                any_event = staying.bit_length() - 1
+                is_idle = tables.change(observation, -1, any_event, faults) == observation
+                yield from take_alarms(tables, (path, any_event)) if tables.observations.alarms else ()
+                if not is_idle:  # a history method counts steps, or sees the initial state for the first time
+                    events += _bits(staying)
+                    continue
+                for event in _bits(own & known.sending):
+                    if (sent := self._mask(tables.moves[local][event].sent)) & ~messages:  # type: ignore[union-attr]
+                        messages, path = messages | sent, (path, event)
+        self._antichains[control] = [messages, *[each for each in self._antichains[control] if each & ~messages]]
+        for event in events:
+            number, left = tables.events[event].target, allowed.steps.get(event, faults)
+            move = tables.move(states[number], event)
+            after = PRUNED if move is None else tables.change(observation, move.view, event, left)
+            if tables.observations.alarms:
+                yield from take_alarms(tables, (path, event))
+            if move is not None and after != PRUNED:
+                self._taken[event] += 1
+                end = (*states[:number], move.local, *states[number + 1 :]), after, left
+                self._visit(end, messages | self._mask(move.sent), (path, event))
+
+    def _classify(self, local: int, mask: int, path: Path) -> Iterator[Found]:
+        tables, known, waiting = self._tables, self._locals[local], _bits(mask)
+        known.tried |= mask
+        while waiting:
+            questions = {}
+            for event in waiting[:BATCH]:
+                if event not in tables.moves[local] and (question := tables.fill(local, event)):
+                    questions[event] = question
+                    continue
+                yield from take_alarms(tables, (path, event))
+                if (move := tables.moves[local][event]) is None:
+                    continue
+                if move.local != local:
+                    known.moving |= 1 << event
+                else:
+                    self._taken[event] += 1
+                    known.staying |= 1 << event
+                    known.sending |= bool(move.sent) << event
+            if questions:
+                tables.nodes.fetch(questions.values())
+            waiting = [*questions, *waiting[BATCH:]]
+
+
+def _bits(mask: int) -> list[int]:
+    events = []
+    while mask:
+        events.append(event := mask.bit_length() - 1)
+        mask ^= 1 << event
+    return events

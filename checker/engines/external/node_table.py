@@ -1,0 +1,209 @@
+"""The transitions of the real code, each run once. States with equal `fields` and `hidden` are one state."""
+
+from __future__ import annotations
+
+from collections import OrderedDict
+from collections.abc import Iterable, Sequence
+from hashlib import blake2b
+from random import Random
+from typing import NamedTuple
+
+from ....models.language import ModelError
+from ....models.language.external import NodePanicked, canonical_json
+from ....models.semantics.external import ExternalTransitions
+from ....models.semantics.node_protocol import BadReply, Reply, format_request, parse_reply
+from .histories import History, explain_difference, list_inputs, not_deterministic
+
+SLOTS = 2048
+"""The number of live nodes that a program with `resume` keeps."""
+
+BATCH = 32
+"""The number of requests that are written together. A switch of process costs as much as a short request."""
+
+PANICKED = -1
+
+
+class Question(NamedTuple):
+    """An input for a node in a numbered state."""
+
+    state: int
+    line: str
+
+
+class Answer(NamedTuple):
+    """The next state, or `PANICKED`, the receiver and body of each message, and the history that the node was given."""
+
+    state: int
+    sent: tuple[tuple[int, str], ...]
+    history: History
+
+
+class _State(NamedTuple):
+    number: int
+    report: int
+    hidden: bytes | None
+    parent: int
+    history: History
+
+
+class NodeTable:
+    """Numbered states of the real nodes, and the `answers` to each so far. `starts` has the answers to `start`.
+
+    `reports` lists the first reply with each distinct value of `fields`. `has_keys` is whether all had `hidden`.
+    """
+
+    def __init__(self, nodes: ExternalTransitions, count: int) -> None:
+        self._connection = nodes.connection
+        self._count = count
+        self.states: list[_State] = []
+        self.answers: list[dict[str, Answer]] = []
+        self.reports: list[Reply] = []
+        self.has_keys = True
+        self.transitions = 0
+        self._by_key: dict[tuple[int, int, bytes], int] = {}
+        self._by_fields: dict[str, int] = {}
+        self._by_reply: list[dict[bytes, Answer]] = [{} for _ in range(count)]
+        self._merges: list[Answer] = []
+        self._resumes = all(nodes.offer(number).resumes for number in range(count))
+        self._forget_slots()
+        self.starts = [
+            self._enter(number, -1, (None, nodes.start_line(number)), nodes.start_reply(number))
+            for number in range(count)
+        ]
+
+    def _forget_slots(self) -> None:
+        self._live: OrderedDict[int, tuple[int, History]] = OrderedDict()
+        self._free = list(range(SLOTS, 0, -1))
+
+    def fetch(self, questions: Iterable[Question]) -> None:
+        """Run at most `BATCH` inputs that have no answer yet. Raises: `ModelError` for a bad node."""
+        asked = [(question, *self._request(question)) for question in dict.fromkeys(questions)]
+        lines = self._connection.ask([request for _, request, _, _ in asked])
+        if has_panicked := isinstance(lines[-1], NodePanicked):
+            lines[-1:] = self._ask_singly([history for _, _, _, history in asked[len(lines) - 1 :]])
+        for ((state, line), _, slot, history), reply in zip(asked, lines, strict=True):
+            if isinstance(reply, NodePanicked):
+                self.answers[state][line] = Answer(PANICKED, (), history)
+                continue
+            answer = self.answers[state][line] = self._enter(self.states[state].number, state, history, reply)
+            if answer.state in self._live:
+                self._free.append(slot)
+            elif slot:
+                self._live[answer.state] = slot, history
+        self.transitions += len(asked)
+        if has_panicked:
+            self._forget_slots()
+
+    def _request(self, question: Question) -> tuple[str, int, History]:
+        """Return a request, the slot that it uses or 0, and the whole history of the node that will answer it."""
+        state, line = question
+        if not self._resumes:
+            history = self.states[state].history, line
+            return format_request(list_inputs(history)), 0, history
+        lines, live, states = [line], self._live, self.states
+        while state not in live and states[state].parent >= 0:
+            lines.append(states[state].history[1])
+            state = states[state].parent
+        if state in live:
+            slot, history = live.pop(state)
+            first = f'{{"input":"resume","slot":{slot}}}'
+        else:
+            slot, history = self._free.pop() if self._free else live.popitem(last=False)[1][0], states[state].history
+            first = f'{history[1][:-1]},"slot":{slot}}}'
+        lines.reverse()
+        for each in lines:
+            history = history, each
+        return f"[{first},{','.join(lines)}]", slot, history
+
+    def _ask_singly(self, histories: Sequence[History]) -> list[bytes | NodePanicked]:
+        """Find the request that ended a program, which may have lost buffered replies to earlier ones."""
+        requests = [format_request(list_inputs(each)) for each in histories]
+        lines = [self._connection.ask([request])[0] for request in requests]
+        if not any(isinstance(line, NodePanicked) for line in lines):
+            raise not_deterministic(requests[0], "a panic that it did not repeat")
+        return lines
+
+    def _enter(self, number: int, parent: int, history: History, line: bytes) -> Answer:
+        """Number the state that a reply describes."""
+        digest = blake2b(line, digest_size=16).digest()
+        if known := self._by_reply[number].get(digest):
+            answer = Answer(known.state, known.sent, history)
+            self._merges.append(answer)
+            return answer
+        reply, report, hidden = self._parse(history, line)
+        state = len(self.states)
+        if hidden is None:
+            self.has_keys = False
+        else:
+            state = self._by_key.setdefault((number, report, hidden), state)
+        answer = Answer(state, reply.sent, history)
+        if state < len(self.states):
+            self._merges.append(answer)
+        else:
+            # A slot's history has every input that changed nothing, so the parent's is shorter.
+            shortest = (self.states[parent].history, history[1]) if parent >= 0 else history
+            self.states.append(_State(number, report, hidden, parent, shortest))
+            self.answers.append({})
+        if hidden is not None:
+            self._by_reply[number][digest] = answer
+        return answer
+
+    def _parse(self, history: History, line: bytes) -> tuple[Reply, int, bytes | None]:
+        try:
+            reply = parse_reply(line, self._count)
+            report = self._by_fields.setdefault(repr(reply.fields), len(self.reports))
+            if report == len(self.reports):  # the members may only be in another order
+                report = self._by_fields.setdefault(canonical_json(reply.fields), report)
+                self._by_fields[repr(reply.fields)] = report
+        except ValueError:
+            raise BadReply("the node's reply has a number that is too large").error(list_inputs(history)) from None
+        except BadReply as bad:
+            raise bad.error(list_inputs(history)) from None
+        if report == len(self.reports):
+            self.reports.append(reply)
+        text = reply.hidden
+        return reply, report, None if text is None else blake2b(text.encode(errors="surrogatepass")).digest()[:16]
+
+    def audit(self, claims: Sequence[tuple[History, int]]) -> None:
+        """Test that each history, whose last input is taken in the given state, gets the answer in the table.
+
+        Raises: `ModelError` with the histories that differ.
+        """
+        if (wrong := self.first_refuted(claims)) is not None:
+            raise self.explain(wrong)
+
+    def explain(self, refuted: tuple[History, int]) -> ModelError:
+        """Return the error for a claim that the node has contradicted."""
+        history, state = refuted
+        usual = self.states[state].history, history[1]
+        histories = (usual, history, self.answers[state][history[1]].history)
+        return explain_difference(self._connection, self._count, histories)
+
+    def first_refuted(self, claims: Sequence[tuple[History, int]]) -> tuple[History, int] | None:
+        """Return the first claim that `audit` would reject."""
+        for batch in (claims[at : at + BATCH] for at in range(0, len(claims), BATCH)):
+            lines = self._connection.ask([format_request(list_inputs(history)) for history, _ in batch])
+            if isinstance(lines[-1], NodePanicked):
+                self._forget_slots()
+                lines[-1:] = self._ask_singly([history for history, _ in batch[len(lines) - 1 :]])
+            for (history, state), line in zip(batch, lines, strict=True):
+                if not self._agrees(self.answers[state][history[1]], history, line):
+                    return history, state
+        return None
+
+    def _agrees(self, answer: Answer, history: History, line: bytes | NodePanicked) -> bool:
+        if isinstance(line, NodePanicked) or answer.state == PANICKED:
+            return isinstance(line, NodePanicked) and answer.state == PANICKED
+        reply, report, hidden = self._parse(history, line)
+        expected = self.states[answer.state]
+        return (reply.sent, report, hidden) == (answer.sent, expected.report, expected.hidden)
+
+    def audit_merges(self, random: Random, count: int) -> None:
+        """Repeat `count` known transitions, or all if there are fewer, after another history of the same state."""
+        merges = [each for each in self._merges if self.answers[each.state]]
+        if sum(len(self.answers[each.state]) for each in merges) <= count:
+            claims = [((each.history, line), each.state) for each in merges for line in self.answers[each.state]]
+        else:
+            chosen = random.choices(merges, k=count)
+            claims = [((each.history, random.choice([*self.answers[each.state]])), each.state) for each in chosen]
+        self.audit([(history, state) for history, state in claims if self.answers[state][history[1]].state != PANICKED])

@@ -1,0 +1,164 @@
+"""Steered random walks over external nodes. Many run together, so that their questions reach the node in batches."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Generator, Iterator
+from random import Random
+from typing import Any, NamedTuple
+
+from ...core import Statistics
+from .node_table import BATCH, Question
+from .observations import PRUNED
+from .paths import Found, Path, list_events, take_alarms
+from .pools import NOTHING, ExactPool, Pool, SetPool
+from .steering import Corpus, Style, draw_style
+from .tables import Move, Tables
+
+STRETCH_STEPS = 20
+"""The number of steps that a walk takes in one style."""
+
+STRETCH_ATTEMPTS = 120
+"""The number of events that it tries for them, most of which are disabled."""
+
+FRESH_RATE = 0.15
+"""The share of walks that start in the initial state. The others continue from the corpus."""
+
+CONTINUED_STRETCHES = 2
+
+AUDIT_RATE = 0.1
+"""The share of walks in which some replies are requested again with the node's own history."""
+
+PAUSE_WALKS = 50
+
+STYLES, NEW_STYLES = 64, 16
+"""The number of styles in use, and of those replaced in each pause. Drawing one takes as long as a stretch."""
+
+
+class _Start(NamedTuple):
+    locals: tuple[int, ...]
+    observation: int
+    faults: int
+    network: Any
+    path: Path
+    depth: int
+
+
+class Walker:
+    """Walks of at most `length` steps from the initial state. The same seed gives the same walks.
+
+    `statistics.generated` counts their steps, and `walks` those that have begun.
+    """
+
+    def __init__(self, tables: Tables, statistics: Statistics, seed: int, length: int) -> None:
+        first = tables.first
+        assert first is not None
+        self._tables = tables
+        self._statistics = statistics
+        self._random = Random(seed)
+        self._length = length
+        self._corpus: Corpus[_Start] = Corpus(tables)
+        self._styles = self._draw_styles(STYLES)
+        self._taken: Counter[int] = Counter()
+        self._pool = SetPool if tables.is_set else ExactPool
+        network = (tuple(each.message for each in first.network), ()) if tables.is_set else first.network
+        self._first = _Start(*first[:3], network, None, 0)
+        self.walks = 0
+
+    def run(self, walks: float) -> Iterator[Found | None]:
+        """Take this many walks. Yield each violation, and None for a pause."""
+        nodes, running = self._tables.nodes, list[Iterator[Question | Found]]()
+        while running or self.walks < walks:
+            waiting, questions = [], []
+            while running or (len(waiting) < BATCH and self.walks < walks):
+                if not running:
+                    self.walks += 1
+                    running.append(self._walk())
+                    if not self.walks % PAUSE_WALKS:
+                        self._styles = self._styles[NEW_STYLES:] + self._draw_styles(NEW_STYLES)
+                        yield self._count()
+                walk = running.pop()
+                for item in walk:
+                    if isinstance(item, Question):
+                        waiting.append(walk)
+                        questions.append(item)
+                        break
+                    yield item
+            if questions:
+                nodes.fetch(questions)
+            running = waiting
+        yield self._count()
+
+    def _draw_styles(self, count: int) -> list[Style]:
+        return [draw_style(self._tables, self._random) for _ in range(count)]
+
+    def _count(self) -> None:
+        for event, times in self._taken.items():
+            self._statistics.actions[self._tables.events[event].step.title] += times
+            self._statistics.generated += times
+        self._taken.clear()
+        self._statistics.distinct = len(self._tables.observations)
+
+    def _walk(self) -> Iterator[Question | Found]:
+        random = self._random
+        start = None if random.random() < FRESH_RATE else self._corpus.draw(random)
+        stretches = CONTINUED_STRETCHES if start else -(-self._length // STRETCH_STEPS)
+        path = yield from self._stretches(start or self._first, stretches)
+        if random.random() < AUDIT_RATE and (claims := list(self._tables.claims(list_events(path)))):
+            nodes = self._tables.nodes
+            if wrong := nodes.first_refuted([claims[-1], random.choice(claims)]):
+                raise nodes.explain(nodes.first_refuted(claims) or wrong)  # the first difference shows the cause
+
+    def _stretches(self, start: _Start, stretches: int) -> Generator[Question | Found, None, Path]:
+        """Take the steps of one walk. This is the inner loop, so it repeats the fast paths of `Tables.take`."""
+        tables, random, length, taken = self._tables, self._random.random, self._length, []
+        events, moves, changes = tables.events, tables.moves, tables.observations.changes
+        states, (_, observation, faults, network, path, depth) = list(start.locals), start
+        pool: Pool = self._pool(tables, random, network)
+        allowed, pick, is_set = tables.faults(faults), pool.pick, tables.is_set
+        for _ in range(stretches):
+            style = self._random.choice(self._styles)
+            pool.restyle(style)
+            spontaneous, delivers, goal = style.spontaneous, style.delivers, len(taken) + STRETCH_STEPS
+            for _ in range(STRETCH_ATTEMPTS):
+                if len(taken) >= goal or depth >= length:
+                    break
+                event = pick() if random() < delivers else NOTHING
+                if event == NOTHING:
+                    if not spontaneous:
+                        continue
+                    event = spontaneous[int(len(spontaneous) * random())]
+                given = events[event]
+                number, left = given.target, allowed.steps.get(event, -1) if given.fault else faults
+                if left < 0 or number in allowed.down:
+                    continue
+                local, is_new = states[number], False
+                move = moves[local].get(event, False) if number >= 0 else Move(local, -1, ())
+                if move is False:
+                    if question := tables.fill(local, event):
+                        yield question
+                        tables.fill(local, event)
+                    move, is_new = moves[local][event], True
+                    if move is None:
+                        yield from take_alarms(tables, (path, event))
+                if not move or not (is_set or pool.prepare(event, move.sent)):
+                    continue
+                after = None if given.fault else changes.get((observation, move.view, 0))
+                if after is None:
+                    after, is_new = tables.change(observation, move.view, event, left), True
+                    if tables.observations.alarms:
+                        yield from take_alarms(tables, (path, event))
+                if after == PRUNED:
+                    continue
+                taken.append(event)
+                if is_set and move.local == local and after == observation and left == faults and not move.sent:
+                    continue
+                pool.commit(move.sent)
+                states[number], observation, path, depth = move.local, after, (path, event), depth + 1
+                if left != faults:
+                    faults, allowed = left, tables.faults(left)
+                if is_new and (place := self._corpus.place(tables.locals.items_[local][1], event, move, after, depth)):
+                    self._corpus.save(place, depth, _Start(tuple(states), after, faults, pool.snapshot(), path, depth))
+        self._taken.update(taken)
+        self._statistics.depth = max(self._statistics.depth, depth + 1)
+        return path

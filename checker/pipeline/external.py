@@ -1,0 +1,62 @@
+"""The search for safety violations in a protocol whose processes run real code."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ...models.language import ModelError
+from ...models.language.external import node_arguments
+from ...models.semantics import System
+from ..core import Options, Result
+from ..strategies.external.check import ExternalQuery, check_nodes
+from ..strategies.external.jobs import Selection
+from ..strategies.problem import disable_steps, validate_names
+from .commands import LONGER_SECONDS, OPTIONS, to_arguments
+from .plan import Plan, SearchPlan, exact_options
+from .request import BoundsMode, CheckRequest
+
+UNSUPPORTED = ("deadlock", "symmetry", "engine", "checkpoint", "resume", "disk", "cluster", "shards")
+"""The fields of a request that need a model's source or stored states."""
+
+
+def check_external(plan: Plan, search: SearchPlan, options: Options) -> Result:
+    """Run the search of a plan on external nodes. Raises: `ModelError` for an unsupported option or a bad node."""
+    request, protocol = plan.request, plan.protocol
+    _validate(plan)
+    is_automatic = search.bounds is BoundsMode.AUTOMATIC
+    is_exact = request.exactly or request.preset or request.bounds is BoundsMode.FIXED or bool(exact_options(request))
+    query = ExternalQuery(
+        protocol,
+        Selection(plan.properties, tuple(dict.fromkeys(request.without))),
+        options,
+        seed=request.walks.seed if request.walks else request.seed,
+        pinned=request.explicit,
+        is_exact=is_exact,
+        is_automatic=is_automatic,
+        seconds=search.seconds if is_automatic and not request.walks else None,
+        walks=request.walks,
+        ignored=plan.ignored,
+    )
+    result = check_nodes(query)
+    return replace(result, follow_up=(*node_arguments(protocol), *_follow_up(plan, result)))
+
+
+def _validate(plan: Plan) -> None:
+    request = plan.request
+    used = [OPTIONS[name] for name in UNSUPPORTED if getattr(request, name) != getattr(CheckRequest, name)]
+    for option in (*used, *["--from"] * (request.begin is not None)):
+        what = f"{option} does not apply to {type(plan.protocol).__name__}, which runs real code"
+        raise ModelError("external-unsupported", what, instead="remove it")
+    system = disable_steps(System(plan.protocol), request.without, deadlock=False)
+    validate_names(system, list(plan.properties or ()))
+
+
+def _follow_up(plan: Plan, result: Result) -> list[str]:
+    """Return the arguments that repeat the same seeded walks, since a search at their bounds would not end."""
+    given = plan.request
+    kept = ("properties", "waive", "never", "without", "keep_going", "seed", "exactly", "seconds")
+    request = replace(CheckRequest(), **{name: getattr(given, name) for name in kept})
+    if not result.violations:
+        request = replace(request, exactly=False, seconds=max(5 * LONGER_SECONDS, 4 * (given.seconds or 0)))
+    parameters = {name: value for name, value in plan.protocol.parameters.items() if name in given.explicit}
+    return list(to_arguments(request, parameters))

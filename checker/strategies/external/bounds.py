@@ -1,0 +1,93 @@
+"""The bounds of a protocol with external nodes. It has no IR, so they come from its declarations."""
+
+from __future__ import annotations
+
+from collections.abc import Container, Iterable, Iterator, Mapping
+from dataclasses import astuple
+from typing import Any
+
+from ....models.language import Protocol
+from ....models.language.arithmetic import names_in
+from ....models.language.parameters import without_derived
+from ....models.language.protocol import try_parameters
+from ....models.semantics import System
+from ....models.semantics import domains as d
+from ....models.semantics.node_protocol import BadReply, from_json, parse_reply
+from ....models.semantics.shape import Shape
+
+
+def bound_names(protocol: Protocol) -> list[str]:
+    """Return the parameters that limit a field, an argument, a fault or the network, in order of declaration."""
+    model, shape = type(protocol), Shape(protocol)
+    named = [*shape.fields, *(field for each in shape.shapes.values() for field in each.fields)]
+    named += [argument for each in shape.shapes.values() for action in each.actions for argument in action.parameters]
+    limits = {name for each in named for name in _limits(each.domain)}
+    counts = (*astuple(model.network), *(fault.times for fault in model.faults))
+    limits.update(name for count in counts if isinstance(count, str) for name in names_in(count))
+    free = without_derived(model, protocol.parameters)
+    return [name for name in model._defaults if name in limits and type(free.get(name)) is int]
+
+
+def _limits(domain: d.Domain) -> Iterator[str]:
+    if isinstance(domain, d.IntDomain | d.SequenceDomain) and domain.bound:
+        yield domain.bound
+    if isinstance(domain, d.SymbolDomain) and isinstance(domain.cls.size, str):
+        yield from names_in(domain.cls.size)
+    for part in domain.parts:
+        yield from _limits(part)
+
+
+def raise_bounds(protocol: Protocol, amounts: Mapping[str, int]) -> Protocol:
+    """Return the protocol with each bound higher by its amount, or by as much of that as the protocol accepts."""
+    for name, amount in amounts.items():
+        higher = (try_parameters(protocol, {name: protocol.parameters[name] + more}) for more in range(amount, 0, -1))
+        protocol = next(filter(None, higher), protocol)
+    return protocol
+
+
+def leave_room_for_start(protocol: Protocol, names: Container[str]) -> Protocol:
+    """Raise these bounds by what the nodes use of them at the start, such as a term and an entry for bootstrapping.
+
+    Raises: `ModelError` for a bad node.
+    """
+    system, amounts = System(protocol), dict[str, int]()
+    assert system.nodes is not None
+    for number, ref in enumerate(system.refs):
+        defaults, line = system.shape.shapes[ref.cluster].initial, system.nodes.start_reply(number)
+        try:
+            reply = parse_reply(line, len(system.refs))
+            system.nodes.observe(number, defaults, reply)
+        except BadReply as bad:
+            raise bad.error([system.nodes.start_line(number)]) from None
+        for at, field in system.nodes.reported(number):
+            usual = _largest(_usage(field.domain, defaults[at]))
+            value = from_json(field.domain, reply.fields[field.name], system.refs)
+            for name, used in _largest(_usage(field.domain, value)).items():
+                amounts[name] = max(amounts.get(name, 0), used - usual.get(name, 0))
+    return raise_bounds(protocol, {name: amount for name, amount in amounts.items() if name in names})
+
+
+def _largest(usages: Iterable[tuple[str, int]]) -> dict[str, int]:
+    return dict(sorted(usages))
+
+
+def _usage(domain: d.Domain, value: Any) -> Iterator[tuple[str, int]]:
+    """Yield each bounded integer and length within a value, with its bound."""
+    parts: Iterable[tuple[d.Domain, Any]] = ()
+    match domain:
+        case d.IntDomain() if domain.bound:
+            yield domain.bound, value
+        case d.SequenceDomain() | d.SetDomain():
+            if isinstance(domain, d.SequenceDomain) and domain.bound:
+                yield domain.bound, len(value)
+            parts = ((domain.item, each) for each in value)
+        case d.MapDomain():
+            parts = ((domain.item, each) for each in value.values())
+        case d.OptionalDomain() if value is not None:
+            parts = [(domain.item, value)]
+        case d.TupleDomain():
+            parts = zip(domain.items, value, strict=True)
+        case d.RecordDomain():
+            parts = zip(domain.items, (getattr(value, name) for name in domain.field_names), strict=True)
+    for part in parts:
+        yield from _usage(*part)

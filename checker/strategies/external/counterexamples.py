@@ -1,0 +1,48 @@
+"""The trace of a counterexample, built by running the real code again on each node's own history."""
+
+from __future__ import annotations
+
+from ....models.language import Protocol
+from ....models.semantics import Outcome, StepFailed
+from ....models.semantics.node_protocol import format_request
+from ....traces import Moment, Trace
+from ...core import Finding, SelfCheckFailed, check_transition, failed_step, verify_and_explain
+from ...engines.external.histories import not_deterministic
+from ...engines.external.paths import shorten
+from .jobs import Counterexample, Selection
+
+
+def build_finding(protocol: Protocol, selection: Selection, found: Counterexample) -> Finding:
+    """Shorten a counterexample, and return it with its verified trace.
+
+    Raises: `ModelError` if the node does not repeat it.
+    """
+    protocol = protocol.with_parameters(**found.parameters)
+    steps = shorten(selection.problem(protocol), found.name, found.steps) if found.steps else ()
+    problem = selection.problem(protocol)
+    system, moments, findings = problem.system, list[Moment](), list[Finding]()
+    for step in (next(system.initial())[0], *steps):
+        before = moments[-1].state if moments else None
+        try:
+            tried = system.take(before, step)
+        except StepFailed as failed:
+            moments.append(Moment(step, (), None))
+            findings = [failed_step(failed, before)]
+            break
+        if not isinstance(tried, Outcome):
+            findings = []
+            break
+        moments.append(Moment.of(step, tried))
+        findings = list(check_transition(system, problem.evaluator, before, step, tried.state))
+    try:
+        for each in findings:
+            if each.name == found.name:
+                trace = verify_and_explain(Trace(system, tuple(moments), each.kind, each.name))
+                return Finding(each.kind, each.name, None, cause=each.cause, shortest=False, trace=trace)
+    except SelfCheckFailed:
+        pass
+    process, state = next((each.step.process, each.state) for each in reversed(moments) if each.state)
+    assert system.nodes is not None
+    number = system.number(process) if process else 0
+    request = format_request(system.nodes.history_of(number, state.processes[number]) or ())
+    raise not_deterministic(request, f"replies that violate {found.name}, but not when they were requested again")

@@ -1,0 +1,210 @@
+"""The searches and walks of a check of external nodes. Each is a generator of reports, which a worker can send."""
+
+from __future__ import annotations
+
+import math
+import time
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import closing, contextmanager
+from copy import deepcopy
+from dataclasses import dataclass, field, replace
+from itertools import count
+from random import Random
+from typing import Any, NamedTuple
+
+from ....models.language import Protocol
+from ....models.semantics import PropertyEvaluator, Step, System
+from ...core import COMPLETED, LimitExceeded, Limits, Problem, Statistics, Stop, symmetry_of
+from ...engines.external.exhaustive import explore
+from ...engines.external.observations import PRUNED
+from ...engines.external.paths import Found, take_alarms
+from ...engines.external.tables import Tables
+from ...engines.external.walker import Walker
+
+MERGE_AUDITS = 2000
+"""The number of transitions that each job repeats from another history of the same state."""
+
+TABLE_TRANSITIONS = 150_000
+"""The number of real transitions after which walks start again with empty tables, which limits their memory."""
+
+REPORT_SECONDS = 0.1
+
+
+class Selection(NamedTuple):
+    """The properties to check, or None for the default ones, and the steps to leave out."""
+
+    properties: tuple[str, ...] | None
+    without: tuple[str, ...]
+
+    def problem(self, protocol: Protocol) -> Problem:
+        """Return a problem with a connection of its own."""
+        system = System(protocol, self.without)
+        return Problem(system, PropertyEvaluator(system, self.properties), symmetry_of(system, wanted=False))
+
+    @contextmanager
+    def tables(self, protocol: Protocol) -> Iterator[Tables]:
+        """Provide empty tables, and stop their node afterwards."""
+        problem = self.problem(protocol)
+        assert problem.system.nodes is not None
+        with closing(problem.system.nodes.connection):
+            yield Tables(problem)
+
+
+class Counterexample(NamedTuple):
+    """The steps to a violation of `name`, which the node has confirmed with its own history."""
+
+    parameters: Mapping[str, Any]
+    name: str
+    steps: Sequence[Step]
+
+
+@dataclass
+class Status:
+    """The progress of one search or series of walks. `is_done` means that it did all that a pass needs."""
+
+    job: int
+    is_search: bool
+    parameters: Mapping[str, Any]
+    statistics: Statistics = field(default_factory=Statistics)
+    is_done: bool = False
+    stop: Stop = COMPLETED
+    vacuous: tuple[str, ...] = ()
+    has_keys: bool = True
+    transitions: int = 0
+
+
+Report = Status | Counterexample
+
+
+@dataclass(frozen=True)
+class Search:
+    """An exhaustive search, followed by one for each of the `larger` protocols that has at most `optional_states`."""
+
+    protocol: Protocol
+    larger: Mapping[str, Protocol]
+    optional_states: int
+    selection: Selection
+    limits: Limits
+
+    def run(self, job: int) -> Iterator[Report]:
+        """Run the searches, numbered from `job` up. A bound is raised only if it matters."""
+        first = Status(job, True, self.protocol.parameters)
+        yield from self._explore(self.protocol, first, self.limits)
+        faults = {name for name in self.larger for fault in type(self.protocol).faults if name in str(fault.times)}
+        for number, (name, protocol) in enumerate(self.larger.items(), job + 1):
+            if first.is_done and (name in first.statistics.cut or name in faults):
+                limits = replace(self.limits, states=self.optional_states)
+                yield from self._explore(protocol, Status(number, True, protocol.parameters), limits)
+
+    def _explore(self, protocol: Protocol, status: Status, limits: Limits) -> Iterator[Report]:
+        with self.selection.tables(protocol) as tables:
+            statistics = status.statistics
+            yield from _begin(tables)
+            statistics.cut, statistics.generated = tables.cut, 1
+            reporter = _Reporter(status)
+            try:
+                for found in explore(tables, statistics) if _can_leave_start(tables) else ():
+                    if not tables.nodes.has_keys:  # every history is a new state, so the search cannot end
+                        break
+                    yield from [_confirm(tables, found)] if found else reporter.now_and_then(tables)
+                    limits.check(statistics)
+                    if limits.depth is not None and statistics.depth >= limits.depth:
+                        raise LimitExceeded(Stop.at_depth(limits.depth))
+            except LimitExceeded as reached:
+                status.stop = reached.stop
+            else:
+                tables.nodes.audit_merges(Random(0), MERGE_AUDITS)
+                status.is_done = statistics.complete and tables.nodes.has_keys
+            yield reporter.now(tables)
+
+
+@dataclass(frozen=True)
+class Walks:
+    """Walks of at most `length` steps, until they number `walks`, or have taken `steps` or run `transitions`.
+
+    With `is_endless` they go on after that, until the caller stops them.
+    """
+
+    protocol: Protocol
+    selection: Selection
+    limits: Limits
+    seed: int
+    length: int
+    walks: float = math.inf
+    steps: float = math.inf
+    transitions: float = math.inf
+    is_endless: bool = False
+
+    def run(self, job: int) -> Iterator[Report]:
+        """Take the walks."""
+        status, walks = Status(job, False, self.protocol.parameters), 0
+        statistics, reporter = status.statistics, _Reporter(status)
+        for turn in count():
+            with self.selection.tables(self.protocol) as tables:
+                yield from _begin(tables)
+                statistics.cut = tables.cut
+                walker = Walker(tables, statistics, hash((self.seed, turn)), self.length)
+                try:
+                    for found in walker.run(self.walks - walks) if _can_leave_start(tables) else ():
+                        yield from [_confirm(tables, found)] if found else reporter.now_and_then(tables)
+                        self.limits.check(statistics)
+                        is_enough = self._is_enough(status, walks + walker.walks)
+                        if (is_enough and not status.is_done) or tables.nodes.transitions > TABLE_TRANSITIONS:
+                            break
+                    else:
+                        is_enough = True
+                except LimitExceeded as reached:
+                    status.stop = reached.stop
+                    yield reporter.now(tables)
+                    return
+                tables.nodes.audit_merges(Random(self.seed), int(min(MERGE_AUDITS, tables.nodes.transitions // 4)))
+                walks, status.is_done = walks + walker.walks, is_enough
+                yield reporter.now(tables)
+                reporter.carry(tables)
+            if status.is_done and not (self.is_endless and walker.walks):
+                return
+
+    def _is_enough(self, status: Status, walks: int) -> bool:
+        # A walk counts as a step, since the nodes may take none.
+        return status.statistics.generated + walks >= self.steps or status.transitions >= self.transitions
+
+
+class _Reporter:
+    def __init__(self, status: Status) -> None:
+        self._status = status
+        self._due = 0.0
+        self._earlier_transitions = 0
+
+    def carry(self, tables: Tables) -> None:
+        """Keep the counts of tables that are about to be replaced."""
+        self._earlier_transitions += tables.nodes.transitions
+
+    def now_and_then(self, tables: Tables) -> Iterator[Status]:
+        self._status.transitions = self._earlier_transitions + tables.nodes.transitions
+        if time.monotonic() >= self._due:
+            yield self.now(tables)
+
+    def now(self, tables: Tables) -> Status:
+        self._due, status = time.monotonic() + REPORT_SECONDS, self._status
+        status.transitions = self._earlier_transitions + tables.nodes.transitions
+        status.has_keys &= tables.nodes.has_keys
+        status.vacuous = tables.problem.evaluator.vacuous()
+        return deepcopy(status)
+
+
+def _begin(tables: Tables) -> Iterator[Counterexample]:
+    """Yield the violations in the initial state. Raises: `ModelError` if there is no such state."""
+    found = take_alarms(tables, None)
+    if not found and not _can_leave_start(tables):
+        raise tables.no_initial_state()
+    return (_confirm(tables, each) for each in found)
+
+
+def _can_leave_start(tables: Tables) -> bool:
+    return tables.first is not None and tables.first.observation != PRUNED
+
+
+def _confirm(tables: Tables, found: Found) -> Counterexample:
+    tables.nodes.audit(list(tables.claims(found.events)))
+    steps = [tables.events[event].step for event in found.events]
+    return Counterexample(tables.system.protocol.parameters, found.name, steps)

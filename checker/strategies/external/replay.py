@@ -1,0 +1,133 @@
+"""Replay on external nodes, whose messages may have been renamed or encoded differently since a trace was saved.
+
+A message is opaque, so its absence alone is no evidence of a fix. Replay first looks for any choice of messages on the
+recorded channels that gives the nodes the recorded fields. Only if there is none has their behaviour changed.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+from typing import Any
+
+from ....models.semantics import Cut, Kind, Outcome, State, StepFailed, System
+from ....traces import Recording, Replay, Replayed, stale
+from ....traces import replay as follow
+from ....traces.errors import TraceError
+from ....traces.formatting import format_envelope
+from ....traces.matching import StepDisabled, match_step
+from ....traces.similarity import agree
+from ....traces.states import encode_envelope, encode_sent, encode_state
+
+MAX_ATTEMPTS = 3000
+"""The number of steps after which the search for other messages gives up, and the trace is stale."""
+
+RecordedStep = dict[str, Any]
+
+
+def replay_on_nodes(recording: Recording, system: System) -> Replayed:
+    """Replay a trace on a system of external nodes. Raises: `TraceError`, `ModelError`."""
+    if recording.header.assumes is not None:
+        return stale(recording, "external nodes cannot start from an assumed state")
+    exact = follow(recording, system)
+    if exact.outcome is not Replay.FIXED:
+        return exact
+    search = _Renaming(system, recording.steps)
+    for steps in search.same_behaviour():
+        if (replayed := follow(replace(recording, steps=steps), system)).outcome is not Replay.FIXED:
+            return replayed
+    if search.attempts > MAX_ATTEMPTS:
+        return stale(recording, "its messages have changed, and too many others could stand in for them")
+    steps, doubt = _match_by_position(system, recording.steps)
+    replayed = follow(replace(recording, steps=steps), system)
+    if replayed.outcome is Replay.FIXED and (doubt := doubt or _declined_input(system, replayed, recording)):
+        return replace(replayed, outcome=Replay.STALE, reason=doubt, action="")
+    return replayed
+
+
+def _declined_input(system: System, replayed: Replayed, recording: Recording) -> str:
+    """Describe an optional input that the trace needs and the nodes no longer accept."""
+    assert system.nodes is not None
+    state = replayed.trace.moments[-1].state if replayed.trace else None
+    recorded = recording.steps[replayed.step]
+    if not replayed.reason or state is None or recorded["kind"] != Kind.ACTION.value:
+        return ""
+    step = match_step(system, state, recorded)
+    number = system.number(step.process) if step.process else 0
+    declined = system.nodes.declined(number)
+    return f"the node no longer opts in to {' or '.join(declined)}" if step.name in declined else ""
+
+
+def _take(system: System, state: State | None, recorded: RecordedStep) -> Outcome | Cut | StepFailed | None:
+    try:
+        return system.take(state, match_step(system, state, recorded))
+    except (StepDisabled, TraceError):
+        return None
+    except StepFailed as failed:
+        return failed
+
+
+def _has_recorded_fields(system: System, state: State, recorded: RecordedStep) -> bool:
+    now = encode_state(system, state._replace(network=system.network_semantics.empty()))
+    return recorded["state"] is not None and agree(recorded["state"]["processes"], now["processes"])
+
+
+@dataclass
+class _Renaming:
+    """A depth-first search for the messages that stand in for the recorded ones."""
+
+    system: System
+    steps: list[RecordedStep]
+    attempts: int = 0
+
+    def same_behaviour(self) -> Iterator[list[RecordedStep]]:
+        """Yield versions of the steps that keep the recorded fields until the last one."""
+        pending: list[tuple[State | None, list[RecordedStep]]] = [(None, [])]
+        while pending and self.attempts <= MAX_ATTEMPTS:
+            state, taken = pending.pop()
+            rest = self.steps[len(taken) + 1 :]
+            for step in self._candidates(state, self.steps[len(taken)]):
+                self.attempts += 1
+                tried = _take(self.system, state, step)
+                if isinstance(tried, Outcome) and rest:
+                    if _has_recorded_fields(self.system, tried.state, step):
+                        pending.append((tried.state, [*taken, step]))
+                elif isinstance(tried, Outcome) or (isinstance(tried, StepFailed) and step["state"] is None):
+                    yield [*taken, step]
+
+    def _candidates(self, state: State | None, step: RecordedStep) -> list[RecordedStep]:
+        """Return the step with each message on its channel. The recorded one, if it is there, is tried first."""
+        recorded = step["message"]
+        if state is None or recorded is None:
+            return [step]
+        in_flight = dict.fromkeys(self.system.network_semantics.contents(state.network))
+        messages = [encode_envelope(self.system, each) for each in in_flight]
+        messages = [each for each in messages if (each["src"], each["dst"]) == (recorded["src"], recorded["dst"])]
+        return [{**step, "message": each} for each in sorted(messages, key=lambda each: each == recorded)]
+
+
+def _match_by_position(system: System, steps: list[RecordedStep]) -> tuple[list[RecordedStep], str]:
+    """Replace each missing message by the one that the same step now sends in its place.
+
+    Also return a reason for doubt, if a message's type seems to have been renamed.
+    """
+    state, matched, stand_ins = None, list[RecordedStep](), list[tuple[Any, Any]]()
+    types, changed = set[str](), list[Any]()
+    for step in steps:
+        recorded = step["message"]
+        if recorded is not None and _take(system, state, step) is None:
+            step = {**step, "message": next((new for old, new in reversed(stand_ins) if old == recorded), recorded)}
+        matched.append(step)
+        if not isinstance(tried := _take(system, state, step), Outcome):
+            break
+        state, sent = tried.state, encode_sent(system, tried.sent)
+        types.update(each["type"] for each in sent)
+        for target in dict.fromkeys(each["dst"] for each in step["sent"]):
+            old, new = ([each for each in some if each["dst"] == target] for some in (step["sent"], sent))
+            stand_ins += zip(old, new, strict=False)
+            if new and _has_recorded_fields(system, state, step):
+                changed += old
+    known = {each["type"] for step in steps for each in step["sent"]}
+    lost = next((each for each in changed if each["type"] not in types), None) if types - known else None
+    doubt = lost and f"the nodes send other types of message in place of {format_envelope(lost)}; save the trace again"
+    return [*matched, *steps[len(matched) :]], doubt or ""

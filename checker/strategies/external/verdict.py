@@ -1,0 +1,194 @@
+"""The verdict on external nodes, which claims no more than their searches and walks have shown."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field, replace
+
+from ....models.language import Protocol
+from ....models.semantics import System
+from ....traces.show import format_bounds
+from ...core import (
+    COMPLETED,
+    Coverage,
+    Finding,
+    FinishedRun,
+    Parameters,
+    PartialSearch,
+    Result,
+    Statistics,
+    Stop,
+    StopReason,
+    Verdict,
+    WalkOptions,
+)
+from ...core.vacuity import ALL_VACUOUS, describe_idle, describe_vacuous
+from .jobs import Selection, Status
+
+ENGINE = "external"
+
+ASSUMPTIONS = (
+    "a deterministic node",
+    "a complete `hidden`",
+    "no threads, clocks or crashes within a step",
+    "the adapter's configuration, storage and transport",
+)
+
+NO_KEY = Stop(
+    "no violation in the walks; an exhaustive search needs the state key `hidden` in every reply", StopReason.WALKS
+)
+
+
+@dataclass
+class Evidence:
+    """The latest status of each job. The first search has number 0, and there are `series` of walks."""
+
+    selection: Selection
+    protocol: Protocol
+    free: Sequence[str]
+    simulation: WalkOptions | None
+    is_automatic: bool
+    series: int = 0
+    declined: Sequence[str] = ()
+    statuses: dict[int, Status] = field(default_factory=dict)
+
+    def ask_for_inputs(self) -> None:
+        """Note the optional inputs that the nodes do not accept. Raises: `ModelError` for a bad node."""
+        system = System(self.protocol)
+        assert system.nodes is not None
+        self.declined = list(dict.fromkeys(name for n in range(len(system.refs)) for name in system.nodes.declined(n)))
+
+    @property
+    def search(self) -> Status | None:
+        """The search at the protocol's own bounds."""
+        return self.statuses.get(0)
+
+    @property
+    def walks(self) -> list[Status]:
+        """The series of walks that have begun."""
+        return [each for each in self.statuses.values() if not each.is_search]
+
+    @property
+    def _walked(self) -> int:
+        return sum(each.statistics.generated for each in self.walks)
+
+    def progress(self, since: float) -> Statistics:
+        """Return the statistics for the progress display."""
+        searches = [each for _, each in sorted(self.statuses.items()) if each.is_search]
+        bounds = format_bounds(searches[-1].parameters if searches else self.protocol.parameters)
+        return Statistics(started=since, within=f"{bounds}; {self._walked:,} steps of walks")
+
+    def _shortfall(self, stop: Stop) -> Stop:
+        """Return the reason that this is no pass, apart from violations and vacuity, or `COMPLETED`."""
+        search, walks = self.search, self.walks
+        if stop.reason in (StopReason.INTERRUPTED, StopReason.WORKER_LOST):
+            return stop
+        own = next((each.stop for each in (search, *walks) if each and each.stop), stop)
+        if self.simulation:
+            return own or self.simulation.found_nothing
+        if not all(each.has_keys for each in self.statuses.values()):
+            return NO_KEY
+        if search is None or not search.is_done:
+            reason = own or Stop("the search stopped", StopReason.VIOLATION)
+            advice = "; check that `hidden` has no counter that grows without end" * (own.reason is StopReason.STATES)
+            return Stop(f"{reason} before the search finished{advice * self.is_automatic}", reason.reason)
+        if len(walks) < self.series or not all(each.is_done for each in walks):
+            reason = own or Stop("the search stopped", StopReason.VIOLATION)
+            return Stop(f"{reason} before the walks that a pass needs had finished", reason.reason)
+        return COMPLETED
+
+    def result(self, findings: Sequence[Finding], stop: Stop) -> Result:
+        """Return the result of a check that ended with `stop`. Raises: `ModelFailed` if a finding is a model error."""
+        problem, shortfall = self.selection.problem(self.protocol), self._shortfall(stop)
+        # The run is marked as stopped, since only the workers know which properties are vacuous.
+        ended = stop if findings else shortfall or Stop("finished")
+        result = FinishedRun(ENGINE, problem, self._statistics(), findings, ended).result()
+        declined = [f"no input {' or '.join(self.declined)}"] if self.declined else []
+        result = replace(result, assumptions=(*ASSUMPTIONS, *declined, *result.assumptions))
+        if self.is_automatic or any(each.parameters != self.protocol.parameters for each in self.walks):
+            result = replace(result, coverage=self._coverage(not shortfall))
+        if findings:
+            widest = [each.trace.system.protocol.parameters for each in findings if each.trace]
+            result = replace(result, parameters=_highest(widest))
+        if shortfall:
+            return result
+        finished = [each for each in self.statuses.values() if each.is_search and each.is_done]
+        vacuous = [name for name in finished[0].vacuous if all(name in each.vacuous for each in finished)]
+        objection = self._objection(
+            result, vacuous, [each.name for each in problem.evaluator.properties if each.required]
+        )
+        verdicts = {
+            name: Verdict.INCONCLUSIVE if objection or name in vacuous else Verdict.HOLDS for name in result.properties
+        }
+        verdicts |= {each.name: Verdict.VIOLATED for each in findings}
+        result = replace(result, exhaustive=True, properties=verdicts, stop_reason=StopReason.COMPLETED)
+        if findings:
+            return replace(result, reason=f"{findings[0].name} is violated")
+        if objection:
+            return replace(result, reason=objection)
+        result = replace(result, verdict=Verdict.HOLDS, warnings=(*result.warnings, *self._warnings(result, vacuous)))
+        return replace(result, reason=f"explored {result.covered}")
+
+    def _objection(self, result: Result, vacuous: Sequence[str], required: Sequence[str]) -> str:
+        """Return the reason that finished searches checked too little, if they did."""
+        advice = "check the adapter's inputs and fields, or raise the bounds"
+        if all(each.statistics.depth < 2 for each in self.statuses.values() if each.is_search and each.is_done):
+            return f"no input changes the state of a node within the bounds; {advice}"
+        if missed := [name for name in required if name in vacuous and not self.selection.without]:
+            return f"the nodes make no progress: no state of the search exercises {', '.join(missed)}; {advice}"
+        return f"{ALL_VACUOUS}; {advice}" if result.properties and set(vacuous) >= set(result.properties) else ""
+
+    def _warnings(self, result: Result, vacuous: Sequence[str]) -> Iterator[str]:
+        taken = sum((each.statistics.actions for each in self.statuses.values()), Counter[str]())
+        for name in result.actions:
+            if not taken[name] and name.rpartition(".")[2] not in self.declined and self.free:
+                yield describe_idle(name)
+        yield from map(describe_vacuous, vacuous)
+        if result.coverage is None:
+            yield "no walks went beyond these bounds, so this result covers less than a default check"
+
+    def _statistics(self) -> Statistics:
+        if self.search and not self.simulation:
+            return self.search.statistics
+        parts = [each.statistics for each in self.walks]
+        return Statistics(
+            distinct=max((each.distinct for each in parts), default=0),
+            generated=self._walked,
+            depth=max((each.depth for each in parts), default=0),
+            cut=sum((each.cut for each in parts), Counter[str]()),
+            actions=sum((each.actions for each in parts), Counter[str]()),
+        )
+
+    def _coverage(self, is_enough: bool) -> Coverage:
+        given = self.protocol.parameters
+        larger = [each for number, each in sorted(self.statuses.items()) if number > 0]
+
+        def summarise(is_done: bool) -> tuple[PartialSearch, ...]:
+            return tuple(
+                PartialSearch(
+                    dict(each.parameters.items() - given.items()), each.statistics.distinct, each.statistics.depth
+                )
+                for each in larger
+                if each.is_done is is_done
+            )
+
+        fixed = tuple(name for name in given if name not in self.free)
+        return Coverage(
+            given=given,
+            seen=given if self.search and self.search.is_done else None,
+            begun=summarise(False),
+            walked=self._walked,
+            widest=_highest([given, *(each.parameters for each in self.walks)]),
+            next={name: given[name] + 1 for name in self.free},
+            untried=(),
+            fixed=fixed,
+            minimum_met=is_enough,
+            also_explored=summarise(True),
+            unraised=fixed,
+        )
+
+
+def _highest(parameters: Sequence[Parameters]) -> Parameters:
+    first = parameters[0]
+    return {name: max(each[name] for each in parameters) if type(first[name]) is int else first[name] for name in first}
