@@ -18,6 +18,10 @@ STUTTER = Step(Kind.RECEIVE, "")
 class NotReducible(Exception):
     """The reduction does not apply to this model. The message gives the reason."""
 
+    def __str__(self) -> str:
+        reason: str = self.args[0]  # not a copy, so that a `TaggedWarning` keeps its place
+        return reason
+
 
 class UnsoundReduction(SelfCheckFailed):
     """A pruned or unexpected message affects the behaviour. A search without the reduction is still valid."""

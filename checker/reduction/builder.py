@@ -12,6 +12,7 @@ from .. import ir
 from ..core import NotReducible, Reduction, symmetry_of
 from ..ir.instance import Instance
 from ..ir.routes import find_routes
+from .local_state_limit import too_many_local_states
 from .local_states import Accelerator, LocalReachability, LocalStateLimit
 from .network_reads import find_network_reads
 
@@ -36,8 +37,8 @@ def build_reduction(
         raise NotReducible(seen.why_not)
     try:
         return _reduction(program, system, seen.classes, look, accelerator)
-    except LocalStateLimit as process:
-        raise NotReducible(str(process)) from process
+    except LocalStateLimit as limit:
+        raise too_many_local_states(program, system, limit.process) from limit
 
 
 def _reduction(

@@ -44,6 +44,7 @@ class LocalStateLimit(Exception):
 
     def __init__(self, process: Ref[Any]) -> None:
         super().__init__(f"{process} has too many local states")
+        self.process = process
 
 
 @dataclass

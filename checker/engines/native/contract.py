@@ -32,6 +32,8 @@ STEP_ERROR = 4
 """Evaluating a step invariant raised an error."""
 SAME = 8
 """The successor equals the source state."""
+BRANCHES_AT = 4
+"""Bit offset of four bits that depend on the branches taken in a candidate change. Only code for walks sets them."""
 NUMBER_AT = 8
 """Bit offset of the index of the step's title, or of the bound that pruned it."""
 NUMBER = 0xFFFFFF
@@ -68,7 +70,11 @@ SAMPLE_HEAD = 2
 FIXED_MOVES = "FIXED_MOVES"
 """The model's constant that counts the moves of actions. Only code for random walks has it."""
 MOVE_AT = 24
-"""Bit offset of a move's section or number. The bits below index its title."""
+"""Bit offset of a move's section or number. The bits below have its title, its process and the sender of a message."""
+ACTOR_AT = 12
+SENDER_AT = 18
+"""Bit offsets of these processes, which are numbered like sections. Zero stands for none."""
+MOVE_TITLE = (1 << ACTOR_AT) - 1
 MAX_SECTION = 62
 """Section 0 has the protocol's actions, and each later one those of a process. Further processes share the last."""
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import itertools
 import threading
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import TypeVar
 
@@ -13,6 +14,7 @@ from ..contract import (
     CUT,
     ERROR,
     FAILURE,
+    KIND,
     NUMBER_AT,
     STATE,
     STATES_AT,
@@ -40,6 +42,8 @@ class NativeModel(Problem):
     program: NativeProgram
     slots: int = 0
     constraints: tuple[str, ...] = ()
+    on_fallback: Callable[[State, bool], None] = lambda state, fails: None
+    """Called when the reference engine has expanded a state for the machine code, and told whether a step failed."""
     lock: threading.RLock = field(default_factory=threading.RLock)
 
     def canonical(self, words: list[int]) -> State:
@@ -59,7 +63,9 @@ class NativeModel(Problem):
         """Compute a state's entries on the reference engine."""
         with self.lock:
             before = self.code.decode(words)
-            return [self.entry(before, *attempt) for attempt in self.system.attempts(before)]
+            entries = [self.entry(before, *attempt) for attempt in self.system.attempts(before)]
+            self.on_fallback(before, any(tag & KIND == FAILURE for tag, _ in entries))
+            return entries
 
     def step(self, before: State, number: int, wanted: type[T]) -> tuple[Step, T]:
         """Return step `number` from `before`, and its outcome, on the reference engine.
