@@ -1,9 +1,10 @@
 """Compare this checkout's speed with that of another one.
 
-    python -m benchmarks.baseline OTHER [--only NAME] [--runs N]
+    python -m benchmarks.baseline OTHER [--only NAME] [--all] [--runs N]
 
-OTHER is a checkout with a `.venv`, or a `quorate` executable. Each case runs on both in turn, with an empty cache
-unless it is warm. Every gain is the median over the pairs, and is above 1 if this checkout is better.
+OTHER is a checkout with a `.venv`, or a `quorate` executable. Each case runs on both in turn, first with an empty cache
+(cold) and then, if it has warm measures, again with that cache. Every gain is the median over the pairs, and is above 1
+if this checkout is better. Exits with 1 if two exhaustive searches at fixed bounds differ in their state counts.
 """
 
 from __future__ import annotations
@@ -15,113 +16,184 @@ import statistics
 import sys
 import tempfile
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 from .peers.process import MeasuredProcess, last_line, run
 
 
-@dataclass(frozen=True)
-class Run:
+class Run(NamedTuple):
     """A finished command and its JSON result."""
 
     process: MeasuredProcess
     result: dict[str, Any]
 
 
-MEASURES: dict[str, Callable[[Run], float]] = {
-    "CPU s": lambda found: found.process.cpu,
-    "wall s": lambda found: found.process.seconds,
-    "steps": lambda found: found.result["coverage"]["walked"]["steps"],
-    "steps per CPU s": lambda found: found.result["generated_states"] / found.process.cpu,
-    "states per CPU s": lambda found: found.result["distinct_states"] / found.process.cpu,
-    "bytes per state": lambda found: sum(found.result["memory_bytes"].values()) / found.result["distinct_states"],
+class Series(NamedTuple):
+    """The first and the last run of a command with one cache."""
+
+    cold: Run
+    warm: Run
+
+
+def _start_seconds(runs: Series) -> float:
+    seconds: list[float] = runs.cold.result["start_seconds"]
+    return statistics.median(seconds) if seconds else float("nan")
+
+
+COSTS: dict[str, Callable[[Series], float]] = {
+    "cold CPU s": lambda runs: runs.cold.process.cpu,
+    "cold wall s": lambda runs: runs.cold.process.seconds,
+    "warm CPU s": lambda runs: runs.warm.process.cpu,
+    "warm wall s": lambda runs: runs.warm.process.seconds,
+    "search s": lambda runs: runs.warm.result["elapsed_seconds"],
+    "start s": _start_seconds,
+    "peak MiB": lambda runs: runs.warm.process.memory / 2**20,
+    "bytes per state": lambda runs: (
+        sum(runs.warm.result["memory_bytes"].values()) / runs.warm.result["distinct_states"]
+    ),
 }
-COSTS = ("CPU s", "wall s", "bytes per state")
+BENEFITS: dict[str, Callable[[Series], float]] = {
+    "steps": lambda runs: runs.cold.result["coverage"]["walked"]["steps"],
+    "steps per CPU s": lambda runs: runs.cold.result["generated_states"] / runs.cold.process.cpu,
+    "states per CPU s": lambda runs: runs.cold.result["distinct_states"] / runs.cold.process.cpu,
+}
 
 
 @dataclass(frozen=True)
 class Case:
-    """A command line and the measures to compare."""
+    """A command line, or the name of a script in this folder, and the measures to compare."""
 
     name: str
     command: str
-    measures: tuple[str, ...] = ("CPU s", "wall s")
-    is_warm: bool = False
+    measures: tuple[str, ...] = ("cold CPU s", "cold wall s")
+    warm_runs: int = 0
+    """The runs after the cold one. Several let short runs complete the optimised code."""
+    pairs: int = 1
+    """The factor on `--runs`, for a case that is short and therefore noisy."""
+    against: str = ""
+    """If set, the baseline is this command in this checkout."""
 
+
+SEARCH = ("search s", "warm CPU s", "cold CPU s", "bytes per state")
+RAFT = "check raft -p entries=2 -p requests=2 -p crashes=1"
+FOUR_TERMS = f"{RAFT} -p terms=4 --symmetry --threads"
 
 CASES = (
-    Case("default-raft", "check raft", ("steps", "CPU s")),
-    Case("default-membership", "check raft.membership", ("steps", "CPU s")),
-    Case("default-zab", "check zab", ("steps", "CPU s")),
+    Case("three-terms", f"{RAFT} -p terms=3 --symmetry --threads 1", SEARCH, warm_runs=1),
+    Case("five-servers", "check raft -p servers=5 --symmetry --threads 1", SEARCH, warm_runs=1),
+    Case("four-terms", f"{FOUR_TERMS} 2", ("search s", "cold wall s", "peak MiB"), against=f"{FOUR_TERMS} 1"),
+    Case("bounded-raft", f"{RAFT} -p messages=2 --threads 1", SEARCH, warm_runs=3),
+    Case("bounded-zab", "check zab --size medium --symmetry --threads 1", SEARCH, warm_runs=2),
+    Case("next-search", "search_start.py", ("start s",)),
+    Case("warm", "check raft --exactly", ("warm CPU s", "warm wall s", "cold CPU s"), warm_runs=1, pairs=3),
+    Case("paxos", "check paxos -p ballots=3 --symmetry", ("cold CPU s",)),
+    Case("multi-paxos", "check multi_paxos -p slots=2 -p values=2 --symmetry", ("cold CPU s",)),
+    Case("viewstamped", "check viewstamped -p views=2 --symmetry", ("cold CPU s",)),
+    Case("abd", "check abd -p operations=2 --symmetry", ("cold CPU s",)),
+    Case("default-raft", "check raft", ("cold CPU s", "cold wall s", "steps")),
+)
+
+MORE_CASES = (
+    Case("default-membership", "check raft.membership", ("steps", "cold CPU s")),
+    Case("default-zab", "check zab", ("steps", "cold CPU s")),
     Case(
         "simulate",
         "simulate raft -p servers=4 -p terms=4 -p entries=3 -p requests=3 -p messages=6 --exactly --walks 5000",
         ("steps per CPU s",),
     ),
     Case(
-        "three-terms",
-        "check raft -p terms=3 -p entries=2 -p requests=2 -p crashes=1 --symmetry",
-        ("CPU s", "wall s", "bytes per state"),
+        "seven-servers",
+        "check raft -p servers=7 -p terms=1 --symmetry --time-limit 120",
+        ("states per CPU s", "cold CPU s"),
     ),
-    Case(
-        "seven-servers", "check raft -p servers=7 -p terms=1 --symmetry --time-limit 120", ("states per CPU s", "CPU s")
-    ),
-    Case("membership", "check raft.membership -p servers=3 -p terms=2 --symmetry --time-limit 120", ("CPU s",)),
-    Case("reads", "check raft.reads -p servers=4 --symmetry --time-limit 120", ("CPU s",)),
-    Case("cold", "check raft -p entries=2 -p requests=2 -p crashes=1 -p messages=2"),
+    Case("membership", "check raft.membership -p servers=3 -p terms=2 --symmetry --time-limit 120", ("cold CPU s",)),
+    Case("reads", "check raft.reads -p servers=4 --symmetry --time-limit 120", ("cold CPU s",)),
     Case("cold-small", "check raft -p messages=2"),
-    Case("warm", "check raft --exactly", is_warm=True),
 )
+"""The cases that run only on request."""
 
 
-def run_case(program: Sequence[str], case: Case) -> Run:
+def run_case(python: Path, case: Case) -> Series:
     """Run a case in an empty folder. Raises: `SystemExit` if it gives no result."""
-    command = [*program, *case.command.split(), "--format", "json", "--progress", "off"]
+    command = [str(python), "-m", "quorate.checker", *case.command.split(), "--format", "json", "--progress", "off"]
+    if case.command.endswith(".py"):
+        command = [str(python), "-P", str(Path(__file__).with_name(case.command))]
+    runs = []
     with tempfile.TemporaryDirectory() as folder:
         environment = {**os.environ, "QUORATE_CACHE_DIR": f"{folder}/cache"}
-        for _ in range(1 + case.is_warm):
+        for _ in range(1 + case.warm_runs):
             process = run(command, Path(folder), environment)
-    if process.status not in (0, 1, 3):
-        raise SystemExit(f"{' '.join(command)} failed: {last_line(process.errors)}")
-    return Run(process, json.loads(process.output))
+            if process.status not in (0, 1, 3) or not process.output:
+                raise SystemExit(f"{' '.join(command)} failed: {last_line(process.errors)}")
+            runs.append(Run(process, json.loads(process.output)))
+    return Series(runs[0], runs[-1])
 
 
-def describe(found: Run) -> str:
+def run_pair(case: Case, other: Path) -> tuple[Series, Series]:
+    """Run a case in this checkout, and then its baseline."""
+    ours = Path(sys.executable)
+    baseline = (ours, replace(case, command=case.against)) if case.against else (other, case)
+    return run_case(ours, case), run_case(*baseline)
+
+
+def describe(runs: Series) -> str:
     """Summarise what a run covered, since a faster run may have covered less."""
-    result = found.result
+    result = runs.warm.result
+    if "start_seconds" in result:
+        return f"{result['verdict']}, {len(result['start_seconds'])} searches"
     network = "any messages" if result.get("any_messages") else "bounded messages"
-    return f"{result['verdict']}, {result['distinct_states']:,} states, {result['engine']}, {network}"
+    parts = [result["verdict"], f"{result['distinct_states']:,} states", result["engine"], network]
+    if result["coverage"]:
+        parts += [" ".join(f"{name}={value}" for name, value in result["parameters"].items())]
+    return ", ".join([*parts, f"threads {result['threads']}"])
 
 
-def rows(case: Case, pairs: Sequence[tuple[Run, Run]]) -> Iterator[str]:
-    """Yield a table row for each measure of a case. A pair holds this checkout's run and the baseline's."""
-    for name in case.measures:
-        values = [(MEASURES[name](ours), MEASURES[name](theirs)) for ours, theirs in pairs]
+def rows(case: Case, pairs: Sequence[tuple[Series, Series]]) -> Iterator[str]:
+    """Yield a table row for each measure of a case. A pair holds this checkout's runs and the baseline's."""
+    for number, name in enumerate(case.measures):
+        measure = (COSTS | BENEFITS)[name]
+        values = [(measure(ours), measure(theirs)) for ours, theirs in pairs]
         fractions = [(b, a) if name in COSTS else (a, b) for a, b in values]
-        gain = f"{statistics.median(a / b for a, b in fractions):.1f}" if all(b for _, b in fractions) else ""
-        medians = [f"{statistics.median(column):,.1f}" for column in zip(*values, strict=True)]
-        yield f"| {' | '.join([case.name, name, *medians, gain, *map(describe, pairs[0])])} |"
+        gain = f"{statistics.median(a / b for a, b in fractions):.2f}" if all(b for _, b in fractions) else ""
+        medians = [_format(statistics.median(column)) for column in zip(*values, strict=True)]
+        covered = ["", ""] if number else map(describe, pairs[0])
+        yield f"| {' | '.join([case.name, name, *medians, gain, *covered])} |"
 
 
-def main() -> None:
+def _format(value: float) -> str:
+    return f"{value:,.{0 if value >= 100 else 2}f}"
+
+
+def counts_differ(pairs: Sequence[tuple[Series, Series]]) -> bool:
+    """Return whether the exhaustive searches of a case with fixed bounds disagree on the number of states."""
+    results = [each.result for pair in pairs for runs in pair for each in runs]
+    return len({each["distinct_states"] for each in results if each.get("exhaustive") and not each["coverage"]}) > 1
+
+
+def main() -> int:
     """Print the table."""
+    known = (*CASES, *MORE_CASES)
     parser = argparse.ArgumentParser(description=(__doc__ or "").split("\n")[0])
     parser.add_argument("other", metavar="OTHER", type=Path, help="a checkout with a .venv, or a quorate executable")
-    parser.add_argument("--only", action="append", choices=[case.name for case in CASES], help="select a case")
+    parser.add_argument("--only", action="append", choices=[case.name for case in known], help="select a case")
+    parser.add_argument("--all", action="store_true", help="add more default checks, simulation and Raft's extensions")
     parser.add_argument("--runs", type=int, default=1, metavar="N", help="report the median of N pairs")
     args = parser.parse_args()
-    other = args.other / ".venv" / "bin" / "quorate" if args.other.is_dir() else args.other
+    other = (args.other / ".venv" / "bin" if args.other.is_dir() else args.other.parent).absolute() / "python"
     if not other.is_file():
         parser.error(f"{other} does not exist; in that checkout, run: python3 -m venv .venv && .venv/bin/pip install .")
-    ours, theirs = [sys.executable, "-m", "quorate.checker"], [str(other.absolute())]
     print("| case | measure | here | baseline | gain | result here | result of baseline |", f"|{'---|' * 7}", sep="\n")
-    for case in CASES:
-        if not args.only or case.name in args.only:
-            pairs = [(run_case(ours, case), run_case(theirs, case)) for _ in range(args.runs)]
-            print(*rows(case, pairs), sep="\n", flush=True)
+    differing = []
+    for case in [case for case in known if case.name in (args.only or ())] or (known if args.all else CASES):
+        pairs = [run_pair(case, other) for _ in range(args.runs * case.pairs)]
+        print(*rows(case, pairs), sep="\n", flush=True)
+        differing += [case.name] * counts_differ(pairs)
+    if differing:
+        print(f"the state counts differ in: {', '.join(differing)}", file=sys.stderr)
+    return int(bool(differing))
 
 
 if __name__ == "__main__":
-    main()
+    sys.exit(main())

@@ -14,6 +14,12 @@ class ProblemSize:
 
     parameters: Parameters
     distinct: int | None
+    reduced: int | None = None
+    """quorate's count, if its reduction of the network makes it differ."""
+
+    def expected(self, tool: str) -> int | None:
+        """Return the count that a tool must report, if known."""
+        return self.reduced if tool == "quorate" and self.reduced is not None else self.distinct
 
 
 @dataclass(frozen=True)
@@ -30,6 +36,8 @@ class PeerCase:
     symmetry: bool = False
     tools: tuple[str, ...] = ("quorate", "tlc")
     slow: tuple[str, ...] = ()
+    any_messages: bool = False
+    """Whether the network is unbounded. The tools then cover the same behaviours with different reductions."""
 
 
 def paxos(acceptors: int, values: int, ballots: int, distinct: int) -> ProblemSize:
@@ -41,6 +49,12 @@ def raft(distinct: int | None, **parameters: int) -> ProblemSize:
     """Return a size of `models/raft/raft.py`, by default with one client request."""
     usual = {"servers": 3, "terms": 2, "entries": 1, "requests": 1, "values": 1, "messages": 2}
     return ProblemSize({**usual, "crashes": 0, "duplicates": 0, **parameters}, distinct)
+
+
+def raft_with_any_messages(distinct: int, reduced: int, **parameters: int) -> ProblemSize:
+    """Return a size of Raft without message bounds. `distinct` counts every set of sent messages, up to symmetry."""
+    bounds = raft(None, **parameters).parameters
+    return ProblemSize({k: v for k, v in bounds.items() if k not in ("messages", "duplicates")}, distinct, reduced)
 
 
 RAFT_SMALL = raft(24_946)
@@ -80,4 +94,12 @@ CASES = (
     PeerCase("Raft, small", "raft", full=RAFT_SMALL, quick=raft(837, servers=2)),
     PeerCase("Raft, middle", "raft", full=RAFT_MIDDLE, slow=("tlc",)),
     PeerCase("Raft, large", "raft", full=RAFT_LARGE, tools=("quorate",)),
+    PeerCase(
+        "Raft, any messages (different reductions)",
+        "raft",
+        full=raft_with_any_messages(43_027, 72, terms=1),
+        quick=raft_with_any_messages(39, 9, servers=2, terms=1),
+        symmetry=True,
+        any_messages=True,
+    ),
 )

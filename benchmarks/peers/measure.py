@@ -36,7 +36,7 @@ class PeerRow:
         if any(not run.report.holds for run in self.runs):
             return "a property is violated"
         counts = {run.report.distinct for run in self.runs}
-        expected = {self.size.distinct} if self.size.distinct is not None else set()
+        expected = {count for count in [self.size.expected(self.tool.name)] if count is not None}
         return f"distinct states {sorted(counts | expected)}" if self.runs and len(counts | expected) > 1 else None
 
 

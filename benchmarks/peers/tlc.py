@@ -17,6 +17,11 @@ COUNTS = re.compile(r"^(\d+) states generated, (\d+) distinct states found, 0 st
 TIME = re.compile(r"^Finished in (?:(\d+)h )?(?:(\d+)min )?(\d+)s at", re.MULTILINE)
 
 
+def module_of(case: PeerCase) -> str:
+    """Return the name of a case's module."""
+    return MODULE[case.model] + "AnyMessages" * case.any_messages
+
+
 def constant(name: str, value: int) -> str:
     """Return the TLC constant assignment for a parameter: a number or a set of model values."""
     if name not in SETS:
@@ -58,16 +63,16 @@ class Tlc:
     def prepare(self, case: PeerCase, size: ProblemSize, threads: int) -> str | None:
         missing = self._missing()
         if missing is None:
-            module = MODULES / f"{MODULE[case.model]}.tla"
-            shutil.copy(module, self.folder)
-            template = module.with_suffix(".cfg").read_text(encoding="utf-8")
+            for module in MODULES.glob("*.tla"):
+                shutil.copy(module, self.folder)
+            template = (MODULES / f"{module_of(case)}.cfg").read_text(encoding="utf-8")
             (self.folder / "run.cfg").write_text(configuration(template, size, case.symmetry), encoding="utf-8")
         return missing
 
     def command(self, case: PeerCase, size: ProblemSize, threads: int) -> Sequence[str]:
         states = ["-metadir", str(self.folder / "states"), "-cleanup", "-noGenerateSpecTE"]
         java = ["java", "-XX:+UseParallelGC", "-jar", str(self.jar)]
-        return [*java, "-workers", str(threads), *states, "-config", "run.cfg", MODULE[case.model]]
+        return [*java, "-workers", str(threads), *states, "-config", "run.cfg", module_of(case)]
 
     def read(self, output: str) -> PeerReport:
         counts, time = COUNTS.search(output), TIME.search(output)

@@ -18,8 +18,9 @@ def baseline(*arguments: str) -> subprocess.CompletedProcess[str]:
 def test_a_case_runs_on_both_programs() -> None:
     done = baseline(str(Path(sys.executable).with_name("quorate")), "--only", "cold-small")
     rows = [[cell.strip() for cell in line.split("|")[1:-1]] for line in done.stdout.splitlines()[2:]]
-    assert [row[:2] for row in rows] == [["cold-small", "CPU s"], ["cold-small", "wall s"]]
-    assert all("24,946" in row[5] and row[5] == row[6] for row in rows)
+    assert [row[:2] for row in rows] == [["cold-small", "cold CPU s"], ["cold-small", "cold wall s"]]
+    assert "24,946" in rows[0][5]
+    assert (rows[0][5], done.returncode) == (rows[0][6], 0)
 
 
 @pytest.mark.exhaustive

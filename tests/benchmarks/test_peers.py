@@ -12,6 +12,7 @@ import pytest
 pytestmark = pytest.mark.long
 
 ROOT = Path(__file__).parent.parent.parent
+ANY_MESSAGES = "Raft, any messages (different reductions)"
 
 
 @pytest.fixture(scope="module")
@@ -30,7 +31,8 @@ def rows(tmp_path_factory: pytest.TempPathFactory) -> list[dict[str, Any]]:
 
 def test_state_counts_match_the_recorded_ones(rows: list[dict[str, Any]]) -> None:
     ours = {row["case"]: row["distinct"] for row in rows if row["tool"] == "quorate"}
-    assert ours == {"Paxos": 3_921, "Paxos, symmetry": 443, "two-phase commit": 288, "Raft, small": 837}
+    bounded = {"Paxos": 3_921, "Paxos, symmetry": 443, "two-phase commit": 288, "Raft, small": 837}
+    assert ours == {**bounded, ANY_MESSAGES: 9}
     assert all(row["differs"] is None for row in rows if row["tool"] == "quorate")
 
 
@@ -55,4 +57,5 @@ def test_missing_tools_are_reported(rows: list[dict[str, Any]]) -> None:
         ("two-phase commit", "stateright"): {"cargo"},
         ("two-phase commit", "spin"): {"spin"},
         ("Raft, small", "tlc"): {"--tlc"},
+        (ANY_MESSAGES, "tlc"): {"--tlc"},
     }
