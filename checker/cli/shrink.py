@@ -9,6 +9,7 @@ from typing import Any
 
 import click
 
+from ...models.language.external import Implementation
 from ...traces import Replay, Replayed, write
 from ...traces.show import format_bounds, pluralise
 from .. import Limits, Violation, shrink
@@ -42,6 +43,7 @@ class ShrinkOutcome:
 @click.command("shrink", cls=Subcommand)
 @click.argument("trace", type=click.Path(path_type=Path))
 @options.trace_model
+@options.node
 @options.candidates
 @options.parameter
 @click.option(
@@ -58,6 +60,7 @@ class ShrinkOutcome:
 def command(
     trace: Path,
     model: str | None,
+    node: Implementation | None,
     candidates: tuple[str, ...],
     parameters: dict[str, str],
     time_limit: float | None,
@@ -74,7 +77,7 @@ def command(
     require_writable(output)
     limits = command_limits(None, None, time_limit, None)
     with enforce_limits(limits):
-        result = _shrink_file(trace, ModelResolver(model, candidates, parameters), limits, threads, not no_cache)
+        result = _shrink_file(trace, ModelResolver(model, candidates, parameters, node), limits, threads, not no_cache)
     print_stdout(_as_json(result) if style == "json" else fit_terminal(_as_text(result)))
     shrunk_traces = [(s.name, s.trace) for s in (result.shrunk,) if s]
     for line in trace_files.save_counterexamples(shrunk_traces, output) if output else ():

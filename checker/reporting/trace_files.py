@@ -11,6 +11,7 @@ from functools import partial
 from itertools import chain, count
 from pathlib import Path
 
+from ...models.language.external import node_arguments
 from ...traces import EXPORTERS, Trace, name_of, open_recording
 from ...traces import write as as_json
 from ...traces.naming import slugify
@@ -129,7 +130,9 @@ def _save_to_file(trace: Trace, path: Path, *, is_chosen: bool) -> str:
 
 
 def _command(trace: Trace, path: Path) -> str:
-    return shlex.join(["quorate", "replay", str(path), *options_for(trace.name)])
+    return shlex.join(
+        ["quorate", "replay", str(path), *options_for(trace.name), *node_arguments(trace.system.protocol)]
+    )
 
 
 def _sibling_path(path: Path, name: str) -> Path:

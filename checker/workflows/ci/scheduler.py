@@ -9,14 +9,14 @@ from functools import partial
 from typing import NamedTuple
 
 from ....models.language import ModelError
-from ....models.semantics import System
+from ....models.semantics import PropertyEvaluator, System
 from ....models.semantics.properties import properties
-from ...core import FinishedRun, Options, Result, Statistics, Stop, StopReason
+from ...core import FinishedRun, Options, Problem, Result, Statistics, Stop, StopReason, symmetry_of
 from ...core.proof import Proof
 from ...reporting.formats import CaseOutcome, ReportCase
 from ...runtime.pool import WorkerPool
 from ...runtime.resources import divide_memory
-from ...strategies.problem import add_never_property, compile_problem
+from ...strategies.problem import add_never_property
 from .entry import ConfiguredCheck
 from .regression_traces import replay_saved_traces
 from .task import CheckTask, ResourceShare
@@ -50,7 +50,8 @@ def _run_all(entries: Sequence[ConfiguredCheck], progress: RunningCallback, only
             tasks.append(CheckTask(entry, entry.protocol()))
         except ModelError as error:
             yield ReportCase(entry.name, entry.command, error, 0.0, entry.known)
-    for entry in {(task.entry.traces, str(task.entry.asked)): task.entry for task in tasks}.values():
+    replays = {(entry.traces, str(entry.asked), entry.asked.node): entry for entry, _ in tasks}
+    for entry in replays.values():
         yield from replay_saved_traces(entry)
     if not only_kept:
         yield from _CheckScheduler(tasks, progress).cases()
@@ -134,8 +135,10 @@ def _lost_case(task: CheckTask) -> ReportCase:
         )
         return ReportCase(entry.name, entry.command, lost, 0.0)
     safety, selected = [each.name for each in properties(System(task.protocol).shape)], entry.request.properties
-    names = selected and [name for name in selected if name in safety]
-    compiled = compile_problem(*add_never_property(task.protocol, names, entry.request.never), deadlock=True)
+    names = selected and tuple(name for name in selected if name in safety)
+    protocol, names = add_never_property(task.protocol, names, entry.request.never)
+    system = System(protocol)  # not compiled, since external nodes cannot be
+    problem = Problem(system, PropertyEvaluator(system, names), symmetry_of(system, wanted=False))
     stop = Stop("the worker process died; if memory ran out, set a lower memory-limit", StopReason.WORKER_LOST)
-    result = FinishedRun("native", compiled.problem, Statistics(), (), stop).result()
+    result = FinishedRun("native", problem, Statistics(), (), stop).result()
     return ReportCase(entry.name, entry.command, result.named(str(entry.asked)), 0.0, entry.known)
