@@ -82,10 +82,10 @@ def build_problem(
     """
     warnings = (*check_unused(program), *specification_warnings(program))
     beginning = begin.on(protocol) if begin else None
-    system = _disable_steps(
+    system = disable_steps(
         System(protocol, first=beginning.state if beginning else None), tuple(dict.fromkeys(without)), deadlock
     )
-    evaluator = PropertyEvaluator(system, None if names is None else _validate_names(system, list(names)))
+    evaluator = PropertyEvaluator(system, None if names is None else validate_names(system, list(names)))
     if not (evaluator.properties or deadlock or temporal or has_safety_properties(program, ())):
         raise _no_property_error(program)
     group = symmetry_of(system, program.asymmetric, symmetry)
@@ -99,7 +99,8 @@ def has_safety_properties(program: Program, names: tuple[str, ...] | None) -> bo
     return bool(selected) or any(isinstance(node, Assert) for node in walk(*program.functions.values()))
 
 
-def _disable_steps(system: System, without: tuple[str, ...], deadlock: bool) -> System:
+def disable_steps(system: System, without: tuple[str, ...], deadlock: bool) -> System:
+    """Return the system without these steps. Raises: `ModelError` for an unknown one, or with `deadlock`."""
     known = system.titles()
     for name in without:
         if name not in known:
@@ -115,7 +116,8 @@ def _disable_steps(system: System, without: tuple[str, ...], deadlock: bool) -> 
     return System(system.protocol, without, system.first) if without else system
 
 
-def _validate_names(system: System, names: list[str]) -> list[str]:
+def validate_names(system: System, names: list[str]) -> list[str]:
+    """Return the names of safety properties unchanged. Raises: `ModelError` for any other name."""
     known = [p.name for p in properties(system.shape)]
     temporal = temporal_declarations(type(system.protocol))
     for name in names:
