@@ -8,6 +8,7 @@ from dataclasses import replace
 from functools import partial
 
 from ...models.language import Protocol
+from ...models.language.external import is_external
 from ...models.language.recovery import RecoveryGoal, recovery_goals
 from ...models.semantics.recovery import RecoveryScope
 from ..core import Limits, Options, Progress, Result, TracePrefix
@@ -69,6 +70,10 @@ def _run(protocol: Protocol, phase: Phase, earlier: Sequence[PhaseResult], progr
 
 def _check_safety(phase: Phase, plan: Plan, earlier: Sequence[PhaseResult], progress: Progress) -> PhaseResult:
     """Run one search of a plan, and add the warnings and commands that depend on the request."""
+    if is_external(plan.protocol):
+        from .external import check_external  # other models start sooner without it
+
+        return PhaseResult(phase, check_external(plan, phase.search, _options(plan, phase.search, progress)))
     search, compiled, is_second = phase.search, _compile(plan), phase.kind is PhaseKind.DEADLOCK
     if is_second and search.bounds is BoundsMode.AUTOMATIC:  # each search has its own budget
         search = replace(search, limits=replace(search.limits, since=None))
