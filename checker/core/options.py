@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 
 from ...models.semantics import PropertyEvaluator, State, System
@@ -61,6 +61,8 @@ class Options:
     """A test of each state before it is expanded. An exhaustive search reports the path to the first that passes."""
     ceiling: Ceiling | None = None
     """If set, the native engine reads bounds at run time, and shares its code with the other searches that use it."""
+    room: Mapping[str, int] = field(default_factory=dict)
+    """The spare room that the native engine has found it needs for values that a step takes out of their domain."""
     focus: Focus = field(default_factory=Focus)
 
     @property

@@ -38,10 +38,10 @@ from ..engines.native.engine.graph import NativeGraph
 from ..engines.native.engine.memory import RegionAllocator
 from ..engines.native.engine.program import Kernel
 from ..engines.native.engine.watch import run_cancellable
+from ..engines.native.fallbacks import FALLBACK_CODES, Attempt, FallbackLog, with_enough_room
 from ..engines.native.graph_code import compile_graph_kernels
-from ..engines.native.layout.network import SlotOverflow
 from ..engines.native.lower.errors import NotNative
-from ..engines.native.running import FALLBACK_CODES, SLOTS
+from ..engines.native.lower.kernel.sites import SITE
 from ..engines.reference.graph import ReferenceGraph
 from ..runtime.resources import available_memory
 from .exhaustive import Engine, aborted_run, describe_engine_fallback
@@ -80,19 +80,27 @@ def check_temporal(
 def _check_natively(
     compiled: CompiledProblem, names: Sequence[str], options: Options, follows_up_to: int | None
 ) -> Result:
-    slots = SLOTS
-    while True:
+    def run(attempt: Attempt) -> Result:
         search = _TemporalSearch(compiled, names, options, follows_up_to)
         atoms = search.atoms()
-        try:
-            with compile_graph_kernels(compiled.program, compiled.problem, options, atoms, slots) as (code, kernels):
-                graph = partial(NativeGraph, memory=search.memory, code=code, program=kernels, atoms=atoms)
-                stop = search.explore(graph, kernels)
-            return search.result("native", stop)
-        except SlotOverflow:
-            slots *= 2
-        except FallbackRequired as unsure:
-            raise NotNative(str(unsure), None) from unsure
+        given = compiled.program, compiled.problem, attempt.options, atoms, attempt.slots
+        with compile_graph_kernels(*given) as (code, kernels):
+            log = FallbackLog(code.sites, attempt)
+
+            def on_fallback(scratch: Sequence[int]) -> None:
+                log.record(scratch[code.constants[SITE]])
+
+            graph = partial(
+                NativeGraph, memory=search.memory, code=code, program=kernels, atoms=atoms, on_fallback=on_fallback
+            )
+            stop = search.explore(graph, kernels)
+        result = search.result("native", stop)
+        return replace(result, warnings=(*log.warnings, *result.warnings))
+
+    try:
+        return with_enough_room(options, run)
+    except FallbackRequired as unsure:
+        raise NotNative(str(unsure), None) from unsure
 
 
 class _TemporalSearch:

@@ -130,11 +130,9 @@ class ShardedSearch:
 
     def _expand_by_reference(self, words: list[int]) -> PackedSuccessors:
         successors, suspect = self.oracle.successors(words, self.poll), UnconfirmedViolation(words, with_steps=True)
-        return (
-            successors._replace(tally=replace(successors.tally, suspect=suspect))
-            if self.oracle.confirm(suspect)
-            else successors
-        )
+        finding = self.oracle.confirm(suspect)
+        self.oracle.model.on_fallback(self.oracle.model.code.decode(words), finding is not None)
+        return successors._replace(tally=replace(successors.tally, suspect=suspect)) if finding else successors
 
     def _record_status(self, statuses: Sequence[ShardStatus], ours: LevelSummary) -> LevelSummary:
         tally = sum((status.tally for status in statuses), ours)

@@ -6,63 +6,60 @@ import inspect
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager, suppress
+from dataclasses import replace
 from functools import partial
 from threading import Event
 
 from ....models.language import ModelError
 from ....models.language.garbage import gc_disabled
+from ....models.semantics import System
 from ....models.semantics.temporal import Atom
 from ... import ir
-from ...core import Options, Problem, Statistics
-from ...runtime.resources import available_memory
-from .contract import ModelCode
-from .dialect import Build, Cache, CompilerProcess, MachineCode, collect_globals, default_folder, source_of
+from ...core import Options, Problem
+from .dialect import Build, CompilerProcess, MachineCode, collect_globals, source_of
 from .engine.kernels import components, graph
 from .engine.memory import Region
-from .engine.program import Kernel
+from .engine.program import Kernel, ProgramSource
 from .lower.code import lower_model
+from .lower.packed_code import Code
 from .lower.predicates import predicate_kernels
+from .reuse import load_code, shared_code
 from .tiering import DELAY_SECONDS
 
 
 @contextmanager
 def compile_graph_kernels(
     program: ir.Program, problem: Problem, options: Options, atoms: Sequence[Atom], slots: int
-) -> Iterator[tuple[ModelCode, dict[str, Kernel]]]:
+) -> Iterator[tuple[Code, dict[str, Kernel]]]:
     """Provide a model's code and its kernels by name. In a long run, optimised kernels replace the first ones.
 
     Raises: as `compile_native`.
     """
-    cache, statistics = Cache(default_folder() if options.cached else None), Statistics(compiling=True)
 
-    def poll() -> None:
-        options.limits.time.check(statistics)
-        options.progress(statistics)
+    def lower(system: System) -> Code:
+        extra = partial(predicate_kernels, atoms)
+        return lower_model(program, system, problem.evaluator, slots=slots, graph_kernels=extra)
 
     with gc_disabled():
-        extra = partial(predicate_kernels, atoms)
-        code = lower_model(program, problem.system, problem.evaluator, slots=slots, graph_kernels=extra)
-        build = _build(code, cache)
-        best = build.load_cached("full")
-        machine = best or build.load_cached("quick")
-        if machine is None:
-            with CompilerProcess(options.limits.memory or available_memory(), poll) as compiler:
-                machine = build.compile("quick", compiler)
+        # The atoms depend on the bounds, so no ceiling applies.
+        recipe = "graph", [each.name for each in problem.evaluator.properties], atoms, slots
+        code = shared_code(program, problem.system, replace(options, ceiling=None), recipe, slots, lower)
+        build, machine, is_best = load_code(*_source(code), options)
     kernels = _load(machine)
     with ExitStack() as stack:
-        if best is None:
+        if not is_best:
             finished = Event()
             stack.enter_context(ThreadPoolExecutor(1)).submit(_optimise, build, kernels, finished)
             stack.callback(finished.set)
         yield code, kernels
 
 
-def _build(code: ModelCode, cache: Cache) -> Build:
+def _source(code: Code) -> ProgramSource:
     ours = (*graph.KERNELS, *components.KERNELS)
     sizes = {"STATE_WORDS": code.words, "MAX_STEPS": code.out, "LABELS": code.out + 1, "TITLES": len(code.titles)}
     constants = {**collect_globals(*ours).constants, **code.constants, **sizes}
     exports = [kernel.__name__ for kernel in (*graph.EXPORTS, *components.EXPORTS)]
-    return Build(f"{source_of(*ours)}\n{code.text}", constants, code.tables, exports, cache)
+    return ProgramSource(f"{source_of(*ours)}\n{code.text}", constants, code.tables, tuple(exports))
 
 
 def _load(machine: MachineCode) -> dict[str, Kernel]:

@@ -7,7 +7,7 @@ from collections.abc import Callable, Collection, Mapping
 from contextlib import nullcontext
 from functools import partial
 from pathlib import Path
-from typing import Generic, NamedTuple, TypeVar
+from typing import Any, Generic, NamedTuple, TypeVar
 
 from ....models.semantics import System
 from ....models.semantics.retransmissions import takes_retransmissions
@@ -17,9 +17,12 @@ from ...runtime.resources import available_memory
 from ...runtime.shared_store import SharedStore
 from .dialect import Build, Cache, CompilerProcess, MachineCode, default_folder
 from .dialect.module import BOUNDS
-from .layout.ceiling import raise_to_ceiling
+from .layout.ceiling import CeilingSystem, raise_to_ceiling
 from .layout.errors import NoLayout
+from .layout.pack import Packing
+from .layout.state import StateLayout
 from .lower.errors import NotNative
+from .lower.packed_code import Code
 
 T = TypeVar("T")
 
@@ -40,26 +43,40 @@ def lowered(
     The result must be picklable and depend only on the program, the system that `lower` receives, and the `repr` of
     `recipe`. Raises: the errors of `lower` for `system` itself; `LimitExceeded`.
     """
-    ceiling = options.ceiling
-    if ceiling is None or not ceiling.applies_to(program):
-        return Lowered(lower(system), system, {})
+    ceiling, room = options.ceiling, options.room
+    own = CeilingSystem(system, room, {}, ()) if room else system
+    if ceiling is None or options.sharded or not ceiling.applies_to(program):
+        return Lowered(lower(own), own, {})
     model = type(system.protocol)
     variant = recipe, program.network, model.network, model.faults, takes_retransmissions(model), system.without
 
     def shared(target: System, spans: object, make: Callable[[], T | None]) -> T | None:
-        key = repr((variant, sorted(target.protocol.parameters.items()), spans))
+        key = repr((variant, sorted(room.items()), sorted(target.protocol.parameters.items()), spans))
         with ceiling.store.exclusive(key, partial(_poll, options)):
             if (known := ceiling.store.get(key)) is not None:
                 return pickle.loads(known)  # type: ignore[no-any-return]  # Only this check writes to the store.
             ceiling.store.put(key, pickle.dumps(code := make()))
             return code
 
-    wide = raise_to_ceiling(system, ceiling)
+    wide = raise_to_ceiling(system, ceiling, room)
     if wide is not None and (code := shared(wide, wide.spans, partial(_try, lower, wide))) is not None:
         return Lowered(code, wide, {BOUNDS: wide.values(system)})
-    code = shared(system, None, partial(lower, system))
+    code = shared(own, None, partial(lower, own))
     assert code is not None
-    return Lowered(code, system, {})
+    return Lowered(code, own, {})
+
+
+def shared_code(
+    program: ir.Program, system: System, options: Options, recipe: object, slots: int, lower: Callable[[System], Code]
+) -> Code:
+    """Apply `lowered` to code with a packed state, whose packing is rebuilt instead of stored."""
+
+    def portable(target: System) -> dict[str, Any]:
+        return {name: part for name, part in vars(lower(target)).items() if name != "packing"}
+
+    parts, target, bounds = lowered(program, system, options, recipe, portable)
+    packing = Packing(StateLayout(target, program, slots))
+    return Code(**parts | {"tables": {**parts["tables"], **bounds}, "packing": packing})
 
 
 def _try(lower: Callable[[System], T], system: System) -> T | None:

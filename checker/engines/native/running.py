@@ -4,31 +4,26 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from contextlib import AbstractContextManager, nullcontext
+from ctypes import c_int64
 from dataclasses import replace
+from functools import partial
 
 from ....models.language import Place
 from ....models.language.garbage import gc_disabled
-from ....models.semantics import System
+from ....models.semantics import State, System
 from ... import ir
 from ...core import Options, Problem, Runner
 from ...runtime.stop import Stop
-from .contract import FallbackRequired, PortableCode
+from .contract import FallbackRequired
 from .engine import NativeModel, load_program, program_source
-from .layout.network import SlotOverflow
-from .layout.pack import Packing
-from .layout.state import StateLayout
-from .lower.code import lower_model
+from .fallbacks import FALLBACK_CODES as FALLBACK_CODES
+from .fallbacks import SLOTS, Attempt, FallbackLog, with_enough_room
 from .lower.errors import NotNative
+from .lower.kernel.sites import SITE
 from .lower.packed_code import Code
 from .reuse import compile_baseline as compile_baseline
-from .reuse import load_code, lowered
+from .reuse import load_code, shared_code
 from .tiering import BackgroundOptimiser
-
-SLOTS = 16
-"""Initial number of message slots for a network that declares no capacity."""
-
-FALLBACK_CODES = ("not-native", "no-layout", "no-llvm", "not-compiled", "uncompiled-retransmission")
-"""Error codes that allow a fallback to the reference engine."""
 
 
 def run_natively(
@@ -37,23 +32,34 @@ def run_natively(
     options: Options,
     make: Callable[[NativeModel, Options], Runner],
     walks: bool = False,
-) -> tuple[Runner, Stop]:
-    """Create a runner with `make`, run it, and return it with its stop reason.
+) -> tuple[Runner, Stop, tuple[str, ...]]:
+    """Create a runner with `make` and run it. Return it, its stop reason, and warnings about steps taken in Python.
 
-    Restart with twice the message slots if the network overflows. Raises: the errors of `compile_native`; `ModelError`
-    if the machine code cannot evaluate a state.
+    Raises: the errors of `compile_native`; `ModelError` if the machine code cannot evaluate a state.
     """
-    slots = SLOTS
-    while True:
-        model, optimiser = compile_native(program, problem, options, slots, walks)
-        runner = make(model, options)
-        try:
-            with optimiser:
-                return runner, runner.run()
-        except SlotOverflow:
-            slots *= 2
-        except FallbackRequired as unsure:
-            raise NotNative(str(unsure), _place(program, unsure.asked)) from unsure
+
+    def run(attempt: Attempt) -> tuple[Runner, Stop, tuple[str, ...]]:
+        model, optimiser = compile_native(program, problem, attempt.options, attempt.slots, walks)
+        assert isinstance(model.code, Code)
+        log = FallbackLog(model.code.sites, attempt)
+        runner = make(replace(model, on_fallback=partial(_record_fallback, model, log)), attempt.options)
+        if not walks:  # Their course depends on the code, so it must not depend on when they restart.
+            log.generated = lambda: runner.statistics.generated
+        with optimiser:
+            return runner, runner.run(), log.warnings
+
+    try:
+        return with_enough_room(options, run)
+    except FallbackRequired as unsure:
+        raise NotNative(str(unsure), _place(program, unsure.asked)) from unsure
+
+
+def _record_fallback(model: NativeModel, log: FallbackLog, state: State, fails: bool) -> None:
+    """Take the steps from a state again, to learn where the machine code gives up."""
+    code = model.code
+    scratch, entries, tags = ((c_int64 * (size + 1))() for size in (code.scratch, code.out * code.words, code.out))
+    model.program.step((c_int64 * code.words)(*code.encode(state)), scratch, entries, tags)
+    log.record(scratch[code.constants[SITE]], fails)
 
 
 def _place(program: ir.Program, asked: str) -> Place | None:
@@ -86,11 +92,11 @@ def _model_code(program: ir.Program, problem: Problem, options: Options, slots: 
     evaluator, symmetry, reduction = problem.evaluator, problem.symmetry, problem.reduction
 
     def lower(system: System) -> Code:
+        from .lower.code import lower_model  # slow to import, and not needed for cached code
+
         return lower_model(program, system, evaluator, symmetry, slots, reduction, options.hash_seed, walks=walks)
 
-    if options.sharded or (reduction and reduction.envelopes):  # The layout is stored, or lists the messages.
+    if reduction and reduction.envelopes:  # The code lists the messages of these bounds.
         return lower(problem.system)
     recipe = "model", [each.name for each in evaluator.properties], symmetry.names, slots, options.hash_seed, walks
-    text, system, bounds = lowered(program, problem.system, options, recipe, lambda s: PortableCode.of(lower(s)))
-    packing = Packing(StateLayout(system, program, slots))
-    return Code(**vars(replace(text, tables={**text.tables, **bounds})), packing=packing)
+    return shared_code(program, problem.system, options, recipe, slots, lower)

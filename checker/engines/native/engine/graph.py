@@ -89,9 +89,11 @@ class NativeGraph(LabelledGraph):
         code: ModelCode,
         program: Mapping[str, Kernel],
         atoms: Sequence[Atom],
+        on_fallback: Callable[[Sequence[int]], None] = lambda scratch: None,
     ) -> None:
         super().__init__(specification, statistics, findings, poll)
         self._memory, self._code, self._program = memory, code, program
+        self._on_fallback = on_fallback
         self._atoms = {atom: number for number, atom in enumerate(atoms)}
         self._nodes = _InternTable(memory, program, code.words)
         self._labels = _InternTable(memory, program, LABEL_WORDS)
@@ -148,6 +150,7 @@ class NativeGraph(LabelledGraph):
             self._cross_check(origin)
         if status == kernels.NEEDS_REFERENCE:
             self._expand_by_reference(node)
+            self._on_fallback(self._scratch.cells)
             return node + 1
         if status == kernels.NEEDS_MEMORY:
             self._reserve(self._code.out, self.offsets[node])

@@ -1,9 +1,9 @@
-"""The instance for which code is generated if bounds are run-time values."""
+"""The instance for which code is generated if its layout is wider than the bounds of a search."""
 
 from __future__ import annotations
 
 import copy
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 
 from .....models.language import ModelError, Protocol
 from .....models.language.arithmetic import evaluate_bound, names_in
@@ -24,32 +24,32 @@ class CeilingSystem(System):
     """A system at the highest bounds that some code supports. It gives that code its shape, and is never searched.
 
     `spans` has the range of each parameter that the code reads at run time. `rules` lists these parameters and the
-    bounds that depend on them, in the order of the table `BOUNDS`.
+    bounds that depend on them, in the order of the table `BOUNDS`. `room` has the levels of a `Room`.
     """
 
     def __init__(
-        self, protocol: Protocol, without: tuple[str, ...], spans: Mapping[str, tuple[int, int]], rules: tuple[str, ...]
+        self, like: System, room: Mapping[str, int], spans: Mapping[str, tuple[int, int]], limits: Iterable[str]
     ) -> None:
-        super().__init__(protocol, without)
+        super().__init__(_at_highest(like.protocol, spans), like.without)
+        self.room = room
         self.spans = spans
-        self.rules = rules
+        self.rules = tuple(dict.fromkeys([*spans, *(each for each in limits if spans.keys() & set(names_in(each)))]))
 
     def values(self, system: System) -> tuple[int, ...]:
         """Return the table that makes the code behave as `system`."""
         return tuple(evaluate_bound(rule, system.protocol.parameters) for rule in self.rules)
 
 
-def raise_to_ceiling(system: System, ceiling: Ceiling) -> CeilingSystem | None:
+def raise_to_ceiling(system: System, ceiling: Ceiling, room: Mapping[str, int]) -> CeilingSystem | None:
     """Return a system whose code can also run `system`, or None if that needs code of its own."""
     spans = ceiling.spans(system.protocol.parameters)
     if not spans:
         return None
-    limits = [rule for rule in ceiling.rules.limits if spans.keys() & set(names_in(rule))]
-    protocol = _with_values(system.protocol, {name: highest for name, (_, highest) in spans.items()})
+    most_choices = max(MAX_CHOICES, MAX_CHOICE_RATIO * _choices(system.shape))
     try:
-        if _choices(Shape(protocol)) > max(MAX_CHOICES, MAX_CHOICE_RATIO * _choices(system.shape)):
+        if _choices(Shape(_at_highest(system.protocol, spans))) > most_choices:
             return None
-        wide = CeilingSystem(protocol, system.without, spans, tuple(dict.fromkeys([*spans, *limits])))
+        wide = CeilingSystem(system, room, spans, ceiling.rules.limits)
         # A bound such as "5 - terms" falls as its parameter rises.
         has_room = all(own <= most for own, most in zip(wide.values(system), wide.values(wide), strict=True))
     except ModelError:
@@ -58,9 +58,9 @@ def raise_to_ceiling(system: System, ceiling: Ceiling) -> CeilingSystem | None:
     return wide if has_room and set(system.protocol_steps) <= set(wide.protocol_steps) else None
 
 
-def _with_values(protocol: Protocol, values: Mapping[str, int]) -> Protocol:
+def _at_highest(protocol: Protocol, spans: Mapping[str, tuple[int, int]]) -> Protocol:
     """Copy a protocol without validation: the highest values need not satisfy its `@fits` constraints together."""
-    other = copy.copy(protocol)
+    other, values = copy.copy(protocol), {name: highest for name, (_, highest) in spans.items()}
     vars(other).update(values, parameters={**protocol.parameters, **values})
     return other
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from .....models.language import Ref
@@ -12,14 +12,28 @@ from .... import ir
 from ....ir.instance import UNBOUNDED_INTEGERS, Instance
 from .bitsets import BitSet
 from .errors import NoLayout
-from .reps import MAX_SET_BITS, ArrayRep, MapRep, OptionalRep, ProductRep, Rep, Scalar, UnionRep, Unit, pad_sequences
+from .reps import (
+    CELL_BITS,
+    MAX_SET_BITS,
+    ArrayRep,
+    MapRep,
+    OptionalRep,
+    ProductRep,
+    Rep,
+    Scalar,
+    UnionRep,
+    Unit,
+    enumerate_values,
+    pad_sequences,
+)
+from .room import LENGTHS, Room
 
 
-def rep_for_domain(domain: d.Domain, refs: tuple[Ref[Any], ...]) -> Rep:
+def rep_for_domain(domain: d.Domain, refs: tuple[Ref[Any], ...], room: Room | None = None) -> Rep:
     """Return the representation of a domain, or raise `NoLayout`. `refs` lists all processes."""
 
     def every(items: Sequence[d.Domain]) -> tuple[Rep, ...]:
-        return tuple(rep_for_domain(item, refs) for item in items)
+        return tuple(rep_for_domain(item, refs, room) for item in items)
 
     match domain:
         case d.BoolDomain():
@@ -35,7 +49,7 @@ def rep_for_domain(domain: d.Domain, refs: tuple[Ref[Any], ...]) -> Rep:
         case d.SymbolDomain(cls, size):
             return Scalar(0, size - 1, "symbol", cls)
         case d.OptionalDomain(item):
-            return OptionalRep(rep_for_domain(item, refs))
+            return OptionalRep(rep_for_domain(item, refs, room))
         case d.TupleDomain(items):
             return ProductRep(every(items))
         case d.RecordDomain(cls, items):
@@ -43,11 +57,13 @@ def rep_for_domain(domain: d.Domain, refs: tuple[Ref[Any], ...]) -> Rep:
         case d.UnionDomain(items):
             return UnionRep(tuple(map(OptionalRep, reversed(every(items)))))
         case d.SequenceDomain(item, most):
-            return ArrayRep(rep_for_domain(item, refs), max(0, most))
+            return ArrayRep(rep_for_domain(item, refs, room), max(0, most))
         case d.SetDomain(item):
-            return _set_rep(domain, rep_for_domain(item, refs))
+            member = rep_for_domain(item, refs, room)
+            return _set_rep(domain, room.enlarge("members", member) if room else member)
         case d.MapDomain(index, item):
-            return _map_rep(domain, rep_for_domain(index, refs), rep_for_domain(item, refs))
+            rep = _map_rep(domain, *every((index, item)))
+            return _with_spare_keys(domain, rep, room.enlarge("keys", rep.key)) if room else rep
     raise AssertionError(domain)
 
 
@@ -57,10 +73,21 @@ def _set_rep(domain: d.SetDomain, item: Rep) -> Rep:
     return BitSet(item)
 
 
-def _map_rep(domain: d.MapDomain, key: Rep, value: Rep) -> Rep:
+def _map_rep(domain: d.MapDomain, key: Rep, value: Rep) -> MapRep:
     if key.size is None or key.size > MAX_SET_BITS:
         raise NoLayout(f"a Map has too many keys, each {domain.index}", f"the limit is {MAX_SET_BITS} keys")
     return MapRep(key, domain.keys, value)
+
+
+def _with_spare_keys(domain: d.MapDomain, rep: MapRep, key: Rep) -> MapRep:
+    """Add the keys that only an enlarged representation has."""
+    if key == rep.key:
+        return rep
+    has_mask, known = not isinstance(domain, d.DictDomain), set(rep.keys)
+    if key.size is None or key.size > (len(known) + CELL_BITS if has_mask else MAX_SET_BITS) or not rep.value.cells:
+        raise NoLayout(f"a Map has too many keys beyond {domain.index}", "each takes room during a step")
+    spare = [each for cells in enumerate_values(key) if (each := key.unflatten(cells)) not in known]
+    return MapRep(key, (*rep.keys, *spare), rep.value, len(spare), has_mask)
 
 
 def _ref_rep(numbers: Sequence[int], refs: tuple[Any, ...]) -> Scalar:
@@ -70,20 +97,33 @@ def _ref_rep(numbers: Sequence[int], refs: tuple[Any, ...]) -> Scalar:
     return Scalar(lo, hi, "identity", refs)
 
 
+class _Instance(Instance):
+    """An instance whose domains tell dicts from total maps."""
+
+    def domain(self, type_: ir.Type) -> d.Domain:
+        result = super().domain(type_)
+        return d.DictDomain(result.parts[0], result.parts[1], type_.boxed) if isinstance(type_, ir.DictT) else result
+
+
 class RepCache:
     """Cache of a model instance's representations, keyed by domain or IR type."""
 
-    def __init__(self, instance: Instance, spare: int = 1) -> None:
-        self._spare = spare
-        self._instance = instance
+    def __init__(self, instance: Instance, spare: int = 1, room: Mapping[str, int] | None = None) -> None:
+        self.room = Room(room or {})
+        self._spare = spare + self.room.extra(LENGTHS)
+        self._instance = _Instance(instance.program, instance.parameters)
         self._domains: dict[d.Domain, Rep] = {}
         self._types: dict[ir.Type, Rep | None] = {}
 
     def of(self, domain: d.Domain) -> Rep:
         """Return the representation of a domain, or raise `NoLayout`."""
         if domain not in self._domains:
-            self._domains[domain] = rep_for_domain(domain, self._instance.refs)
+            self._domains[domain] = rep_for_domain(domain, self._instance.refs, self.room)
         return self._domains[domain]
+
+    def is_enlarged(self, domain: d.Domain) -> bool:
+        """Return whether the representation of a domain has room for further set members or map keys."""
+        return self.room.is_used and self.of(domain) != rep_for_domain(domain, self._instance.refs)
 
     def work(self, domain: d.Domain) -> Rep:
         """Return the padded representation used during a step, or raise `NoLayout`."""

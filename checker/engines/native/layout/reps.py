@@ -407,31 +407,55 @@ def pad_sequences(rep: Rep, spare: int = 1) -> Rep:
     """Add spare slots to every sequence that is not inside a set."""
     match rep:
         case ArrayRep(item=item, most=most):
-            return PaddedArrayRep(pad_sequences(item), most + spare, spare)
+            return PaddedArrayRep(pad_sequences(item, spare), most + spare, spare)
         case OptionalRep(item=item):
-            return OptionalRep(pad_sequences(item))
+            return OptionalRep(pad_sequences(item, spare))
         case ProductRep(items=items):
-            return rep.of(map(pad_sequences, items))
-        case MapRep(key=key, keys=keys, value=value):
-            return MapRep(key, keys, pad_sequences(value))
+            return rep.of(pad_sequences(item, spare) for item in items)
+        case MapRep(value=value):
+            return rep.of(pad_sequences(value, spare))
     return rep
 
 
 @dataclass(frozen=True)
 class MapRep(Rep):
-    """A total map, stored as its values in the order of `keys`, which enumerates the key domain."""
+    """A total map, stored as its values in the order of `keys`, which enumerates the key domain.
+
+    The last `spare` keys lie outside the domain, for use during a step. In a stored state their cells are 0 and take no
+    bits. For a dict that means "absent". Any other map `has_mask`: a last cell with a bit for each spare key in use.
+    """
 
     key: Rep
     keys: tuple[Any, ...]
     value: Rep
+    spare: int = 0
+    has_mask: bool = False
 
     @cached_property
     def cells(self) -> int:
-        return len(self.keys) * self.value.cells
+        return len(self.keys) * self.value.cells + self.has_mask
+
+    @property
+    def count(self) -> int:
+        """Number of keys in the domain."""
+        return len(self.keys) - self.spare
+
+    @cached_property
+    def stored(self) -> MapRep:
+        """The representation of the leading cells, without the spare keys."""
+        return MapRep(self.key, self.keys[: self.count], self.value) if self.spare else self
+
+    def of(self, value: Rep) -> MapRep:
+        """Return a copy with a different value representation."""
+        return dataclasses.replace(self, value=value)
+
+    def has_keys_of(self, other: MapRep) -> bool:
+        """Return whether two maps differ at most in the representation of their values."""
+        return (self.keys, self.spare, self.has_mask) == (other.keys, other.spare, other.has_mask)
 
     @cached_property
     def size(self) -> int | None:
-        if self.value.size is None or len(self.keys) * self.value.size.bit_length() > MAX_SET_BITS:
+        if self.spare or self.value.size is None or len(self.keys) * self.value.size.bit_length() > MAX_SET_BITS:
             return None
         return int(self.value.size ** len(self.keys))
 
@@ -451,7 +475,7 @@ class MapRep(Rep):
 
     def _split(self, cells: Sequence[int]) -> list[Sequence[int]]:
         width = self.value.cells
-        return [cells[n * width : (n + 1) * width] for n in range(len(self.keys))]
+        return [cells[n * width : (n + 1) * width] for n in range(self.count)]
 
     def index(self, cells: Sequence[int]) -> int:
         index = 0
@@ -467,11 +491,12 @@ class MapRep(Rep):
         return [cell for cells in result for cell in cells]
 
     def flatten(self, value: Any) -> list[int]:
-        return [cell for key in self.keys for cell in self.value.flatten(value[key])]
+        cells = [cell for key in self.stored.keys for cell in self.value.flatten(value[key])]
+        return cells + [0] * (self.cells - len(cells))
 
     def unflatten(self, cells: Sequence[int]) -> Any:
         parts = self._split(cells)
-        return Map({key: self.value.unflatten(part) for key, part in zip(self.keys, parts, strict=True)})
+        return Map({key: self.value.unflatten(part) for key, part in zip(self.stored.keys, parts, strict=True)})
 
     def cell_ranges(self) -> list[CellRange]:
-        return self.value.cell_ranges() * len(self.keys)
+        return self.value.cell_ranges() * self.count + [(0, 0)] * (self.cells - self.stored.cells)

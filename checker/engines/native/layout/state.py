@@ -11,6 +11,7 @@ from .....models.semantics import Envelope, State, System
 from .....models.semantics.domains import NamedDomain
 from .... import ir
 from ....ir.instance import Instance
+from .ceiling import CeilingSystem
 from .domains import RepCache
 from .envelopes import EnvelopeCodec
 from .errors import NoLayout
@@ -96,7 +97,7 @@ class StateLayout:
     ) -> None:
         self.system = system
         instance = Instance(program, system.protocol.parameters)
-        self.reps = RepCache(instance, spare)
+        self.reps = RepCache(instance, spare, system.room if isinstance(system, CeilingSystem) else None)
         self.envelopes = EnvelopeCodec(system, instance, self.reps, listed)
         shape = system.shape
         fields = {name: each.fields for name, each in shape.shapes.items()} | {"": shape.fields}

@@ -13,6 +13,7 @@ from ..layout.pack import Packing
 from ..layout.state import StateLayout
 from .errors import NotNative
 from .kernel.context import Context
+from .kernel.sites import SITE
 from .packed_code import Code
 from .properties import collect_properties, property_kernels
 from .steps.moves import MoveBuilder
@@ -76,7 +77,8 @@ def lower_model(
         tuple(p.name for p in asked.on_steps),
         tuple(p.name for p in asked.witnesses),
         "\n".join(lines) + "\n",
-        {SAMPLES: context.probes.samples, **keys, **moves},
+        {SAMPLES: context.probes.samples, SITE: context.site, **keys, **moves},
         context.tables,
         packing,
+        tuple(context.sites),
     )

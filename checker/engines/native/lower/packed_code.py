@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from .....models.semantics import State
 from ..contract import PortableCode
 from ..layout.pack import Packing
+from .kernel.sites import FallbackSite
 
 
 @dataclass(frozen=True)
@@ -14,6 +15,7 @@ class Code(PortableCode):
     """Generated kernels and state packing of a model. Implements `ModelCode`."""
 
     packing: Packing
+    sites: tuple[FallbackSite, ...] = ()
 
     def encode(self, state: State) -> list[int]:
         """Pack a state into unsigned words. Raise `SlotOverflow` if its messages exceed the slots."""

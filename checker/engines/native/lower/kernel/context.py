@@ -21,6 +21,7 @@ from ..errors import NotNative
 from ..status import CUT
 from .cells import Cell, add, compare, eq, load, logical_and, logical_or, multiply
 from .probes import Probes
+from .sites import FallbackSite
 
 
 class Context:
@@ -41,6 +42,7 @@ class Context:
         self.parameters = system.protocol.parameters
         self.spans = system.spans if isinstance(system, CeilingSystem) else {}
         self._rules = system.rules if isinstance(system, CeilingSystem) else ()
+        self.sites: dict[FallbackSite, int] = {}
         self.bounds: list[str] = []
         self.tables: dict[str, tuple[int, ...]] = {}
         self._named: dict[tuple[int, ...], str] = {}
@@ -68,9 +70,14 @@ class Context:
         return self.outbox + 1 + MAX_SENT * self.envelope_cells + self.layout.cells
 
     @property
+    def site(self) -> int:
+        """Address of the number that the last fallback has in `sites`."""
+        return self.memo + 2 * (2 + self.layout.cells)
+
+    @property
     def memory(self) -> int:
         """Size of scratch memory in cells, excluding the probes."""
-        return self.memo + 2 * (2 + self.layout.cells)
+        return self.site + 1
 
     @cached_property
     def probes(self) -> Probes:

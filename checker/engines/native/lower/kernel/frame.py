@@ -10,9 +10,10 @@ from typing import Any
 from ......models.language import Place
 from ..... import ir
 from ...layout.reps import Rep
-from ..status import DISABLED, DISABLED_LATE
+from ..status import DISABLED, DISABLED_LATE, FALLBACK
 from .cells import Cell
 from .context import Context
+from .sites import FallbackSite
 from .values import Value, bool_cell
 from .writer import CodeBlock, Writer
 
@@ -136,6 +137,13 @@ class InlineFrame:
     def test(self, expr: ir.Expr) -> Cell:
         """Lower a condition and return its cell."""
         return self.context.probes.emit(self.writer, self.kernel.probed, expr, bool_cell(self.value(expr)))
+
+    def fall_back_unless(self, test: Cell, what: str, *needs: str) -> None:
+        """Leave the step to the reference engine unless `test` is true, and note the reason and the line."""
+        if test == 0 or not isinstance(test, int):
+            site, sites = FallbackSite(what, self.place if self.place.line else None, needs), self.context.sites
+            number = sites.setdefault(site, len(sites) + 1)
+            self.writer.stop_unless(test, FALLBACK, f"m[{self.context.site}] = {number}")
 
     def inner(self) -> InlineFrame:
         """Return a frame for a nested scope."""

@@ -208,7 +208,7 @@ def widen(rep: Rep) -> Rep:
         case ArrayRep(item=item, most=most):
             return ArrayRep(widen(item), most)
         case MapRep():
-            return MapRep(rep.key, rep.keys, widen(rep.value))
+            return rep.of(widen(rep.value))
     return rep
 
 
@@ -244,9 +244,9 @@ def join_reps(a: Rep, b: Rep) -> Rep | None:
             for item in items:
                 array = array and join_reps(array, ArrayRep(item, len(items)))
             return array
-        case MapRep(value=x), MapRep(value=y) if a.keys == b.keys:
+        case MapRep(value=x), MapRep(value=y) if a.has_keys_of(b):
             value = join_reps(x, y)
-            return value and MapRep(a.key, a.keys, value)
+            return value and a.of(value)
         case ProcessPointer(clusters=xs), ProcessPointer(clusters=ys):
             return ProcessPointer(tuple(dict.fromkeys((*xs, *ys))))
         case StatePointer(), StatePointer():

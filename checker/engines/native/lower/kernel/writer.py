@@ -23,15 +23,19 @@ class AssignStmt:
 
 @dataclass(frozen=True)
 class ExitStmt:
-    """An early return of `status`, taken unless `test` is true."""
+    """An early return of `status`, taken unless `test` is true. The statement `note` precedes it."""
 
     test: Cell
     status: int
+    note: str = ""
 
     def lines(self) -> Iterator[str]:
         if self.test != 0:
             yield f"if not {self.test}:"
-        yield f"{'    ' if self.test != 0 else ''}return {self.status}"
+        indent = "    " if self.test != 0 else ""
+        if self.note:
+            yield f"{indent}{self.note}"
+        yield f"{indent}return {self.status}"
 
 
 @dataclass(frozen=True)
@@ -170,10 +174,10 @@ class Writer:
         self.set(name, cell)
         return name
 
-    def stop_unless(self, test: Cell, status: int) -> None:
+    def stop_unless(self, test: Cell, status: int, note: str = "") -> None:
         """Emit an early return of `status`, taken unless `test` is true."""
         if not isinstance(test, int) or test == 0:
-            self.here.items.append(ExitStmt(test, status))
+            self.here.items.append(ExitStmt(test, status, note))
 
     def text(self, header: str) -> Iterable[str]:
         """Yield the kernel's source lines."""

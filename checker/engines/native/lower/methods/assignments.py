@@ -12,7 +12,7 @@ from ..kernel.values import Flat, ProcessPointer, StatePointer, Value, widen
 from ..operations.access import at_memory, is_large, make_temporary, store_value
 from ..operations.coerce import get_item, materialise
 from ..operations.snapshot import snapshot, snapshot_cell
-from ..operations.types import rep_of
+from ..operations.types import local_rep
 
 
 def lower_assign(f: InlineFrame, s: ir.Assign) -> None:
@@ -63,10 +63,10 @@ def _variable_rep(f: InlineFrame, target: ir.ToLocal, value: Value) -> Rep:
     """Choose the representation of a reassigned local."""
     if isinstance(value, Flat) and isinstance(value.rep, ProcessPointer | StatePointer):
         return value.rep
-    result = rep_of(f.context, target.type)
+    result = local_rep(f.context, target.type)
     if result is None:
         raise NotNative(f"the local {target.name} has no fixed number of bits", target.place)
-    return widen(result)
+    return result
 
 
 def _assign_field(f: InlineFrame, target: ir.ToField, value: Value) -> None:

@@ -10,10 +10,10 @@ from ..... import ir
 from .....ir.walk import walk
 from ..errors import NotNative
 from ..kernel.frame import EarlyReturn, InlineFrame, find_reassigned
-from ..kernel.values import ConstValue, Flat, ProcessPointer, Value, widen
+from ..kernel.values import ConstValue, Flat, ProcessPointer, Value
 from ..operations.branches import merge_branches
 from ..operations.snapshot import snapshot
-from ..operations.types import rep_of
+from ..operations.types import local_rep
 from .assignments import assign_target
 
 
@@ -113,10 +113,9 @@ def _lower_returning_if(f: InlineFrame, stmt: ir.If, rest: tuple[ir.Stmt, ...]) 
 
 def _lower_returning_loop(f: InlineFrame, stmt: ir.For, rest: tuple[ir.Stmt, ...]) -> Value | None:
     """Lower a loop that contains `return`. The statements in `rest` run only if it did not return."""
-    result = rep_of(f.context, f.function.returns)
-    if result is None:
+    rep = local_rep(f.context, f.function.returns)
+    if rep is None:
         raise NotNative("the value returned from inside this loop has no fixed number of bits", stmt.place)
-    rep = widen(result)
     early_return = EarlyReturn(f.writer.variable(0), rep, tuple(f.writer.variable(0) for _ in range(rep.cells)))
     f.kernel.statements[ir.For](replace(f, early_return=early_return), stmt)
     return merge_branches(

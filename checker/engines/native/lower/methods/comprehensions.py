@@ -9,6 +9,7 @@ from types import MappingProxyType
 from ..... import ir
 from ...layout.bitsets import BitSet
 from ...layout.reps import ArrayRep, Rep, Scalar
+from ...layout.room import BUFFERS
 from ..errors import NotNative
 from ..kernel.cells import (
     UNKNOWN,
@@ -38,11 +39,11 @@ from ..kernel.values import (
 from ..kernel.writer import AssignStmt, ExitStmt
 from ..operations.access import at_memory
 from ..operations.bits import add_bit
-from ..operations.coerce import get_item, materialise, member_index, narrow_int
+from ..operations.coerce import get_item, materialise, member_index, narrow_int, new_member
 from ..operations.compare import less_than, short_circuit_and
 from ..operations.loops import emit_loop
 from ..operations.types import enumerable_rep, infer_rep, zero_value
-from ..status import FAILED, FALLBACK
+from ..status import FAILED
 from .maps import evaluate_entries
 from .masks import FilteredSet, try_filter
 from .sequences import as_sequence, unify_reps
@@ -348,9 +349,7 @@ def _collect_set(f: InlineFrame, e: ir.SetOf, rep: BitSet) -> Value:
     names = tuple(f.writer.variable(0) for _ in range(rep.cells))
 
     def leaf(g: InlineFrame) -> None:
-        valid, index = member_index(g, g.value(e.body), rep.item)
-        g.writer.stop_unless(valid, FALLBACK)
-        add_bit(g.writer, names, index)
+        add_bit(g.writer, names, new_member(g, g.value(e.body), rep.item)[1])
 
     emit_loop_nest(f, e.generators, leaf)
     return Flat(rep, names)
@@ -390,13 +389,13 @@ def _collect_sequence(f: InlineFrame, e: ir.SeqOf) -> Value:
     kept = _body_rep(f, e.generators, e.body)
     if kept is None:
         return ConstValue((), e.type)
-    rep = ArrayRep(kept, SEQUENCE_BUFFER_SIZE)
+    rep = ArrayRep(kept, SEQUENCE_BUFFER_SIZE * (1 + f.context.reps.room.extra(BUFFERS)))
     pointer, count = f.writer.fresh("p"), f.writer.variable(0)
     f.writer.emit(f"{pointer} = cells({rep.cells})")
 
     def leaf(g: InlineFrame) -> None:
         one = materialise(g, g.value(e.body), kept)
-        g.writer.stop_unless(compare(count, "<", SEQUENCE_BUFFER_SIZE), FALLBACK)
+        g.fall_back_unless(compare(count, "<", rep.most), "a comprehension has too many items", BUFFERS)
         at = g.writer.let(add(1, multiply(count, kept.cells)))
         for number_, cell in enumerate(one.cells):
             g.writer.emit(f"{pointer}[{add(at, number_)}] = {cell}")
@@ -404,7 +403,7 @@ def _collect_sequence(f: InlineFrame, e: ir.SeqOf) -> Value:
 
     emit_loop_nest(f, e.generators, leaf)
     return LazySequence(
-        count, SEQUENCE_BUFFER_SIZE, lambda i: at_memory(kept, pointer, f.writer.let(add(1, multiply(i, kept.cells))))
+        count, rep.most, lambda i: at_memory(kept, pointer, f.writer.let(add(1, multiply(i, kept.cells))))
     )
 
 

@@ -28,7 +28,7 @@ from ..operations.coerce import get_item, materialise, narrow_int
 from ..operations.compare import equal, lower_order, short_circuit_and, short_circuit_or
 from ..operations.types import zero_value
 from ..operations.unions import is_one_of, recast, split_by_class
-from ..status import FAILED, FALLBACK
+from ..status import FAILED
 from . import comprehensions, maps, processes, sequences, sets
 from .calls import lower_call
 
@@ -146,7 +146,8 @@ def _nth(f: InlineFrame, e: ir.Nth) -> Value:
     rep = f.context.reps.of_type(e.type)
     assert isinstance(rep, Scalar)
     cell = f.writer.let(index.cell)
-    f.writer.stop_unless(logical_and(compare(0, "<=", cell), compare(cell, "<=", rep.hi or 0)), FALLBACK)
+    exists = logical_and(compare(0, "<=", cell), compare(cell, "<=", rep.hi or 0))
+    f.fall_back_unless(exists, "a symbol is outside its class")
     return Flat(rep, (cell,))
 
 
@@ -157,19 +158,20 @@ def _conditional(f: InlineFrame, e: ir.Conditional) -> Value:
     return result
 
 
+_IS_NONE = "a value is None although its type excludes that"
+
+
 def _unwrap(f: InlineFrame, e: ir.Unwrap) -> Value:
     """Fall back to the reference engine on None, which Python may propagate despite the annotation."""
     inner = f.value(e.value)
     if isinstance(inner, ConstValue) and inner.value is not None:
         return ConstValue(inner.value, e.type)
     if isinstance(inner, ConstValue) or (isinstance(inner, Flat) and isinstance(inner.rep, Unit)):
-        f.writer.stop_unless(0, FALLBACK)
+        f.fall_back_unless(0, _IS_NONE)
         return zero_value(f, e.type)
     if not isinstance(inner, Flat) or not isinstance(inner.rep, OptionalRep):
         return inner
-    f.writer.stop_unless(
-        compare(inner.cells[0], "!=", 0) if isinstance(inner.cells[0], int) else inner.cells[0], FALLBACK
-    )
+    f.fall_back_unless(inner.cells[0], _IS_NONE)
     return unwrap(inner)
 
 

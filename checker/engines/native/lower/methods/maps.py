@@ -6,17 +6,17 @@ from collections.abc import Callable, Sequence
 from types import MappingProxyType
 
 from ..... import ir
-from ...layout.reps import CELL_BITS, MapRep
+from ...layout.reps import MapRep
 from ..errors import NotNative
-from ..kernel.cells import compare, eq, has_bit, select
+from ..kernel.cells import bit_or, compare, eq, select
 from ..kernel.frame import InlineFrame, LoweringRule
 from ..kernel.values import NONE_VALUE, Aggregate, Flat, LazyEntries, LazySequence, UniformMap, Value, widen
 from ..operations.access import is_large, make_temporary, select_element
-from ..operations.coerce import key_position, materialise, put_entries
-from ..operations.loops import items_of
+from ..operations.coerce import existing_key, materialise, new_key, put_entries, spare_bit
+from ..operations.entries import PartialMap
+from ..operations.loops import items_of, key_count
 from ..operations.snapshot import snapshot
-from ..operations.types import rep_of
-from ..status import FAILED, FALLBACK
+from ..status import FAILED
 from .sequences import unify_reps
 
 
@@ -41,18 +41,12 @@ def _make_entries(f: InlineFrame, type_: ir.Type, keys: Sequence[Value], values:
 
 def evaluate_entries(f: InlineFrame, put: Callable[[Callable[[Value, Value], None]], None], e: ir.MapOf) -> LazyEntries:
     """Evaluate a dict comprehension into a temporary and return its entries."""
-    rep = rep_of(f.context, e.type)
-    if not isinstance(rep, MapRep):
-        raise NotNative("the entries of a map have no fixed number of bits", e.place)
-    temp = make_temporary(f, widen(rep))
-    given, kept = put_entries(f, LazyEntries(e.type, put, lambda: NONE_VALUE), temp), temp.rep
-    assert isinstance(kept, MapRep)
+    stored = PartialMap(f, LazyEntries(e.type, put, lambda: NONE_VALUE))
 
     def again(entry: Callable[[Value, Value], None]) -> None:
-        for position, key in enumerate(kept.keys):
-            item = select_element(f, temp, 0, kept.value, len(kept.keys), position)
-            with f.writer.nest(f"if {has_bit(given[position // CELL_BITS], position % CELL_BITS)}:"):
-                entry(Flat(kept.key, tuple(kept.key.flatten(key))), item)
+        for position in range(len(stored.rep.keys)):
+            with f.writer.nest(f"if {stored.has(position)}:"):
+                entry(stored.key(position), stored.value(position))
 
     result = LazyEntries(e.type, again, lambda: result)
     return result
@@ -62,10 +56,15 @@ def _map_item(f: InlineFrame, e: ir.MapItem) -> Value:
     whole, key = f.value(e.value), f.value(e.key)
     if isinstance(whole, UniformMap):
         return whole.value
+    if isinstance(whole, LazyEntries):
+        stored = PartialMap(f, whole)
+        is_present, position = stored.find(key)
+        f.writer.stop_unless(is_present, FAILED)
+        return stored.value(position)
     temp = materialise_map(f, whole, e.value.type)
     rep = temp.rep
     assert isinstance(rep, MapRep)
-    position = f.writer.let(key_position(f, rep, key))
+    position = f.writer.let(existing_key(f, temp, key))
     f.writer.stop_unless(compare(0, "<=", position), FAILED)
     return select_element(
         f, temp, 0, rep.value, len(rep.keys), max(position, 0) if isinstance(position, int) else position
@@ -87,6 +86,7 @@ def _map_update(f: InlineFrame, e: ir.MapUpdate) -> Value:
     rep = whole.rep
     assert isinstance(rep, MapRep)
     if not isinstance(entries, LazyEntries):
+        key_count(f, whole)  # The result would keep a spare key.
         other = materialise_map(f, entries, e.type)
         return materialise(f, other, unify_reps(f, rep, other.rep))
     if isinstance(e.entries, ir.MakeMap) and not is_large(rep):
@@ -100,12 +100,13 @@ def _map_update(f: InlineFrame, e: ir.MapUpdate) -> Value:
 def _update_cells(f: InlineFrame, whole: Flat, rep: MapRep, entries: LazyEntries) -> Flat:
     """Replace a few values of a map, reusing the expressions for the other cells."""
     cells = list(whole.cells)
-    kept = MapRep(rep.key, rep.keys, widen(rep.value))
+    kept = rep.of(widen(rep.value))
     width = rep.value.cells
 
     def put(key: Value, item: Value) -> None:
-        position = f.writer.let(key_position(f, rep, key))
-        f.writer.stop_unless(compare(0, "<=", position), FALLBACK)
+        position = new_key(f, rep, key)
+        if rep.has_mask:
+            cells[-1] = bit_or(cells[-1], spare_bit(rep, position))
         new = [f.writer.let(c) for c in materialise(f, item, kept.value).cells]
         for number_ in range(len(rep.keys)):
             for at, cell in enumerate(new, number_ * width):
@@ -116,18 +117,25 @@ def _update_cells(f: InlineFrame, whole: Flat, rep: MapRep, entries: LazyEntries
 
 
 def _map_values(f: InlineFrame, e: ir.MapValues) -> Value:
-    temp = materialise_map(f, f.value(e.value), e.value.type)
+    if isinstance(whole := f.value(e.value), LazyEntries):
+        stored = PartialMap(f, whole)
+        return stored.each(stored.value)
+    temp = materialise_map(f, whole, e.value.type)
     rep = temp.rep
     assert isinstance(rep, MapRep)
-    count = len(rep.keys)
+    count = key_count(f, temp)
     return LazySequence(count, count, lambda i: select_element(f, temp, 0, rep.value, count, i))
 
 
 def _map_pairs(f: InlineFrame, e: ir.MapPairs) -> Value:
-    temp = materialise_map(f, f.value(e.value), e.value.type)
+    if isinstance(whole := f.value(e.value), LazyEntries):
+        stored = PartialMap(f, whole)
+        return stored.each(lambda position: Aggregate((stored.key(position), stored.value(position))))
+    temp = materialise_map(f, whole, e.value.type)
     rep = temp.rep
     assert isinstance(rep, MapRep)
-    count, keys = len(rep.keys), items_of(f, temp, rep)
+    keys = items_of(f, temp, rep)
+    count = keys.most
     return LazySequence(
         count, count, lambda i: Aggregate((keys.get(i), select_element(f, temp, 0, rep.value, count, i)))
     )

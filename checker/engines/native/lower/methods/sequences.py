@@ -25,16 +25,17 @@ from ..kernel.cells import (
     sub,
 )
 from ..kernel.frame import InlineFrame, LoweringRule
-from ..kernel.values import Aggregate, ConstValue, Flat, LazySequence, LazySet, Value, join_reps, make_int
+from ..kernel.values import Aggregate, ConstValue, Flat, LazyEntries, LazySequence, LazySet, Value, join_reps, make_int
 from ..operations.access import select_element, split
 from ..operations.bits import count_bits
 from ..operations.branches import merge_branches
 from ..operations.coerce import materialise, narrow_int
 from ..operations.compare import equal, less_than
+from ..operations.entries import PartialMap
 from ..operations.loops import emit_loop, items_of
 from ..operations.snapshot import snapshot_cell
 from ..operations.types import MAX_CONSTANT, constant_items, infer_rep, zero_value
-from ..status import FAILED, FALLBACK
+from ..status import FAILED
 
 UNBOUNDED_LENGTH = 1 << 16
 """Maximum length assumed for a sequence with no known bound."""
@@ -53,6 +54,9 @@ def as_sequence(f: InlineFrame, value: Value) -> LazySequence:
             return as_sequence(f, Aggregate(constant_items(value)))
         case Flat(rep=ProductRep()):
             return as_sequence(f, Aggregate(tuple(split(value))))
+        case LazyEntries():
+            stored = PartialMap(f, value)
+            return stored.each(stored.key)
         case LazySet() | Flat(rep=BitSet()):
             raise NotNative("this operation needs an ordered sequence, not a set", f.place)
     temp = materialise(f, value)
@@ -246,9 +250,11 @@ def _zip(f: InlineFrame, e: ir.Zip) -> Value:
     if e.strict:
         # Python raises only at the end of the shorter one, which a loop or a search may never reach.
         may_stop = any(isinstance(node, ir.For | ir.Quantified | ir.Contains) for node in ir.walk(*f.function.body))
-        f.writer.stop_unless(
-            logical_and(*(eq(lengths[0], other) for other in lengths[1:])), FALLBACK if may_stop else FAILED
-        )
+        are_equal = logical_and(*(eq(lengths[0], other) for other in lengths[1:]))
+        if may_stop:
+            f.fall_back_unless(are_equal, "the sequences of a strict zip differ in length")
+        else:
+            f.writer.stop_unless(are_equal, FAILED)
     count = lengths[0]
     for other in lengths[1:]:
         count = f.writer.let(minimum(count, other))

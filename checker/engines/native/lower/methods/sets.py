@@ -9,13 +9,12 @@ from ...layout.bitsets import BitSet
 from ...layout.reps import CELL_BITS, MapRep, Rep
 from ..kernel.cells import Cell, bit, bit_and, bit_and_not, bit_or, bit_xor, compare, logical_and, select
 from ..kernel.frame import InlineFrame, LoweringRule
-from ..kernel.values import Aggregate, ConstValue, Flat, LazySet, Value, join_reps, make_bool
+from ..kernel.values import Aggregate, ConstValue, Flat, LazyEntries, LazySet, Value, join_reps, make_bool
 from ..operations.bits import add_bit, test_bit
-from ..operations.coerce import collect_set, key_position, materialise, member_index
+from ..operations.coerce import collect_set, existing_key, materialise, member_index, new_member
 from ..operations.compare import coerce_to_common, equal
 from ..operations.loops import emit_loop
 from ..operations.types import constant_rep, enumerable_rep, infer_rep, item_rep
-from ..status import FALLBACK
 from .sequences import as_sequence, unify_reps
 
 
@@ -23,7 +22,7 @@ def member_rep(f: InlineFrame, type_: ir.Type) -> Rep | None:
     """Return the member representation implied by a set type, if it is enumerable."""
     item = type_.item if isinstance(type_, ir.SetT) else None
     rep = f.context.reps.of_type(item) if item is not None else None
-    return rep if rep is not None and rep.size is not None else None
+    return f.context.reps.room.enlarge("members", rep) if rep is not None and rep.size is not None else None
 
 
 def _make_set(f: InlineFrame, e: ir.MakeSet) -> Value:
@@ -51,8 +50,7 @@ def _bits_of(f: InlineFrame, items: tuple[Value, ...], rep: BitSet) -> Flat:
     """Build a set literal, folding constant members."""
     cells: list[Cell] = [0] * rep.cells
     for one in items:
-        valid, index = member_index(f, one, rep.item)
-        f.writer.stop_unless(valid, FALLBACK)
+        valid, index = new_member(f, one, rep.item)
         if valid == 0:
             continue
         if isinstance(index, int):
@@ -101,7 +99,9 @@ def contains(f: InlineFrame, item: Value, whole: Value, e: ir.Contains) -> Cell:
                 return logical_and(valid, test_bit(f.writer, whole.cells, index)) if valid else 0
             return _test_bit_if_valid(f, valid, whole, index)
         case Flat(rep=MapRep() as rep) if _comparable(f, item, rep.key):
-            return compare(0, "<=", key_position(f, rep, item))
+            return compare(0, "<=", existing_key(f, whole, item))
+        case LazyEntries():
+            whole = as_sequence(f, whole)
     result = f.writer.variable(0)
 
     def visit(one: Value) -> None:

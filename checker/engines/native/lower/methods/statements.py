@@ -17,7 +17,7 @@ from ..kernel.values import LazySet, Value
 from ..operations.coerce import materialise
 from ..operations.loops import MAX_UNROLL, emit_loop
 from ..operations.snapshot import snapshot
-from ..status import FAILED, FALLBACK
+from ..status import FAILED
 from .assignments import bind, lower_assign
 from .calls import inline_call
 
@@ -66,7 +66,7 @@ def _append_to_outbox(f: InlineFrame, to: Cell, message: Value, type_: ir.Type) 
     cells = materialise(f, message, f.context.message_rep(type_.cls)).cells if handled else ()
     kind = f.context.message_number(type_.cls) if handled else len(f.context.layout.envelopes.messages)
     count = f.writer.variable(load("m", f.context.outbox))
-    f.writer.stop_unless(compare(count, "<", MAX_SENT), FALLBACK)
+    f.fall_back_unless(compare(count, "<", MAX_SENT), f"a step sends more than {MAX_SENT} messages")
     at = f.writer.let(add(multiply(count, f.context.envelope_cells), f.context.outbox + 1))
     for number, cell in enumerate((to, kind, *cells)):
         f.writer.emit(f"m[{add(at, number)}] = {cell}")

@@ -7,8 +7,9 @@ from collections.abc import Callable, Sequence
 from ..... import ir
 from ...layout.bitsets import BitSet, bit_cells, bit_ranges
 from ...layout.reps import DEFAULT_INT_LIMIT, ArrayRep, CellRange, MapRep, OptionalRep, ProductRep, Rep, Scalar, Unit
+from ...layout.room import ESTIMATES, LENGTHS
 from ..errors import NotNative
-from ..kernel.cells import Cell, add, compare, eq, logical_and, multiply, select
+from ..kernel.cells import Cell, add, bit, bit_and, bit_and_not, bit_or, compare, eq, logical_and, multiply, select
 from ..kernel.frame import InlineFrame
 from ..kernel.values import (
     Aggregate,
@@ -25,10 +26,9 @@ from ..kernel.values import (
     upper_bound,
     widen,
 )
-from ..status import FALLBACK
 from .access import allocate, array_item, clear, is_large, make_temporary, select_element, split, store_value, unwrap
 from .bits import add_bit, index_of
-from .loops import emit_loop
+from .loops import emit_loop, key_count
 from .types import constant_rep, enumerable_rep, infer_rep, unsized_error
 
 MAX_COLLECT_UNROLL = 16
@@ -52,7 +52,7 @@ def materialise(f: InlineFrame, value: Value, wanted: Rep | None = None) -> Flat
         case LazySequence():
             return _coerce_sequence(f, value, wanted)
         case UniformMap(value=one) if isinstance(wanted, MapRep):
-            return _build_map(f, wanted, lambda position: one)
+            return _build_map(f, wanted, wanted.count, lambda position: one)
         case LazyEntries() if isinstance(wanted, MapRep):
             return _coerce_entries(f, value, wanted)
         case LazySet() if isinstance(wanted, BitSet):
@@ -73,7 +73,7 @@ def _is_same(have: Rep, wanted: Rep) -> bool:
         case ArrayRep(item=a, most=m), ArrayRep(item=b, most=n):
             return m == n and _is_same(a, b)
         case MapRep(value=a), MapRep(value=b):
-            return have.keys == wanted.keys and _is_same(a, b)
+            return have.has_keys_of(wanted) and _is_same(a, b)
     return have == wanted
 
 
@@ -84,7 +84,7 @@ def narrow_int(f: InlineFrame, value: Flat, range_: CellRange = (-DEFAULT_INT_LI
         return value
     cell = f.writer.let(value.cell)
     inside = logical_and(compare(least, "<=", cell), compare(cell, "<=", most))
-    f.writer.stop_unless(inside, FALLBACK)
+    f.fall_back_unless(inside, "an integer is too large")
     rep = value.rep
     estimate = (rep.lo, rep.hi) if isinstance(rep, EstimatedInt) else None
     return make_int(cell, max(lo, least), min(hi, most), estimate) if inside != 0 else make_int(0)
@@ -129,14 +129,15 @@ def _concatenate(f: InlineFrame, wanted: Rep, parts: Sequence[Flat]) -> Flat:
     return temp
 
 
-def _build_map(f: InlineFrame, wanted: MapRep, get: Callable[[Cell], Value]) -> Flat:
-    """Build a map by calling `get` for each key position."""
-    count = len(wanted.keys)
+def _build_map(f: InlineFrame, wanted: MapRep, count: int, get: Callable[[Cell], Value]) -> Flat:
+    """Build a map by calling `get` for the first `count` key positions."""
     if not is_large(wanted):
         return _concatenate(f, wanted, [materialise(f, get(position), wanted.value) for position in range(count)])
     temp, position = allocate(f, wanted), f.writer.fresh("i")
     with f.writer.nest(f"for {position} in range({count}):"):
         store_value(f, materialise(f, get(position), wanted.value), temp, multiply(position, wanted.value.cells))
+    if wanted.spare:
+        clear(f, temp, count * wanted.value.cells, wanted.cells)
     return temp
 
 
@@ -170,10 +171,11 @@ def _coerce_cells(f: InlineFrame, value: Flat, wanted: Rep) -> Flat:
             return _coerce_array(f, value, wanted)
         case BitSet(), BitSet():
             return collect_set(f, value, wanted)
-        case MapRep(value=have, keys=own), MapRep(keys=keys):
-            if own != keys:
+        case MapRep(value=have) as own, MapRep():
+            if not own.has_keys_of(wanted):
                 raise NotNative("this combines maps that have different keys", f.place)
-            return _build_map(f, wanted, lambda position: select_element(f, value, 0, have, len(keys), position))
+            count = key_count(f, value)
+            return _build_map(f, wanted, count, lambda position: select_element(f, value, 0, have, count, position))
     if value.rep.cells == wanted.cells:
         return Flat(wanted, value.cells)
     raise unsized_error(f)
@@ -199,7 +201,7 @@ def _coerce_array(f: InlineFrame, value: Flat, wanted: ArrayRep) -> Flat:
     if _is_same(have.item, wanted.item) and have.most <= wanted.most:
         return _concatenate(f, wanted, [value])
     if _is_same(have.item, wanted.item):
-        f.writer.stop_unless(compare(value.cells[0], "<=", wanted.most), FALLBACK)
+        _require_length(f, value.cells[0], wanted)
         return Flat(wanted, value.cells[: wanted.cells], value.at)
     return _coerce_sequence(f, LazySequence(value.cells[0], have.most, lambda i: array_item(f, value, i)), wanted)
 
@@ -212,13 +214,20 @@ def _coerce_sequence(f: InlineFrame, seq: LazySequence, wanted: Rep) -> Flat:
     if min(seq.most, wanted.most) * wanted.item.cells > MAX_TEMPORARY_CELLS:
         raise unsized_error(f)
     length = f.writer.let(seq.length)
-    f.writer.stop_unless(compare(length, "<=", wanted.most) if seq.most > wanted.most else 1, FALLBACK)
+    if seq.most > wanted.most:
+        _require_length(f, length, wanted)
     if is_large(wanted):
         return _store_sequence(f, seq, length, wanted)
     cells: list[Cell] = []
     for position in range(min(seq.most, wanted.most)):
         cells += _item_cells(f, seq, length, position, wanted.item)
     return Flat(wanted, (length, *cells, *(0,) * (wanted.cells - 1 - len(cells))))
+
+
+def _require_length(f: InlineFrame, length: Cell, wanted: ArrayRep) -> None:
+    room = f.context.reps.room
+    needs = LENGTHS, *room.needs("members", wanted), *room.needs("keys", wanted)
+    f.fall_back_unless(compare(length, "<=", wanted.most), "a sequence is longer than its bound", *needs)
 
 
 def _store_sequence(f: InlineFrame, seq: LazySequence, length: Cell, wanted: ArrayRep) -> Flat:
@@ -255,9 +264,7 @@ def collect_set(f: InlineFrame, items: Value, wanted: BitSet) -> Flat:
     names = tuple(f.writer.variable(0) for _ in range(wanted.cells))
 
     def put(item: Value) -> None:
-        valid, index = member_index(f, item, wanted.item)
-        f.writer.stop_unless(valid, FALLBACK)
-        add_bit(f.writer, names, index)
+        add_bit(f.writer, names, new_member(f, item, wanted.item)[1])
 
     emit_loop(f, items, put, unrolled=MAX_COLLECT_UNROLL)
     return Flat(wanted, names)
@@ -267,8 +274,8 @@ def _coerce_entries(f: InlineFrame, value: LazyEntries, wanted: MapRep) -> Flat:
     """Build a total map from entries, falling back to the reference engine if a key is missing."""
     temp = make_temporary(f, widen(wanted))
     given = put_entries(f, value, temp)
-    for cell, (_, full) in zip(given, bit_ranges(len(wanted.keys)), strict=True):
-        f.writer.stop_unless(eq(cell, full), FALLBACK)
+    for cell, (_, full) in zip(given, bit_ranges(wanted.count), strict=False):
+        f.fall_back_unless(eq(bit_and(cell, full) if wanted.spare else cell, full), "a map lacks a key")
     return temp
 
 
@@ -279,12 +286,13 @@ def put_entries(f: InlineFrame, value: LazyEntries, into: Flat) -> list[str]:
     given = [f.writer.variable(0) for _ in range(bit_cells(len(rep.keys)))]
 
     def enter(key: Value, item: Value) -> None:
-        position = f.writer.let(key_position(f, rep, key))
-        f.writer.stop_unless(compare(0, "<=", position), FALLBACK)
+        position = new_key(f, rep, key)
         row = materialise(f, item, rep.value)
         if position != -1:
             add_bit(f.writer, given, position)
             put_row(f, into, position, row)
+            if rep.has_mask:
+                f.writer.emit(f"{into.cells[-1]} = {bit_or(into.cells[-1], spare_bit(rep, position))}")
 
     value.put(enter)
     return given
@@ -310,6 +318,14 @@ def member_index(f: InlineFrame, item: Value, rep: Rep) -> tuple[Cell, Cell]:
     return (1 if guaranteed else valid), index
 
 
+def new_member(f: InlineFrame, item: Value, rep: Rep) -> tuple[Cell, Cell]:
+    """Like `member_index`, for an item that is added to a set and so must have a bit."""
+    valid, index = member_index(f, item, rep)
+    needs = f.context.reps.room.needs("members", rep) or (ESTIMATES,)
+    f.fall_back_unless(valid, "a member of a set is outside its range", *needs)
+    return valid, index
+
+
 def is_subrange(have: Rep, rep: Rep) -> bool:
     """Return whether every value of `have` is also a value of `rep`."""
     match have, rep:
@@ -325,7 +341,7 @@ def is_subrange(have: Rep, rep: Rep) -> bool:
         case ArrayRep(item=a, most=m), ArrayRep(item=b, most=n):
             return m <= n and is_subrange(a, b)
         case MapRep(value=a), MapRep(value=b):
-            return have.keys == rep.keys and is_subrange(a, b)
+            return have.has_keys_of(rep) and is_subrange(a, b)
         case _, OptionalRep(item=b):
             return is_subrange(have, b)
     return have == rep
@@ -340,6 +356,32 @@ def key_position(f: InlineFrame, rep: MapRep, key: Value) -> Cell:
     size = enumerable_rep(f, rep.key).size or 0
     position = f.context.lookup([rep.places.get(i, -1) for i in range(size)], index)
     return position if valid == 1 else select(valid, position, -1)
+
+
+def new_key(f: InlineFrame, rep: MapRep, key: Value) -> Cell:
+    """Like `key_position`, for a key that is assigned and so must have a position."""
+    position = f.writer.let(key_position(f, rep, key))
+    needs = f.context.reps.room.needs("keys", rep.key)
+    f.fall_back_unless(compare(0, "<=", position), "a key of a map is outside its range", *needs)
+    return position
+
+
+def existing_key(f: InlineFrame, table: Flat, key: Value) -> Cell:
+    """Like `key_position`, but a spare key of a total map is absent until it is assigned."""
+    rep = table.rep
+    assert isinstance(rep, MapRep)
+    position = key_position(f, rep, key)
+    if not rep.has_mask:
+        return position
+    position = f.writer.let(position)
+    return select(eq(bit_and_not(spare_bit(rep, position), table.cells[-1]), 0), position, -1)
+
+
+def spare_bit(rep: MapRep, position: Cell) -> Cell:
+    """Build the bit of a position in the mask of a total map, or 0 if it is not a spare one."""
+    if isinstance(position, int):
+        return 1 << position - rep.count if position >= rep.count else 0
+    return select(compare(rep.count, "<=", position), bit(add(position, -rep.count)), 0)
 
 
 def get_item(f: InlineFrame, whole: Value, position: int) -> Value:

@@ -92,7 +92,7 @@ def _common_rep(f: InlineFrame, a: Value, b: Value) -> Rep:
 def _map(f: InlineFrame, other: Value) -> Rep:
     """Choose a representation for map entries, taking the keys from the other operand."""
     rep = infer_rep(f, other)
-    return MapRep(rep.key, rep.keys, widen(rep.value)) if isinstance(rep, MapRep) else rep
+    return rep.of(widen(rep.value)) if isinstance(rep, MapRep) else rep
 
 
 def _with_constant(f: InlineFrame, rep: Rep, known: Value) -> Rep:

@@ -11,7 +11,7 @@ from ...layout.reps import ArrayRep, MapRep, OptionalRep, ProductRep, UnionRep
 from ..kernel.cells import Cell, compare, eq, logical_or, minimum, select
 from ..kernel.frame import InlineFrame
 from ..kernel.values import Flat
-from ..status import FAILED, FALLBACK
+from ..status import FAILED
 from .access import array_item, is_large, select_element, split, unwrap
 from .coerce import materialise
 from .loops import emit_loop
@@ -49,9 +49,10 @@ def check(f: InlineFrame, domain: d.Domain, value: Flat) -> None:
                 )
         case d.SetDomain(), BitSet() if _has_room(f, domain):
             _abort_by_rank(f, domain, _Excess(f, domain).of(domain, value))
-        case d.MapDomain(item=inner), MapRep(value=kept, keys=keys):
-            count = len(keys)
-            if count > len(domain.keys):
+        case d.MapDomain(item=inner), MapRep(value=kept, count=count) as rep:
+            if rep.has_mask:
+                f.writer.stop_unless(eq(value.cells[-1], 0), FAILED)
+            elif rep.spare:
                 _abort_by_rank(f, domain, _Excess(f, domain).of_keys(domain, value))
             if _needs_check(f, inner):
                 _check_items(
@@ -103,9 +104,8 @@ class _Excess:
                 least = f.writer.variable(self.none)
                 emit_loop(f, value, lambda one: self._lower(least, self.of(inner, materialise(f, one))))
                 return least
-            case d.MapDomain(item=inner), MapRep(keys=keys, value=kept):
-                values = (select_element(f, value, 0, kept, len(keys), n) for n in range(len(keys)))
-                return self._first([self.of_keys(domain, value), *(self.of(inner, each) for each in values)])
+            case d.MapDomain(item=inner), MapRep(value=kept, count=count):
+                return self._first(self.of(inner, select_element(f, value, 0, kept, count, n)) for n in range(count))
         return self.none
 
     def of_keys(self, domain: d.MapDomain, value: Flat) -> Cell:
@@ -113,11 +113,10 @@ class _Excess:
         rep = value.rep
         assert isinstance(rep, MapRep)
         least: Cell = self.none
-        for position, key in enumerate(rep.keys if len(rep.keys) > len(domain.keys) else ()):
+        for position, key in enumerate(rep.keys[rep.count :], rep.count):
             rank = self.of(domain.index, Flat(rep.key, tuple(rep.key.flatten(key))))
             is_present = compare(value.cells[position * rep.value.cells], "!=", 0)
-            if rank != self.none:
-                least = self._f.writer.let(minimum(least, select(is_present, rank, self.none)))
+            least = self._f.writer.let(minimum(least, self._f.writer.let(select(is_present, rank, self.none))))
         return least
 
     def _lower(self, least: str, rank: Cell) -> None:
@@ -149,15 +148,19 @@ def _bound_names(domain: d.Domain) -> list[str]:
 def _abort_by_rank(f: InlineFrame, domain: d.Domain, rank: Cell) -> None:
     """Prune the step at the bound with this rank. The reference engine diagnoses a literal bound."""
     rank, names = f.writer.let(rank), _bound_names(domain)
-    f.writer.stop_unless(compare(rank, "!=", 0), FALLBACK)
+    f.fall_back_unless(compare(rank, "!=", 0), "a member or key is outside a literal range")
     for number, name in enumerate(names, 1):
         _abort_if(f, eq(rank, number), name)
 
 
 def _has_room(f: InlineFrame, domain: d.Domain) -> bool:
     """Return whether the representation of a set can hold members that lie outside its domain."""
-    is_variable = isinstance(domain, d.IntDomain | d.SequenceDomain) and f.context.limit(domain.rule, 0) != 0
-    return is_variable or any(_has_room(f, part) for part in domain.parts)
+    return f.context.reps.is_enlarged(domain) or _is_variable(f, domain)
+
+
+def _is_variable(f: InlineFrame, domain: d.Domain) -> bool:
+    is_own = isinstance(domain, d.IntDomain | d.SequenceDomain) and f.context.limit(domain.rule, 0) != 0
+    return is_own or any(_is_variable(f, part) for part in domain.parts)
 
 
 def _register_bounds(f: InlineFrame, domain: d.Domain, in_set: bool = False) -> None:
@@ -207,4 +210,4 @@ def _needs_check(f: InlineFrame, domain: d.Domain) -> bool:
     if isinstance(domain, d.SetDomain):
         return _has_room(f, domain)
     is_bounded = isinstance(domain, d.IntDomain | d.SequenceDomain | d.IdentityDomain)
-    return is_bounded or any(_needs_check(f, part) for part in domain.parts)
+    return is_bounded or f.context.reps.is_enlarged(domain) or any(_needs_check(f, part) for part in domain.parts)

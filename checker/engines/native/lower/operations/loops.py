@@ -9,7 +9,7 @@ from typing import Any
 from ...layout.bitsets import BitSet
 from ...layout.reps import CELL_BITS, ArrayRep, MapRep, ProductRep, Rep, enumerate_values
 from ..errors import NotNative
-from ..kernel.cells import Cell, Term, add, bit_and, call, compare, has_bit, logical_not, sub
+from ..kernel.cells import Cell, Term, add, bit_and, call, compare, eq, has_bit, logical_not, sub
 from ..kernel.frame import InlineFrame
 from ..kernel.values import Aggregate, ConstValue, Flat, LazySequence, LazySet, Value
 from ..kernel.writer import CodeBlock
@@ -55,8 +55,17 @@ def items_of(f: InlineFrame, value: Flat, rep: Rep) -> LazySequence:
         case ArrayRep(most=most):
             return LazySequence(value.cells[0], most, lambda i: array_item(f, value, i))
         case MapRep(keys=keys):
-            return constant_sequence(f, rep.key, keys)
+            return constant_sequence(f, rep.key, keys[: key_count(f, value)])
     raise NotNative("this loop iterates over a value that has no fixed number of bits", f.place)
+
+
+def key_count(f: InlineFrame, table: Flat) -> int:
+    """Return the number of positions to visit in a map. Those of a dict include the absent keys."""
+    rep = table.rep
+    assert isinstance(rep, MapRep)
+    if rep.has_mask:
+        f.fall_back_unless(eq(table.cells[-1], 0), "a map is used as a whole while it has a key outside its range")
+    return rep.count if rep.has_mask else len(rep.keys)
 
 
 def constant_sequence(f: InlineFrame, rep: Rep, values: Sequence[Any]) -> LazySequence:

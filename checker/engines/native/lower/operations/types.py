@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from functools import lru_cache
 
 from ......models.semantics import domains as d
 from ..... import ir
 from ...layout.bitsets import BitSet
-from ...layout.reps import CELL_BITS, ArrayRep, MapRep, OptionalRep, ProductRep, Rep, Scalar, Unit
+from ...layout.reps import CELL_BITS, ArrayRep, MapRep, OptionalRep, ProductRep, Rep, Scalar, Unit, pad_sequences
+from ...layout.room import ESTIMATES, LENGTHS
 from ..errors import NotNative
 from ..kernel.cells import UNKNOWN
 from ..kernel.context import Context
@@ -24,6 +26,7 @@ from ..kernel.values import (
     Value,
     is_enumerable,
     join_reps,
+    widen,
 )
 
 MAX_CONSTANT = 2**60
@@ -43,6 +46,12 @@ def rep_of(context: Context, type_: ir.Type) -> Rep | None:
     """Choose a representation for a type, or return None. Values that overflow it use the reference engine."""
     result = context.reps.of_type(type_)
     return result if result is not None else _compound(context, type_)
+
+
+def local_rep(context: Context, type_: ir.Type) -> Rep | None:
+    """Like `rep_of`, for a variable that may hold values outside the bounds of its type."""
+    result, extra = rep_of(context, type_), context.reps.room.extra(LENGTHS)
+    return result and widen(pad_sequences(result, extra) if extra else result)
 
 
 def _compound(context: Context, type_: ir.Type) -> Rep | None:
@@ -65,7 +74,7 @@ def _compound(context: Context, type_: ir.Type) -> Rep | None:
 
 def set_of(context: Context, item: Rep) -> BitSet | None:
     """Return a bit set of `item`, or None if its values are not enumerable."""
-    result = estimate_ranges(context, item)
+    result = estimate_ranges(context, context.reps.room.enlarge("members", item))
     return BitSet(result) if is_enumerable(result) else None
 
 
@@ -73,7 +82,9 @@ def estimate_ranges(context: Context, rep: Rep) -> Rep:
     """Give every int of unknown range an estimated range."""
     match rep:
         case Scalar(kind="int") if rep.size is None:
-            return estimate_int(context)
+            return estimate_ranges(context, estimate_int(context))
+        case EstimatedInt(lo=int(lo), hi=int(hi)) if extra := context.reps.room.extra(ESTIMATES):
+            return replace(rep, lo=lo - extra, hi=hi + extra)
         case OptionalRep(item=item):
             return OptionalRep(estimate_ranges(context, item))
         case ProductRep(items=items):
@@ -81,7 +92,7 @@ def estimate_ranges(context: Context, rep: Rep) -> Rep:
         case ArrayRep(item=item, most=most):
             return ArrayRep(estimate_ranges(context, item), most)
         case MapRep():
-            return MapRep(rep.key, rep.keys, estimate_ranges(context, rep.value))
+            return rep.of(estimate_ranges(context, rep.value))
     return rep
 
 

@@ -175,8 +175,10 @@ def _insert(f: InlineFrame, store: SlotStore, code: Cell, where: str, is_bag: bo
 
 def _require_room(f: InlineFrame, count: Cell, slots: int, limit: tuple[Cell, str] | None) -> None:
     """Emit a test that one more message fits. A declared capacity prunes the step."""
-    most, status = (limit[0], f.context.cut(limit[1])) if limit else (slots, FALLBACK)
-    f.writer.stop_unless(compare(count, "<", most), status)
+    if limit:
+        f.writer.stop_unless(compare(count, "<", limit[0]), f.context.cut(limit[1]))
+    else:
+        f.fall_back_unless(compare(count, "<", slots), "too many messages are in flight")
 
 
 def _add_to_bag(f: InlineFrame, bag: BagLayout, sender: str, to: str, kind: int, message: Flat) -> None:

@@ -25,8 +25,8 @@ def comparison_order(rep: Rep) -> list[int]:
             return _each(items, 0)
         case ArrayRep(item=item, most=most):
             return [0, *_each([item] * most, 1)]
-        case MapRep(keys=keys, value=value):
-            return _each([value] * len(keys), 0)
+        case MapRep(count=count, value=value):
+            return _each([value] * count, 0)
     return list(range(rep.cells))
 
 

@@ -48,10 +48,10 @@ def permute(w: Writer, perm: OrbitPermutation, rep: Rep, old: CellAddress, new: 
                 permute(w, perm, item, old.moved(rep.offset(number)), new.moved(rep.offset(number)))
         case ArrayRep(item=item):
             _permute_items(w, perm, item, old[0], old.moved(1), new.moved(1))
-        case MapRep(keys=keys, value=value) if not perm.names(rep.key):
-            _permute_items(w, perm, value, len(keys), old, new)
+        case MapRep(count=count, value=value) if not perm.names(rep.key):
+            _permute_items(w, perm, value, count, old, new)
         case MapRep():
-            _permute_map(w, perm, rep, old, new)
+            _permute_map(w, perm, rep.stored, old, new)
         case BitSet():
             permute_set(w, perm, groups_of(perm, rep), old, new)
 
