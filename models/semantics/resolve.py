@@ -33,6 +33,7 @@ from .domains import (
     TupleDomain,
     UnionDomain,
 )
+from .opaque import EXTERNAL_DOMAINS
 
 
 class Resolver:
@@ -121,6 +122,8 @@ class Resolver:
             return SymbolDomain(hint, self.bound(hint.size)[0])
         if is_record_like(hint):
             return self.record(hint)
+        if hint in EXTERNAL_DOMAINS:
+            return EXTERNAL_DOMAINS[hint]
         raise _no_domain(hint)
 
     def record(self, cls: type) -> RecordDomain:
