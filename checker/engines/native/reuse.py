@@ -4,18 +4,20 @@ from __future__ import annotations
 
 import pickle
 from collections.abc import Callable, Collection, Mapping
-from contextlib import nullcontext
+from contextlib import AbstractContextManager, nullcontext
 from functools import partial
 from pathlib import Path
-from typing import Any, Generic, NamedTuple, TypeVar
+from typing import Any, Generic, NamedTuple, TypeVar, cast
 
 from ....models.semantics import System
 from ....models.semantics.retransmissions import takes_retransmissions
 from ... import ir
 from ...core import Options, Statistics
+from ...ir.provenance import model_key
+from ...runtime.cache import sources_are_current
 from ...runtime.resources import available_memory
 from ...runtime.shared_store import SharedStore
-from .dialect import Build, Cache, CompilerProcess, MachineCode, default_folder
+from .dialect import Build, Cache, CompilerProcess, MachineCode, default_folder, key_of
 from .dialect.module import BOUNDS
 from .layout.ceiling import CeilingSystem, raise_to_ceiling
 from .layout.errors import NoLayout
@@ -43,24 +45,29 @@ def lowered(
     The result must be picklable and depend only on the program, the system that `lower` receives, and the `repr` of
     `recipe`. Raises: the errors of `lower` for `system` itself; `LimitExceeded`.
     """
-    ceiling, room = options.ceiling, options.room
-    own = CeilingSystem(system, room, {}, ()) if room else system
-    if ceiling is None or options.sharded or not ceiling.applies_to(program):
-        return Lowered(lower(own), own, {})
-    model = type(system.protocol)
+    ceiling = options.ceiling if options.ceiling and options.ceiling.applies_to(program) else None
+    model, store = type(system.protocol), ceiling.store if ceiling else None
+    source = model_key(program) if options.cached and model is program.cls else None
+    cache = _SharedCache(default_folder() if source else None, store)
     variant = recipe, program.network, model.network, model.faults, takes_retransmissions(model), system.without
 
     def shared(target: System, spans: object, make: Callable[[], T | None]) -> T | None:
-        key = repr((variant, sorted(room.items()), sorted(target.protocol.parameters.items()), spans))
-        with ceiling.store.exclusive(key, partial(_poll, options)):
-            if (known := ceiling.store.get(key)) is not None:
-                return pickle.loads(known)  # type: ignore[no-any-return]  # Only this check writes to the store.
-            ceiling.store.put(key, pickle.dumps(code := make()))
+        if source is None and store is None:
+            return make()
+        instance = sorted(target.protocol.parameters.items()), spans, sorted(options.room.items())
+        key = key_of(source or "", repr((variant, instance))) + "-source"
+        with cache.exclusive(key, options):
+            if (known := cache.get(key)) is not None:
+                return cast("T | None", pickle.loads(known))  # The cache is as trusted as the machine code in it.
+            code = make()
+            if sources_are_current():
+                cache.put(key, pickle.dumps(code))
             return code
 
-    wide = raise_to_ceiling(system, ceiling, room)
+    wide = raise_to_ceiling(system, ceiling, options.room) if ceiling and not options.sharded else None
     if wide is not None and (code := shared(wide, wide.spans, partial(_try, lower, wide))) is not None:
         return Lowered(code, wide, {BOUNDS: wide.values(system)})
+    own = CeilingSystem(system, options.room, {}, ()) if options.room else system
     code = shared(own, None, partial(lower, own))
     assert code is not None
     return Lowered(code, own, {})
@@ -103,10 +110,9 @@ def load_code(
     options: Options,
 ) -> LoadedCode:
     """Load the best code that is known for some kernels, or else compile them. Raises: as `compile_baseline`."""
-    folder, store = default_folder() if options.cached else None, options.ceiling and options.ceiling.store
-    # The key is the generated code: a list of the model's dependencies could be incomplete.
-    build = Build(text, constants, tables, exports, _SharedCache(folder, store) if store else Cache(folder))
-    with store.exclusive(build.key, partial(_poll, options)) if store else nullcontext():
+    cache = _SharedCache(default_folder() if options.cached else None, options.ceiling and options.ceiling.store)
+    build = Build(text, constants, tables, exports, cache)
+    with cache.exclusive(build.key, options):
         best = build.load_cached("full")
         return LoadedCode(build, best or build.load_cached("quick") or compile_baseline(build, options), bool(best))
 
@@ -130,13 +136,18 @@ def _poll(options: Options) -> None:
 class _SharedCache(Cache):
     """A cache that also passes its entries to the other workers of a check, even if it has no folder."""
 
-    def __init__(self, folder: Path | None, store: SharedStore) -> None:
+    def __init__(self, folder: Path | None, store: SharedStore | None) -> None:
         super().__init__(folder)
         self._store = store
 
     def get(self, key: str) -> bytes | None:
-        return self._store.get(key) or super().get(key)
+        return (self._store and self._store.get(key)) or super().get(key)
 
-    def put(self, key: str, object_file: bytes) -> None:
-        self._store.put(key, object_file)
-        super().put(key, object_file)
+    def put(self, key: str, content: bytes) -> None:
+        if self._store:
+            self._store.put(key, content)
+        super().put(key, content)
+
+    def exclusive(self, key: str, options: Options) -> AbstractContextManager[None]:
+        """Keep the other workers from making the same entry meanwhile."""
+        return self._store.exclusive(key, partial(_poll, options)) if self._store else nullcontext()
