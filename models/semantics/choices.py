@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import itertools
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from typing import Any
 
 from ..language import Protocol
@@ -45,12 +45,15 @@ class _StateAccessed(BaseException):
     """Raised when a method reads the state of a stateless protocol."""
 
 
-def choices(kind: Kind, method: MethodShape, protocol: Protocol, shape: Shape) -> Iterator[Step]:
+def choices(
+    kind: Kind, method: MethodShape, protocol: Protocol, shape: Shape, unknown: Collection[str] = ()
+) -> Iterator[Step]:
     """Yield a step for each choice of arguments, except those that a guard rejects before reading any state.
 
-    A guard such as `require(len(quorum) == 2)` has the same result in every state.
+    A guard such as `require(len(quorum) == 2)` has the same result in every state. The attributes in `unknown` count
+    as state.
     """
-    stateless = _make_stateless(protocol, shape)
+    stateless = _make_stateless(protocol, shape, unknown)
     domains = [p.domain for p in method.parameters]
     if not all(map(has_enumerable_parts, domains)):
         method.require_enumerable()
@@ -71,9 +74,9 @@ def _is_always_disabled(stateless: Protocol, name: str, arguments: tuple[Any, ..
     return False
 
 
-def _make_stateless(protocol: Protocol, shape: Shape) -> Protocol:
+def _make_stateless(protocol: Protocol, shape: Shape, unknown: Collection[str]) -> Protocol:
     """Return a copy of the protocol that raises `_StateAccessed` when its state is read."""
-    hidden = {f.name for f in shape.fields} | set(shape.classes) | {"_sent", "_held", "members"}
+    hidden = {f.name for f in shape.fields} | set(shape.classes) | {"_sent", "_held", "members", *unknown}
 
     def get_attribute(self: Protocol, name: str) -> Any:
         if name in hidden:

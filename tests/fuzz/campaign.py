@@ -42,7 +42,8 @@ def draw_programs(seed_value):
 
 def choose_engines(number):
     """Return the engines for the n-th program. The expensive ones take turns."""
-    return ("machine code" if number % 20 == 2 else "native", "z3 unbounded" if number % 4 == 1 else "z3")
+    native = "machine code" if number % 20 == 2 else "ceiling" if number % 4 == 3 else "native"
+    return native, "z3 unbounded" if number % 4 == 1 else "z3"
 
 
 def compare_with_timeout(source, folder, engines):

@@ -10,6 +10,7 @@ from random import Random
 import z3
 
 from quorate.checker import ir
+from quorate.checker.core import Ceiling
 from quorate.checker.engines.symbolic.algebra import equal
 from quorate.checker.engines.symbolic.context import EncodingContext
 from quorate.checker.engines.symbolic.decoding import decode_state
@@ -24,11 +25,11 @@ from quorate.models.language import ModelError
 from quorate.models.semantics import Cut, Outcome, PropertyEvaluator, StepFailed, System
 from quorate.models.semantics.properties import PropertyFailed
 
-from ..native.lowering import LoweringHarness, load, random_domain_value
+from ..native.lowering import LoweringHarness, RoomyHarness, load, random_domain_value
 from ..programs import compile_once
 from ..symbolic.successors import enumerate_models
 
-ENGINES = ("native", "machine code", "z3", "z3 unbounded")
+ENGINES = ("native", "machine code", "ceiling", "z3", "z3 unbounded")
 STATES = 8
 SYMBOLIC_STATES = 4
 SOLVER_RESOURCES = 200_000
@@ -72,8 +73,8 @@ def compare(source, folder, engines=("native", "z3")):
     program = result.run("front end", compile_once, module.Model)
     sample = program and result.run("reference", Sample, module.Model(), program, result.counts)
     for engine in engines if sample else ():
-        check = {"z3": sample.check_z3, "z3 unbounded": sample.check_unbounded}.get(engine, sample.check_native)
-        result.run(engine, check, engine)
+        checks = {"z3": sample.check_z3, "z3 unbounded": sample.check_unbounded, "ceiling": sample.check_ceiling}
+        result.run(engine, checks.get(engine, sample.check_native), engine)
     del sys.modules[module.__name__]
     Path(module.__file__).unlink()
     return result
@@ -128,7 +129,16 @@ class Sample:
 
     def check_native(self, engine):
         """Interpret the kernels. For `machine code`, compile them as well and compare the two."""
-        native = LoweringHarness(self.protocol, compiled=engine == "machine code")
+        self._check_kernels(engine, LoweringHarness(self.protocol, compiled=engine == "machine code"))
+
+    def check_ceiling(self, engine):
+        """Run one text at two sets of bounds below those of its layout, and give it room where it overflows."""
+        lower, higher = (self.protocol.with_parameters(top=top, length=length) for top, length in ((2, 2), (4, 4)))
+        ceiling = Ceiling(self.program, [lower.parameters, higher.parameters])
+        for sample in (self, Sample(lower, self.program, Counter())):
+            sample._check_kernels(engine, RoomyHarness(sample.protocol, ceiling))
+
+    def _check_kernels(self, engine, native):
         for state, steps in self.steps.items():
             entries = native.entries(state) if native.fits(state) else None
             if entries is None:

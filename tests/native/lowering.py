@@ -6,14 +6,15 @@ import importlib.util
 import itertools
 import re
 import sys
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from ctypes import Array, c_int64
-from functools import lru_cache
+from functools import lru_cache, partial
 from pathlib import Path
 from random import Random
 from types import ModuleType
 from typing import Any
 
+from quorate.checker.core import Ceiling, Options
 from quorate.checker.engines.native.contract import (
     CUT,
     ERROR,
@@ -30,9 +31,12 @@ from quorate.checker.engines.native.contract import (
 )
 from quorate.checker.engines.native.dialect import MachineCode, compile_module, interpret
 from quorate.checker.engines.native.dialect.intrinsics import Words, wrap
+from quorate.checker.engines.native.fallbacks import SLOTS, Attempt, FallbackLog, NeedsRoom
 from quorate.checker.engines.native.layout.network import SlotOverflow
 from quorate.checker.engines.native.lower.code import Code, lower_model
 from quorate.checker.engines.native.lower.kernel.context import Context
+from quorate.checker.engines.native.lower.kernel.sites import SITE
+from quorate.checker.engines.native.reuse import shared_code
 from quorate.models.language import Map, Protocol
 from quorate.models.semantics import Cut, Outcome, PropertyEvaluator, State, Step, StepFailed, System
 from quorate.models.semantics import domains as d
@@ -55,14 +59,20 @@ class LoweringHarness:
         self.system = System(protocol)
         self.evaluator = PropertyEvaluator(self.system)
         self.seen = {w.property: w.seen for w in witnesses(self.system.shape)}
-        self.code = lower_model(self.program, self.system, self.evaluator, slots=slots, walks=walks)
+        self.asked: list[State] = []
+        self.compared = 0
+        self._load(self._lower(slots, walks), compiled)
+
+    def _lower(self, slots: int, walks: bool) -> Code:
+        return lower_model(self.program, self.system, self.evaluator, slots=slots, walks=walks)
+
+    def _load(self, code: Code, compiled: bool) -> None:
+        self.code = code
         context = Context(self.program, self.system, self.code.packing.layout)
         self._memo = slice(context.memo, context.memory)
         self._scratch = Words([0] * self.code.scratch)
         self.kernels = interpret(self.code.text, self.code.constants, self.code.tables)
         self.machine = compile_kernels(self.code) if compiled else None
-        self.asked: list[State] = []
-        self.compared = 0
         # The same few states are encoded repeatedly.
         self.words = lru_cache(maxsize=100)(self._words)
 
@@ -227,6 +237,33 @@ class LoweringHarness:
                 assert found == (self.seen[name](view) << number), f"{name} in {state}"
             except PropertyFailed:
                 assert found < 0, f"{name} in {state}"
+
+
+class RoomyHarness(LoweringHarness):
+    """Kernels as a search gets them: for a ceiling of the bounds, and with more `room` after each overflow."""
+
+    def __init__(self, protocol: Protocol, ceiling: Ceiling | None = None) -> None:
+        self.room: Mapping[str, int] = {}
+        self._ceiling = ceiling
+        super().__init__(protocol)
+
+    def _options(self) -> Options:
+        return Options(cached=False, ceiling=self._ceiling, room=self.room)
+
+    def _lower(self, slots: int, walks: bool) -> Code:
+        lower = partial(lower_model, self.program, evaluator=self.evaluator, slots=slots)
+        return shared_code(self.program, self.system, self._options(), "harness", slots, lower)
+
+    def entries(self, state: State) -> list[Entry] | None:
+        while (found := super().entries(state)) is None:
+            site = max(0, self._scratch[self.code.constants[SITE]])
+            try:
+                FallbackLog(self.code.sites, Attempt(self._options(), SLOTS, True)).record(site)
+                break
+            except NeedsRoom as need:
+                self.room = need.room
+                self._load(self._lower(SLOTS, False), False)
+        return found
 
 
 def _parts(state: State) -> list[Any]:

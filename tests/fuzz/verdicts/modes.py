@@ -4,10 +4,14 @@ A mode takes a `Case` and bounds, raises `MismatchError` if the oracle refutes t
 """
 
 from functools import partial
+from itertools import islice
 
 from quorate.checker import check, check_for, prove
-from quorate.checker.core import Limits, Verdict
+from quorate.checker.core import Ceiling, Limits, Options, Verdict
 from quorate.checker.core.proof import Answer
+from quorate.checker.frontend import compile_model
+from quorate.checker.strategies.exhaustive import explore
+from quorate.checker.strategies.problem import build_problem
 
 from ...budgets import AMPLE
 from ..differential import MismatchError
@@ -41,6 +45,18 @@ def unbounded(case, bounds, engine="reference"):
     if result.verdict is Verdict.HOLDS and free:
         case.confirm_pass(case.raised(bounds, free, 1))
     return result.verdict.value
+
+
+def ceiling(case, bounds):
+    """Search at these bounds and at higher ones with machine code that reads them at run time."""
+    protocols = [case.model(**each) for each in (*islice(case.higher(bounds, case.numbers), 2), bounds)]
+    program, limits = compile_model(case.model), Limits(states=2 * MAX_STATES)
+    options = Options(limits, threads=1, ceiling=Ceiling(program, [each.parameters for each in protocols]))
+    results = [explore("native", build_problem(program, each, None), options) for each in protocols]
+    for result in results:
+        case.confirm(result)
+        case.confirm_count(result)
+    return results[-1].verdict.value
 
 
 def recovery(case, bounds):
@@ -116,6 +132,7 @@ MODES = {
     "native": (partial(exactly, engine="native"), _always),
     "native-symmetry": (partial(symmetry, engine="native"), _has_groups),
     "native-unbounded": (partial(unbounded, engine="native"), _has_messages),
+    "native-ceiling": (ceiling, lambda case: bool(case.numbers)),
 }
 """Each mode, and the models to which it applies."""
 

@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 import copy
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 
 from .....models.language import ModelError, Protocol
 from .....models.language.arithmetic import evaluate_bound, names_in
-from .....models.semantics import System
+from .....models.semantics import Kind, Step, System
 from .....models.semantics.cardinality import cardinality
+from .....models.semantics.choices import choices
 from .....models.semantics.domains import TupleDomain
-from .....models.semantics.shape import Shape
+from .....models.semantics.shape import MethodShape, Shape
 from ....core import Ceiling
 
 MAX_CHOICES = 512
@@ -30,10 +31,16 @@ class CeilingSystem(System):
     def __init__(
         self, like: System, room: Mapping[str, int], spans: Mapping[str, tuple[int, int]], limits: Iterable[str]
     ) -> None:
-        super().__init__(_at_highest(like.protocol, spans), like.without)
         self.room = room
         self.spans = spans
         self.rules = tuple(dict.fromkeys([*spans, *(each for each in limits if spans.keys() & set(names_in(each)))]))
+
+        super().__init__(_at_highest(like.protocol, spans), like.without)
+
+    def _choices(self, kind: Kind, method: MethodShape) -> Iterator[Step]:
+        """Keep the arguments that a guard rejects only for some values of the run-time parameters."""
+        unknown = (*self.spans, "domain", "parameters") if self.spans else ()
+        return choices(kind, method, self._running.protocol, self.shape, unknown)
 
     def values(self, system: System) -> tuple[int, ...]:
         """Return the table that makes the code behave as `system`."""
@@ -45,16 +52,15 @@ def raise_to_ceiling(system: System, ceiling: Ceiling, room: Mapping[str, int]) 
     spans = ceiling.spans(system.protocol.parameters)
     if not spans:
         return None
-    most_choices = max(MAX_CHOICES, MAX_CHOICE_RATIO * _choices(system.shape))
+    most_choices = max(MAX_CHOICES, MAX_CHOICE_RATIO * _count_choices(system.shape))
     try:
-        if _choices(Shape(_at_highest(system.protocol, spans))) > most_choices:
+        if _count_choices(Shape(_at_highest(system.protocol, spans))) > most_choices:
             return None
         wide = CeilingSystem(system, room, spans, ceiling.rules.limits)
         # A bound such as "5 - terms" falls as its parameter rises.
         has_room = all(own <= most for own, most in zip(wide.values(system), wide.values(wide), strict=True))
     except ModelError:
         return None
-    # A guard that reads a parameter may discard arguments only at the ceiling.
     return wide if has_room and set(system.protocol_steps) <= set(wide.protocol_steps) else None
 
 
@@ -65,6 +71,6 @@ def _at_highest(protocol: Protocol, spans: Mapping[str, tuple[int, int]]) -> Pro
     return other
 
 
-def _choices(shape: Shape) -> int:
+def _count_choices(shape: Shape) -> int:
     actions = (*shape.actions, *(action for each in shape.shapes.values() for action in each.actions))
     return sum(cardinality(TupleDomain(tuple(each.domain for each in action.parameters))) for action in actions)

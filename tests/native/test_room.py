@@ -1,0 +1,82 @@
+"""A step that overflows and is then pruned stays in machine code, and any other fallback names its line."""
+
+import pytest
+
+from quorate.checker import ModelFailed, Scale, check, simulate
+from quorate.checker.core.warning import WarningKind, select_warnings
+from quorate.checker.engines.native.engine import NativeModel
+from quorate.checker.engines.native.layout import room
+
+from ..zoo import agreement
+from . import overflowing
+from .lowering import RoomyHarness
+
+
+def fallback_lines(result):
+    return [each.place.source() for each in select_warnings(result.warnings, WarningKind.ENGINE_FALLBACK)]
+
+
+@pytest.mark.parametrize("model", overflowing.OVERFLOWING, ids=lambda model: model.__name__)
+def test_kernels_with_room_take_every_step(model):
+    harness = RoomyHarness(model())
+    for state in harness.reached(40):
+        harness.check(state)
+    assert not harness.asked
+    assert bool(harness.room) == (model is not overflowing.FilteredDict)
+
+
+@pytest.mark.exhaustive
+@pytest.mark.long_except("SetMember", "MapKey", "MessageField")
+@pytest.mark.parametrize("model", overflowing.OVERFLOWING, ids=lambda model: model.__name__)
+def test_search_equals_the_reference_without_a_warning(model):
+    assert agreement.check(model(), exactly=True, symmetry=True).exhaustive
+
+
+@pytest.mark.exhaustive
+def test_reference_engine_expands_one_state_before_the_restart(monkeypatch):
+    states, expanded = [], NativeModel.expanded
+    monkeypatch.setattr(NativeModel, "expanded", lambda self, words: states.append(words) or expanded(self, words))
+    result = check(overflowing.SetMember(terms=6), exactly=True, engine="native", threads=1)
+    assert (result.distinct_states, result.cut, len(states)) == (127, {"terms": 128}, 1)
+
+
+@pytest.mark.exhaustive
+def test_walks_and_temporal_checks_stay_native():
+    walked = simulate(overflowing.SetMember(), walks=20, engine="native")
+    live = check(overflowing.Live(), exactly=True, engine="native", properties=["advances"])
+    assert walked.depth == 3
+    assert live.cut["terms"]
+    assert fallback_lines(walked) == fallback_lines(live) == []
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(
+    ("model", "remark"), [(overflowing.TooFarOut, "# far out"), (overflowing.Overflowing64Bits, "# too large")]
+)
+def test_remaining_fallback_names_the_line(model, remark):
+    native, reference = (check(model(), exactly=True, engine=engine) for engine in ("native", "reference"))
+    assert (native.distinct_states, native.cut) == (reference.distinct_states, reference.cut)
+    (line,) = fallback_lines(native)
+    assert line.endswith(remark)
+
+
+@pytest.mark.exhaustive
+def test_checkpointed_search_keeps_its_layout_and_names_the_line(tmp_path):
+    result = check(overflowing.SetMember(), exactly=True, scale=Scale(checkpoint=str(tmp_path / "saved")))
+    assert (result.distinct_states, result.cut) == (7, {"terms": 8})
+    assert [line.strip() for line in fallback_lines(result)] == ["self.seen.add((flag, self.term))"]
+
+
+@pytest.mark.exhaustive
+def test_model_without_a_roomier_layout_keeps_the_first(monkeypatch):
+    monkeypatch.setattr(room.Room, "extra", lambda self, need: 5000 * self.is_used * need.startswith("members"))
+    result = check(overflowing.SetMember(), exactly=True, engine="native")
+    assert (result.engine, result.distinct_states, len(fallback_lines(result))) == ("native", 7, 1)
+
+
+def test_key_that_nothing_prunes_fails_with_room_too():
+    harness = RoomyHarness(overflowing.MissingKey())
+    (state,) = harness.reached(1)
+    assert harness.entries(state)[-1] == ("failed", "vote")
+    with pytest.raises(ModelFailed):
+        check(overflowing.MissingKey(), exactly=True, engine="reference")
