@@ -121,7 +121,9 @@ class KernelWorker:
 
     def samples(self) -> list[CoverageSample]:
         """Return the coverage samples if there is a new one. No kernel may be running on this worker."""
-        code, scratch = self.code, self._at["SCRATCH"]
+        return self._read_samples(self.code, self._at["SCRATCH"])
+
+    def _read_samples(self, code: CodeText, scratch: int) -> list[CoverageSample]:
         if SAMPLES not in code.constants or not self.cells[flag := scratch + code.constants[SAMPLES]]:
             return []
         self.cells[flag] = 0

@@ -47,6 +47,10 @@ class StepBuilder:
 
     `titles` maps the numbers in tags to step names. `history` is the history kernel, if the model has one.
 
+    For `isolated`, which calls the same kernels, it records `endings`, which run after every step; the cells of each
+    action kernel's `arguments`; the clusters whose crashes `restarts` follow; the kernel, title and whether the message
+    stays for `handlers` by message class and cluster; and the title, fault and process or side of all `fault_steps`.
+
     If `labelled`, `step` also identifies the step of entry `n`, even a pruned one, by two cells at
     `tags[LABELS + 2 * n]`: a call site, and the index of the arguments or the code of the message.
     """
@@ -58,7 +62,7 @@ class StepBuilder:
         if context.layout.sent is not None:
             self._network |= _cells(context.layout.sent.base, context.layout.sent.cells)
         self.history = lower_history(context) if context.program.histories else None
-        endings = [
+        self.endings = endings = [
             kernel
             for kernel in (self.history, lower_assumptions(context) if context.program.assumptions else None)
             if kernel
@@ -67,6 +71,10 @@ class StepBuilder:
         self._kernels: dict[str, StepKernel] = {kernel.name: kernel for kernel in endings}
         self._deliver_text: list[str] = []
         self.titles: list[str] = []
+        self.arguments: dict[str, list[list[int]]] = {}
+        self.restarts: set[str] = set()
+        self.handlers: dict[tuple[int, str], tuple[str, str, bool]] = {}
+        self.fault_steps: list[tuple[int, CrashLayout | PartitionLayout, int]] = []
         self.most = 0
         kernel = new_kernel(context, writes=True)
         kernel.writer = Writer("s")  # The prefix avoids clashes with variables hoisted from other kernels.
@@ -183,6 +191,7 @@ class StepBuilder:
         """Emit a call to an action for each argument tuple."""
         rows = self._rows(method, choices)
         self.most += len(rows)
+        self.arguments[name] = rows
         writer = self._f.writer
         if not rows or not rows[0]:
             status = writer.variable(call(name, *given))
@@ -310,6 +319,7 @@ class StepBuilder:
             return
         name = f"on{number}_{cluster}"
         kernel = self._kernels[name] = lower_handler(self._context, name, cluster, handled, number)
+        self.handlers[number, cluster] = name, title, handled.keeps
         fields = decode_message(self._f, "code", number).cells
         for me in self._context.numbers[cluster]:
             base = self._context.layout.base(me)
@@ -388,6 +398,7 @@ class StepBuilder:
                         status, more = self._restart(number)
                         changed |= more
                     self._outcome(status, self._title(title), changed, crash=1)
+                    self.fault_steps.append((self._title(title), fault, number))
         self.most += len(process)
 
     def _restart(self, number: int) -> tuple[str, frozenset[int]]:
@@ -398,6 +409,7 @@ class StepBuilder:
             return str(DONE), frozenset()
         if name not in self._kernels:
             self._kernels[name] = lower_restart(self._context, name, function, cluster)
+            self.restarts.add(cluster)
         base = self._context.layout.base(number)
         status = writer.variable(call(name, "m", self._context.after + base, number))
         return status, self._changed(base, self._kernels[name])
@@ -423,11 +435,13 @@ class StepBuilder:
             if self._is_included("heal"):
                 writer.emit(f"m[{fault.side + after}] = 0")
                 self._outcome(str(DONE), self._title("heal"), changed)
+                self.fault_steps.append((self._title("heal"), fault, 0))
         with writer.otherwise(f"m[{fault.left}] != 0"):
             for side in sides if self._is_included("partition") else ():
                 writer.emit(f"m[{fault.side + after}] = {side}")
                 writer.emit(f"m[{fault.left + after}] -= 1")
                 self._outcome(str(DONE), self._title("partition"), changed)
+                self.fault_steps.append((self._title("partition"), fault, side))
         self.most += len(sides)
 
 

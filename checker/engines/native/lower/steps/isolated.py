@@ -1,0 +1,318 @@
+"""Kernels that run the parts of a step separately, so that a search can tabulate their results."""
+
+from __future__ import annotations
+
+import math
+from collections import defaultdict
+from collections.abc import Iterable, Iterator
+
+from ......models.semantics.steps import DUPLICATE as DUPLICATE_SUFFIX
+from ..... import ir
+from .....core import Symmetry
+from .....ir.callgraph import reachable_functions
+from .....ir.walk import walk
+from ... import contract
+from ...isolation import (
+    CRASH,
+    DEFERRED,
+    DELIVERY,
+    DUPLICATE,
+    HEAL,
+    NEW_BRANCH,
+    NO_STEP,
+    PARTITION,
+    PLAIN,
+    Bits,
+    Event,
+    Isolation,
+    Masks,
+    Queue,
+)
+from ...layout.faults import CrashLayout, PartitionLayout
+from ...layout.network import BagLayout, FifoLayout
+from ...layout.pack import Packing
+from ..effects import disconnects
+from ..kernel.cells import Cell, call, sub
+from ..kernel.context import Context
+from ..methods.kernels import new_frame, new_kernel
+from ..operations.messages import decode_endpoints, decode_kind, decode_message
+from ..properties import LoweredProperties
+from ..status import CUT, DISABLED, DONE, FAILED, FALLBACK
+from .step import StepBuilder
+
+MAX_CHANNELS = 62
+MAX_EVENTS = 62
+MAX_PROCESSES = 62
+"""Channels, events and processes are bits of a word."""
+
+MAX_PERMUTATIONS = 240
+"""Every local state is permuted in each way once, and keeps a cell for each image."""
+
+
+def isolate(
+    context: Context, packing: Packing, steps: StepBuilder, asked: LoweredProperties, symmetry: Symmetry | None
+) -> tuple[Isolation | None, list[str]]:
+    """Describe a model's states and generate the kernels of `isolation`, if its steps can be tabulated."""
+    layout, program = context.layout, context.program
+    orbits = [len(orbit.members) for orbit in symmetry.orbits] if symmetry else []
+    if (
+        not isinstance(layout.network, BagLayout | FifoLayout)
+        or not 0 < len(layout.envelopes.channels) <= MAX_CHANNELS
+        or len(context.system.refs) > MAX_PROCESSES
+        or layout.sent is not None
+        or context.system.protocol_steps
+        or math.prod(map(math.factorial, orbits)) > MAX_PERMUTATIONS
+    ):
+        return None, []
+    assumptions = (each.function for each in program.assumptions)
+    on_steps = _nodes(program, *program.histories, *assumptions, *(p.function for p in asked.on_steps))
+    witnesses = (p.witness for p in asked.witnesses if p.witness)
+    on_states = _nodes(program, *program.constraints, *witnesses, *(p.function for p in asked.on_states))
+    # The outcome of a step is cached by what the history and step invariants see, which excludes messages.
+    if any(isinstance(node, ir.UnderWay | ir.Sent) for node in on_steps):
+        return None, []
+    moves = _Moves(context, steps)
+    events = list(_events(context, steps, moves.actions))
+    if len(events) > MAX_EVENTS:
+        return None, []
+    messages = _message_cells(context)
+    network, numbers = layout.network, range(len(context.system.refs))
+    stores = network.channels if isinstance(network, FifoLayout) else (network.posted,)
+    slots = network.slots if isinstance(network, FifoLayout) else network.posted.slots
+    isolation = Isolation(
+        processes=tuple(_masks(packing, _field_cells(context, n, None)) for n in numbers),
+        step_views=_views(context, packing, on_steps),
+        state_views=_views(context, packing, on_states),
+        rest=_masks(packing, _rest_cells(context)),
+        starts=(*layout.process_base, layout.shared, messages.start, messages.stop, layout.cells),
+        actions=tuple(moves.actions[ref.cluster] for ref in context.system.refs),
+        events=tuple(events),
+        sides=tuple(each.side for each in layout.faults if isinstance(each, PartitionLayout)),
+        is_fifo=isinstance(network, FifoLayout),
+        channels=layout.envelopes.channels,
+        queues=tuple(
+            Queue(_bits(packing, each.count), tuple(_bits(packing, each.first + i) for i in range(slots)))
+            for each in stores
+        ),
+        payload_bits=layout.envelopes.payload_bits,
+        kinds=layout.envelopes.kinds,
+        observed=_observed(context, on_states),
+        loss=steps.titles.index("lose") if "lose" in steps.titles else -1,
+    )
+    lines = [*moves.text(), *_isolated_step(context, packing), *_finish_step(context, packing, steps, asked)]
+    return isolation, [*lines, *_permute_state(context, orbits)]
+
+
+def _nodes(program: ir.Program, *functions: str) -> list[ir.Node]:
+    return [node for function in reachable_functions(program, *functions) for node in walk(*function.body)]
+
+
+def _observed(context: Context, nodes: Iterable[ir.Node]) -> int:
+    """Return the mask of the message classes that the nodes read."""
+    classes = [payload.cls for payload in context.layout.envelopes.messages]
+    seen: set[type] = set()
+    for node in nodes:
+        if isinstance(node, ir.UnderWayAfter):  # messages of any class count towards those skipped
+            seen.update(classes)
+        elif isinstance(node, ir.UnderWay | ir.Sent):
+            item = ir.item_of(node.type)
+            assert isinstance(item, ir.SentT)
+            seen.update(each.cls for each in ir.variants(item.message))
+    return sum(1 << kind for kind, cls in enumerate(classes) if cls in seen)
+
+
+def _field_cells(context: Context, number: int, names: set[str] | None) -> Iterator[int]:
+    """Yield the cells of a process's fields with these names, or of all its fields."""
+    base = context.layout.base(number)
+    for name, (offset, rep) in context.layout.records[context.system.refs[number].cluster].fields.items():
+        if names is None or name in names:
+            yield from range(base + offset, base + offset + rep.cells)
+
+
+def _views(context: Context, packing: Packing, nodes: Iterable[ir.Node]) -> tuple[Masks, ...]:
+    read = {node.name for node in nodes if isinstance(node, ir.ReadField)}
+    return tuple(_masks(packing, _field_cells(context, n, read)) for n in range(len(context.system.refs)))
+
+
+def _rest_cells(context: Context) -> set[int]:
+    return set(range(context.layout.shared, context.layout.cells)).difference(_message_cells(context))
+
+
+def _message_cells(context: Context) -> range:
+    network = context.layout.network
+    first = network.posted.base if isinstance(network, BagLayout) else network.base
+    return range(first, network.base + network.cells)
+
+
+def _masks(packing: Packing, cells: Iterable[int]) -> Masks:
+    masks: dict[int, int] = defaultdict(int)
+    for place in map(packing.places.__getitem__, cells):
+        if place.bits:
+            masks[place.word] |= place.mask << place.shift
+    return dict(sorted(masks.items()))
+
+
+def _bits(packing: Packing, cell: int) -> Bits:
+    place = packing.places[cell]
+    assert place.lo == 0
+    return Bits(place.word, place.shift, place.bits) if place.bits else Bits()
+
+
+def _events(context: Context, steps: StepBuilder, actions: dict[str, int]) -> Iterator[Event]:
+    network, refs = context.layout.network, context.system.refs
+    yield Event(PLAIN)
+    yield Event(DUPLICATE, 0, network.left, network.left) if isinstance(network, BagLayout) else Event(DUPLICATE)
+    for number, (title, fault, member) in enumerate(steps.fault_steps):
+        if isinstance(fault, CrashLayout):
+            down, move = 1 << member if fault.stays_down else 0, actions[refs[member].cluster] + number
+            yield Event(CRASH, title, fault.left, fault.down, down, member, move)
+        else:
+            yield Event(PARTITION if member else HEAL, title, fault.left, fault.side, member)
+
+
+class _Moves:
+    """Generator of `isolated_move(m, me, move, code)`, which calls the kernels that `step` calls.
+
+    It returns a status, and from bit `STEPS_AT` twice the title plus whether the handler keeps its message. A process's
+    moves are its `actions`, and then one for each step of a fault.
+    """
+
+    def __init__(self, context: Context, steps: StepBuilder) -> None:
+        self._context = context
+        self._steps = steps
+        self._f = new_frame(new_kernel(context, writes=True), "isolated_move")
+        self.actions: dict[str, int] = {}
+        writer = self._f.writer
+        bases = [context.after + context.layout.base(n) for n in range(len(context.system.refs))]
+        writer.emit(f"record = {context.lookup(bases, 'me')}")
+        for cluster, numbers in context.numbers.items():
+            if numbers:
+                with writer.nest(f"if {context.is_in(cluster, 'me')}:"):
+                    self._deliveries(cluster)
+                    self._actions(cluster)
+                    self._crashes(cluster)
+        writer.emit(f"return {DISABLED}")
+
+    def text(self) -> Iterator[str]:
+        yield from self._f.writer.text("def isolated_move(m: Words, me: Word, move: Word, code: Word) -> Word:")
+        yield from ("", "")
+
+    def _return(self, status: Cell, title: Cell, keeps: bool = False) -> None:
+        self._f.writer.emit(f"return {status} | (2 * {title} + {int(keeps)}) << {contract.STEPS_AT}")
+
+    def _deliveries(self, cluster: str) -> None:
+        writer, titles = self._f.writer, self._steps.titles
+        with writer.nest("if move < 0:"):
+            source, _ = decode_endpoints(self._f, "code")
+            kind = writer.let(decode_kind(self._context, "code"))
+            for (number, owner), (name, title, keeps) in self._steps.handlers.items():
+                if owner == cluster:
+                    again = f"{title}{DUPLICATE_SUFFIX}"
+                    only_once = f" and move == {DELIVERY}" if keeps or again not in titles else ""
+                    with writer.nest(f"if {kind} == {number}{only_once}:"):
+                        fields = decode_message(self._f, "code", number).cells
+                        # The network is empty, so the handler is told to leave its message there.
+                        status = call(name, "m", "record", "me", source.cell, *fields, 0, 1)
+                        first, second = titles.index(title), titles.index(title if only_once else again)
+                        self._return(status, f"({first} if move == {DELIVERY} else {second})", keeps)
+            writer.emit(f"return {DISABLED}")
+
+    def _actions(self, cluster: str) -> None:
+        context, writer, first = self._context, self._f.writer, 0
+        for method in context.system.shape.shapes[cluster].actions:
+            name, title = f"act_{cluster}_{method.name}", f"{cluster}.{method.name}"
+            rows = self._steps.arguments.get(name, [])
+            if rows:
+                with writer.nest(f"if move < {first + len(rows)}:"):
+                    columns = (context.lookup(each, sub("move", first)) for each in zip(*rows, strict=True))
+                    status = call(name, "m", "record", "me", *columns)
+                    self._return(status, self._steps.titles.index(title))
+            first += len(rows)
+        self.actions[cluster] = first
+
+    def _crashes(self, cluster: str) -> None:
+        context, writer = self._context, self._f.writer
+        shape, restart = context.system.shape.shapes[cluster], f"restart_{cluster}"
+        moves: dict[tuple[int, CrashLayout], list[int]] = defaultdict(list)
+        for move, (title, fault, member) in enumerate(self._steps.fault_steps, self.actions[cluster]):
+            if isinstance(fault, CrashLayout) and member in context.numbers[cluster]:
+                moves[title, fault].append(move)
+        for (title, fault), numbers in moves.items():
+            with writer.nest(f"if move <= {numbers[-1]}:"):
+                for field, initial, lost in zip(shape.fields, shape.initial, shape.lost(fault.loses_disk), strict=True):
+                    offset, rep = context.layout.field(cluster, field.name)
+                    for n, cell in enumerate(rep.flatten(initial) if lost else ()):
+                        writer.emit(f"m[record + {offset + n}] = {cell}")
+                restarts = not fault.stays_down and cluster in self._steps.restarts
+                self._return(call(restart, "m", "record", "me") if restarts else DONE, title)
+
+
+def _unfinished_tags(title: str) -> Iterator[str]:
+    """Generate the returns for every status `st` but `DONE`."""
+    yield f"    if st >= {CUT}:"
+    yield f"        return {contract.CUT} | (st - {CUT}) << {contract.NUMBER_AT}"
+    yield f"    if st == {FAILED}:"
+    yield f"        return {contract.FAILURE} | {title} << {contract.NUMBER_AT}"
+    yield f"    if st != {DONE}:"
+    yield f"        return {DEFERRED} if st == {FALLBACK} else {NO_STEP}"
+
+
+def _isolated_step(context: Context, packing: Packing) -> Iterator[str]:
+    network, after, cells = context.layout.network, context.after, _message_cells(context)
+    yield "def isolated_step(s: Words, m: Words, out: Words, me: Word, move: Word, code: Word) -> Word:"
+    yield "    ready(s, m)"
+    yield f"    for i in range({after + cells.start}, {after + cells.stop}):"
+    yield "        m[i] = 0"
+    yield "    result = isolated_move(m, me, move, code)"
+    yield f"    st = result & {(1 << contract.STEPS_AT) - 1}"
+    yield f"    title = result >> {contract.STEPS_AT + 1}"
+    yield from _unfinished_tags("title")
+    if isinstance(network, BagLayout):
+        yield f"    m[{after + network.left}] = m[{network.left}]"
+    yield f"    pack(at(m, {after}), out)"
+    yield "    closed = 0"
+    if isinstance(network, FifoLayout) and disconnects(context.program):
+        # Run the move again with a marker in each queue. Sending never overwrites it; only `disconnect` does.
+        count = f"{after + network.base} + i * {1 + network.slots}"
+        yield "    ready(s, m)"
+        yield f"    for i in range({len(network.channels)}):"
+        yield f"        m[{count}] = 1"
+        yield f"        m[{count} + 1] = -1"
+        yield "    isolated_move(m, me, move, code)"
+        yield f"    for i in range({len(network.channels)}):"
+        yield f"        closed |= (m[{count} + 1] != -1) << i"
+    yield f"    out[{packing.words}] = closed"
+    yield f"    out[{packing.words + 1}] = result >> {contract.STEPS_AT} & 1"
+    yield from (f"    return {contract.STATE} | title << {contract.NUMBER_AT}", "", "")
+
+
+def _finish_step(context: Context, packing: Packing, steps: StepBuilder, asked: LoweredProperties) -> Iterator[str]:
+    yield "def finish_step(s: Words, m: Words, out: Words, crash: Word) -> Word:"
+    yield "    recall_laws(s, m)"
+    yield f"    st = {DONE}"
+    for kernel in steps.endings:
+        yield f"    if st == {DONE}:"
+        yield f"        st = {kernel.name}(m)"
+    yield f"    fresh = {NEW_BRANCH} if m[{context.probes.fresh}] else 0"
+    yield "    if fresh:"
+    yield f"        sample(s, m, st, 0, {context.probes.row(0, packing.words)})"
+    yield from _unfinished_tags("0")
+    rest = _rest_cells(context)
+    for word in _masks(packing, rest):
+        yield f"    out[{word}] = {packing.changed_word_text(word, rest, 'out', 'm', context.after)}"
+    yield f"    laws = {'on_step(s, out, m, crash)' if asked.on_steps else 0}"
+    yield "    if laws == -2:"
+    yield f"        return {DEFERRED}"
+    yield from (f"    return fresh | ({contract.STEP_ERROR} if laws == -1 else laws << {contract.STEPS_AT})", "", "")
+
+
+def _permute_state(context: Context, orbits: list[int]) -> Iterator[str]:
+    yield "def permute_state(s: Words, m: Words, orders: Words) -> Word:"
+    if orbits:
+        yield "    unpack(s, m)"
+        old, new, at = 0, context.after, 0
+        for number, count in enumerate(orbits):
+            yield f"    canon_image{number}(at(m, {old}), at(m, {new}), at(orders, {at}), at(orders, {at + count}))"
+            old, new, at = new, old, at + 2 * count
+        yield f"    pack(at(m, {old}), s)"
+    yield from ("    return 0", "", "")
