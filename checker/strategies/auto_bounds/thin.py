@@ -55,7 +55,7 @@ def thin_series(bounds: Bounds) -> Iterator[list[Point]]:
             yield [Point(second), Point(third), *[Point(third, walks=True)] * (third != second)]
     for name in bounds.other_ranges:
         if name in bounds.counters or not bounds.raisable_lengths:
-            next_value = {name: bounds.given[name] + 1}
+            next_value = {name: max(2, bounds.given[name] + 1)}
             yield [
                 Point(bounds.raise_to(_thin(bounds, 2, length=2), next_value)),
                 Point(bounds.raise_to(_thin(bounds, 2), {name: max(3, bounds.given[name] + 2)}), 0.5),

@@ -1,0 +1,40 @@
+"""The bugs that are recorded only with a design rule still break their stored guarantee."""
+
+import pytest
+
+from quorate.checker.runtime.pool import run_forked
+from quorate.models.semantics import System
+from quorate.models.semantics.properties import properties
+from quorate.models.zab import Zab
+
+from .counterexamples import replay
+from .guarantees import benchmark, read
+
+STORED = read()
+CASES = {case.name: case for case in benchmark.cases()}
+
+
+@pytest.mark.represented_by("paxos-sets-ignores-promise")
+@pytest.mark.parametrize("name", STORED)
+def test_the_last_step_breaks_a_guarantee_that_the_original_keeps(name):
+    case, (guarantee, parameters, labels) = CASES[name], STORED[name]
+    protocol = benchmark.load_arguments(case.arguments)(**parameters)
+    assert not next(each for each in properties(System(protocol).shape) if each.name == guarantee).is_rule
+    assert replay(protocol, labels, guarantee) == len(labels) - 1
+    assert case.original is None or replay(case.original(**parameters), labels, guarantee) is None
+
+
+def test_only_bugs_with_a_broken_guarantee_are_run_without_rules():
+    names = "paxos-sets-proposes-anything", "paxos-sets-ignores-promise", "paxos-sets-tells-promise"
+    assert [case.name for case in benchmark.without_rules(CASES[name] for name in names)] == list(names[:2])
+
+
+@pytest.mark.exhaustive
+def test_deleting_the_rules_leaves_exactly_the_guarantees():
+    def names_after_deletion():
+        benchmark.delete_rules(Zab)
+        yield [each.name for each in properties(System(Zab()).shape)]
+
+    before = properties(System(Zab()).shape)
+    assert {"committed_is_durable", "epoch_monotonic"} <= {each.name for each in before if each.is_rule}
+    assert list(run_forked(names_after_deletion)) == [[each.name for each in before if not each.is_rule]]
