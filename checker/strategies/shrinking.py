@@ -9,6 +9,7 @@ from dataclasses import replace
 from functools import cached_property, partial
 
 from ...models.language import ModelError
+from ...models.language.external import is_external
 from ...models.semantics import System
 from ...traces import Source, Trace
 from ...traces.partial_replay import PartialReplayer
@@ -28,6 +29,7 @@ from ..core import (
 )
 from ..frontend import compile_model
 from ..ir.roles import ParameterRole
+from ..nodes.lifetime import closing_nodes
 from .bounds import Bounds
 from .shortest_trace import find_shortest_native, find_shortest_reference
 
@@ -60,10 +62,11 @@ def shrink(
     violation = found if isinstance(found, Violation) else _to_violation(found)
     options = Options((limits or Limits()).begun(), progress=progress, threads=threads, cached=cached)
     shrinker = _Shrinker(violation, lowest, tuple(without), options, TracePrefix.of(begin))
-    run_until_stopped(shrinker.run)
-    with suppress(LimitExceeded, KeyboardInterrupt):
+    with closing_nodes():
+        run_until_stopped(shrinker.run)
+        with suppress(LimitExceeded, KeyboardInterrupt):
+            return shrinker.result()
         return shrinker.result()
-    return shrinker.result()
 
 
 def shrink_result(result: Result, lowest: Parameters, options: Options, begin: TracePrefix | None = None) -> Result:
@@ -137,6 +140,8 @@ class _Shrinker:
         is_done = self._shortest and not self._raised
         if self._best.kind in SHRINKABLE_KINDS and not self._best.from_anywhere and not is_done:
             self._reduce()
+            if self._best.system.nodes:  # a search of real code by histories merges no states
+                return
             while self._search():
                 self._reduce()
             self._search_lower()
@@ -194,6 +199,10 @@ class _Shrinker:
         raised = [name for name, value in given.parameters.items() if value != self._lowest.get(name, value)]
         if not raised:
             return ()
+        if is_external(given):
+            from .external.bounds import bound_names
+
+            return tuple(name for name in bound_names(given) if name in raised)
         bounds = Bounds.of(compile_model(given), given)
         own = (name for name in raised if name not in bounds.followers)
         return tuple(name for name in own if bounds.roles.get(name, ParameterRole.RULE) is not ParameterRole.RULE)

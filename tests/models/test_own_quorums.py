@@ -28,7 +28,7 @@ pytestmark = pytest.mark.exhaustive
 
 
 def test_two_of_three_voters_make_a_transaction_durable():
-    result = check(Observed(), properties=["committed_is_durable"], without=["servers.time_out"])
+    result = check(Observed(), properties=["committed_is_durable"])
     assert result.properties == {"committed_is_durable": "holds"}
 
 
