@@ -65,6 +65,8 @@ class Coverage:
     """The bounds that allow a change of leader, if they have too many states to explore exhaustively."""
     unraised: tuple[str, ...] = ()
     """The parameters that could add states, but are `fixed` or have a next value that the model does not support."""
+    unlimited: tuple[str, ...] = ()
+    """The crash counts that are `ANY` in `seen`."""
     reached: Mapping[object, Parameters] = field(default_factory=dict, compare=False, repr=False)
     """Internal: the bounds of the first job that took each step, or had an item in `Result.reached`."""
 
