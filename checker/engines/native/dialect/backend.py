@@ -33,6 +33,7 @@ MAX_BASELINE_SIZE = 10**6
 
 EXIT_NO_LLVM = 3
 EXIT_INVALID_IR = 4
+LENGTH_BYTES = 8
 
 
 @cache
@@ -83,19 +84,19 @@ def _target_machine(level: int) -> Any:
 
 
 def serve() -> None:
-    """Compile one request from standard input and write the result to standard output."""
+    """Compile the requests on standard input. Each reply is a signed length, negative for an error, and the data."""
     given = sys.stdin.buffer
     try:
         llvm()
     except (ImportError, OSError) as error:
         _reply(str(error).encode(), EXIT_NO_LLVM)
-    request = json.loads(given.readline())
-    _limit(resource.RLIMIT_DATA, request["memory"])
-    module = given.read(request["size"]).decode()
-    try:
-        _reply(compile_ir(module, request["optimise"]), 0)
-    except RuntimeError as error:
-        _reply(str(error).encode(), EXIT_INVALID_IR)
+    for request in map(json.loads, given):
+        _limit(resource.RLIMIT_DATA, request["memory"])
+        module = given.read(request["size"]).decode()
+        try:
+            _reply(compile_ir(module, request["optimise"]), 0)
+        except RuntimeError as error:
+            _reply(str(error).encode(), EXIT_INVALID_IR)
 
 
 def _limit(what: int, most: int) -> None:
@@ -104,9 +105,10 @@ def _limit(what: int, most: int) -> None:
 
 
 def _reply(data: bytes, status: int) -> None:
-    sys.stdout.buffer.write(data)
+    sys.stdout.buffer.write((-len(data) if status else len(data)).to_bytes(LENGTH_BYTES, signed=True) + data)
     sys.stdout.buffer.flush()
-    os._exit(status)
+    if status:
+        os._exit(status)
 
 
 if __name__ == "__main__":

@@ -15,7 +15,7 @@ from typing import IO
 from .....models.language import ModelError
 from ....runtime.supervisor import SpawnedWorker, WorkerLost, describe_exit
 from . import backend
-from .backend import EXIT_INVALID_IR, EXIT_NO_LLVM, Optimise
+from .backend import EXIT_INVALID_IR, EXIT_NO_LLVM, LENGTH_BYTES, Optimise
 from .errors import missing_llvm_error
 
 MIN_MEMORY_BYTES = 2**28
@@ -24,7 +24,7 @@ POLL_SECONDS = 0.05
 
 
 class CompilerProcess:
-    """Subprocess that compiles one module. It starts immediately, to overlap start-up with IR generation.
+    """Subprocess that compiles modules. It starts immediately, to overlap start-up with IR generation.
 
     A subprocess can be killed at any time and isolates LLVM's fatal errors. `memory` is its limit in bytes, and `poll`
     is called regularly during compilation.
@@ -48,24 +48,35 @@ class CompilerProcess:
         data = module.encode()
         request = {"size": len(data), "optimise": optimise, "memory": self._memory}
         self._send(json.dumps(request).encode() + b"\n" + data)
-        arriving = _pipe(self._process.stdout)
-        self._wait_for(arriving.fileno(), EVENT_READ)
-        answer = arriving.read()
-        self._check(self._process.wait(), answer)
+        length = int.from_bytes(self._receive(LENGTH_BYTES), signed=True)
+        answer = self._receive(abs(length))
+        if not answer or len(answer) != length:
+            raise self._error(self._process.wait(), answer)
         return answer
 
     def end(self) -> None:
         """Kill the subprocess, unblocking any thread that waits for it."""
         self._worker.stop()
 
-    def _check(self, status: int, answer: bytes) -> None:
+    def _error(self, status: int, answer: bytes) -> Exception:
         if status == EXIT_NO_LLVM:
-            raise missing_llvm_error(answer.decode())
+            return missing_llvm_error(answer.decode())
         if status == EXIT_INVALID_IR:
-            raise RuntimeError(answer.decode())
-        if status:
-            why = f"LLVM ended with {describe_exit(status)}"
-            raise self._failed(why) from (WorkerLost(why) if -status in (signal.SIGKILL, signal.SIGTERM) else None)
+            return RuntimeError(answer.decode())
+        why = f"LLVM ended with {describe_exit(status)}"
+        error = self._failed(why)
+        error.__cause__ = WorkerLost(why) if -status in (signal.SIGKILL, signal.SIGTERM) else None
+        return error
+
+    def _receive(self, size: int) -> bytes:
+        """Read `size` bytes, or fewer if the subprocess ends."""
+        pipe, data = _pipe(self._process.stdout).fileno(), b""
+        while len(data) < size:
+            self._wait_for(pipe, EVENT_READ)
+            if not (more := os.read(pipe, size - len(data))):
+                break
+            data += more
+        return data
 
     def _send(self, data: bytes) -> None:
         """Write without blocking, so that limits and progress still work if the subprocess is slow to read."""
