@@ -4,19 +4,16 @@ from __future__ import annotations
 
 import inspect
 from collections.abc import Callable, Iterator, Sequence
-from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import contextmanager, nullcontext
 from dataclasses import replace
 from functools import partial
-from threading import Event
 
-from ....models.language import ModelError
 from ....models.language.garbage import gc_disabled
 from ....models.semantics import System
 from ....models.semantics.temporal import Atom
 from ... import ir
 from ...core import Options, Problem
-from .dialect import Build, CompilerProcess, MachineCode, collect_globals, source_of
+from .dialect import MachineCode, collect_globals, source_of
 from .engine.kernels import components, graph
 from .engine.memory import Region
 from .engine.program import Kernel, ProgramSource
@@ -24,7 +21,7 @@ from .lower.code import lower_model
 from .lower.packed_code import Code
 from .lower.predicates import predicate_kernels
 from .reuse import load_code, shared_code
-from .tiering import DELAY_SECONDS
+from .tiering import BackgroundOptimiser
 
 
 @contextmanager
@@ -46,11 +43,7 @@ def compile_graph_kernels(
         code = shared_code(program, problem.system, replace(options, ceiling=None), recipe, slots, lower)
         build, machine, is_best = load_code(*_source(code), options)
     kernels = _load(machine)
-    with ExitStack() as stack:
-        if not is_best:
-            finished = Event()
-            stack.enter_context(ThreadPoolExecutor(1)).submit(_optimise, build, kernels, finished)
-            stack.callback(finished.set)
+    with nullcontext() if is_best else BackgroundOptimiser(build, lambda optimised: kernels.update(_load(optimised))):
         yield code, kernels
 
 
@@ -68,15 +61,3 @@ def _load(machine: MachineCode) -> dict[str, Kernel]:
 
     counts = {each.__name__: len(inspect.signature(each).parameters) for each in (*graph.EXPORTS, *components.EXPORTS)}
     return {name: bind(machine.function(name, count)) for name, count in counts.items()}
-
-
-def _optimise(build: Build, kernels: dict[str, Kernel], finished: Event) -> None:
-    """Replace the kernels by optimised ones, unless the run finishes first or LLVM fails."""
-
-    def poll() -> None:
-        if finished.is_set():
-            raise InterruptedError
-
-    if not finished.wait(DELAY_SECONDS):
-        with suppress(ModelError, InterruptedError), CompilerProcess(0, poll) as compiler:
-            kernels.update(_load(build.compile("full", compiler)))

@@ -15,6 +15,7 @@ from ... import ir
 from ...core import Options, Problem, Runner
 from ...runtime.stop import Stop
 from .contract import FallbackRequired
+from .dialect import MachineCode
 from .engine import NativeModel, load_program, program_source
 from .fallbacks import FALLBACK_CODES as FALLBACK_CODES
 from .fallbacks import SLOTS, Attempt, FallbackLog, with_enough_room
@@ -85,7 +86,11 @@ def compile_native(
     linked = load_program(machine, code, options.sharded)
     constraints = problem.system.shape.constraints
     model = NativeModel(*given, problem.reduction, code=code, program=linked, slots=slots, constraints=constraints)
-    return model, nullcontext() if is_best or options.brief else BackgroundOptimiser(build, model, options.sharded)
+
+    def swap(optimised: MachineCode) -> None:
+        linked.swap_code(load_program(optimised, code, options.sharded))
+
+    return model, nullcontext() if is_best or options.brief else BackgroundOptimiser(build, swap)
 
 
 def _model_code(program: ir.Program, problem: Problem, options: Options, slots: int, walks: bool) -> Code:

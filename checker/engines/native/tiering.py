@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import threading
 import time
+from collections.abc import Callable
 from contextlib import suppress
 
 from ....models.language import ModelError
-from .dialect import Build, CompilerProcess
-from .engine import NativeModel, load_program
+from .dialect import Build, CompilerProcess, MachineCode
 
 DELAY_SECONDS = 0.5
 """CPU time after which optimisation is worthwhile. Most runs finish sooner."""
@@ -18,29 +18,29 @@ DELAY_LINES = 1500
 
 
 class BackgroundOptimiser(threading.Thread):
-    """Thread that compiles optimised code during a long run and swaps it in.
+    """Thread that compiles optimised code within a `with` block, and passes it to `on_ready`.
 
+    The end of the block cancels it. The finished parts stay in the cache, and the next run continues without a delay.
     LLVM gets its minimum memory limit, leaving the rest to the search. If it fails, the baseline code keeps running.
     """
 
-    def __init__(self, build: Build, model: NativeModel, sharded: bool) -> None:
+    def __init__(self, build: Build, on_ready: Callable[[MachineCode], object]) -> None:
         super().__init__(name="quorate-optimiser", daemon=True)
         self._build = build
-        self._model = model
-        self._sharded = sharded
+        self._on_ready = on_ready
         self._over = threading.Event()
         self._compiler: CompilerProcess | None = None
 
     def run(self) -> None:
         """Wait, compile, and switch to the optimised code."""
-        due = time.process_time() + DELAY_SECONDS * max(1, self._model.code.text.count("\n") / DELAY_LINES)
+        delay = 0 if self._build.is_partly_optimised() else DELAY_SECONDS * max(1, self._build.lines / DELAY_LINES)
+        due = time.process_time() + delay
         while (left := due - time.process_time()) > 0:
             if self._over.wait(left):
                 return
         with suppress(ModelError), CompilerProcess(0) as self._compiler:
             if not self._over.is_set():  # otherwise `__exit__` may have missed this compiler
-                machine = self._build.compile("full", self._compiler)
-                self._model.program.swap_code(load_program(machine, self._model.code, self._sharded))
+                self._on_ready(self._build.compile("full", self._compiler))
 
     def __enter__(self) -> None:
         self.start()

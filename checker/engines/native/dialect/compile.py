@@ -12,6 +12,7 @@ from .compiler import CompilerProcess
 from .llvm import compile_ir
 from .machine import MachineCode
 from .module import BOUNDS, lower
+from .parts import bundle, split_module
 
 Constants = Mapping[str, int]
 Tables = Mapping[str, tuple[int, ...]]
@@ -39,6 +40,7 @@ class Build:
     ) -> None:
         self._given = text, constants, tables, exports
         self._cache = cache or Cache(None)
+        self.lines = text.count("\n")
         self._bounds = tables.get(BOUNDS, ())
         known = {name: len(values) if name == BOUNDS else values for name, values in tables.items()}
         self.key = key_of(text, json.dumps([dict(constants), known, sorted(exports)]))
@@ -50,9 +52,25 @@ class Build:
 
     def compile(self, optimise: Optimise, compiler: CompilerProcess) -> MachineCode:
         """Compile and cache the code. Raises: the errors of `compile_module` and `CompilerProcess`."""
-        machine = MachineCode(compiler.compile_ir(self._module, optimise), self._bounds)
+        code = self._optimise(compiler) if optimise == "full" else compiler.compile_ir(self._module, optimise)
+        machine = MachineCode(code, self._bounds)
         self._cache.put(f"{self.key}-{optimise}", machine.object)
         return machine
+
+    def is_partly_optimised(self) -> bool:
+        """Return whether a run has begun to optimise this code."""
+        return self._cache.get(f"{self.key}-begun") is not None
+
+    def _optimise(self, compiler: CompilerProcess) -> bytes:
+        """Compile part by part, so that runs which are too short for the whole still add up to it."""
+        self._cache.put(f"{self.key}-begun", b"\n")
+        objects = []
+        for part in split_module(self._module):
+            key = f"{key_of(part)}-part"
+            if (code := self._cache.get(key)) is None:
+                self._cache.put(key, code := compiler.compile_ir(part, "full"))
+            objects.append(code)
+        return bundle(objects)
 
     @cached_property
     def _module(self) -> str:

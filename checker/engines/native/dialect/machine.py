@@ -9,6 +9,7 @@ from threading import Lock
 
 from .llvm import binding, mangle
 from .module import BOUNDS
+from .parts import unbundle
 
 # A child forked while another thread is inside LLVM would inherit a lock that is never released.
 _LOADING = Lock()
@@ -16,7 +17,7 @@ os.register_at_fork(before=_LOADING.acquire, after_in_parent=_LOADING.release, a
 
 
 class MachineCode:
-    """Loaded machine code. `object` is the object file it came from, and `bounds` fills its table `BOUNDS`.
+    """Loaded machine code. `object` is the bundle of object files, and `bounds` fills its table `BOUNDS`.
 
     The code is unmapped once this object and all its functions are collected. An address does not keep it alive.
     """
@@ -27,7 +28,8 @@ class MachineCode:
             llvm = binding()
             target = llvm.Target.from_default_triple().create_target_machine(jit=True)
             self._engine = llvm.create_mcjit_compiler(llvm.parse_assembly(""), target)
-            self._engine.add_object_file(llvm.ObjectFileRef.from_data(object_file))
+            for part in unbundle(object_file):
+                self._engine.add_object_file(llvm.ObjectFileRef.from_data(part))
             self._engine.finalize_object()
             if bounds:
                 address = self._engine.get_global_value_address(f"table.{BOUNDS}")

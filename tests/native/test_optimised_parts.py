@@ -1,0 +1,98 @@
+"""Optimised code is compiled in parts, which short runs add up."""
+
+import os
+import resource
+
+import pytest
+
+from quorate.checker.engines.native import tiering
+from quorate.checker.engines.native.dialect import Build, Cache, CompilerProcess, MachineCode, module, parts
+from quorate.checker.engines.native.dialect.llvm import compile_ir
+
+TEXT = """
+def tiny(x: Word) -> Word:
+    return x + ROW[1]
+
+def step(x: Word) -> Word:
+    total = 0
+    for i in range(x):
+        total += tiny(i) * BOUNDS[0]
+    return total
+
+def post(x: Word) -> Word:
+    total = step(x)
+    for i in range(1):
+        total += tiny(BOUNDS[1] + i)
+    return total
+
+def größe(x: Word) -> Word:
+    return post(x) + step(1) + ROW[x & 1]
+"""
+TABLES = {"ROW": (3, 5), "BOUNDS": (2, 7)}
+EXPECTED = 36 + 12 + 10 + 5
+
+
+class InProcess:
+    """A compiler that is killed after some modules."""
+
+    def __init__(self, most):
+        self.left, self.compiled = most, 0
+
+    def compile_ir(self, text, optimise):
+        if self.compiled == self.left:
+            raise InterruptedError
+        self.compiled += 1
+        return compile_ir(text, optimise)
+
+
+@pytest.fixture
+def build(tmp_path, monkeypatch):
+    monkeypatch.setattr(parts, "PART_BYTES", 1)
+    monkeypatch.setattr(module, "INLINE_LINES", 10)
+    monkeypatch.setattr(module, "INLINE_ONCE_LINES", 10)
+    return lambda: Build(TEXT, {}, TABLES, ["größe"], Cache(tmp_path))
+
+
+def test_interrupted_runs_add_up_to_the_optimised_code(build):
+    assert len(parts.split_module(build()._module)) == 3
+    assert not build().is_partly_optimised()
+    for _ in range(2):
+        with pytest.raises(InterruptedError):
+            build().compile("full", InProcess(1))
+        assert build().is_partly_optimised()
+        assert build().load_cached("full") is None
+    assert build().compile("full", InProcess(1)).function("größe", 1)(3) == EXPECTED
+    assert build().load_cached("full").function("größe", 1)(3) == EXPECTED
+    assert build().compile("quick", InProcess(1)).function("größe", 1)(3) == EXPECTED
+
+
+@pytest.mark.exhaustive
+def test_a_later_run_optimises_without_a_delay(build, monkeypatch):
+    monkeypatch.setattr(tiering, "DELAY_SECONDS", 10**6)
+    ready = []
+    with tiering.BackgroundOptimiser(build(), ready.append):
+        pass
+    assert not build().is_partly_optimised()
+    with pytest.raises(InterruptedError):
+        build().compile("full", InProcess(0))
+    optimiser = tiering.BackgroundOptimiser(build(), ready.append)
+    with optimiser:
+        optimiser.join()
+    assert [each.function("größe", 1)(3) for each in ready] == [EXPECTED]
+
+
+@pytest.mark.exhaustive
+def test_the_compiler_works_with_more_than_1024_open_files():
+    limits = resource.getrlimit(resource.RLIMIT_NOFILE)
+    if 0 <= limits[1] < 1200:
+        pytest.skip("too few files may be open")
+    resource.setrlimit(resource.RLIMIT_NOFILE, (max(limits[0], 1200), limits[1]))
+    files = [os.open(os.devnull, os.O_RDONLY) for _ in range(1024)]
+    try:
+        with CompilerProcess(0) as compiler:
+            code = compiler.compile_ir("define i64 @four() { ret i64 4 }", "quick")
+    finally:
+        for file in files:
+            os.close(file)
+        resource.setrlimit(resource.RLIMIT_NOFILE, limits)
+    assert MachineCode(code).function("four", 0)() == 4
