@@ -58,6 +58,7 @@ class ExternalTransitions(LocalTransitions):
         self._classes = [cast("type[External]", each.cls) for each in self._shapes]
         self._history_at = [[field.name for field in each.fields].index(HISTORY) for each in self._shapes]
         self._replies: dict[tuple[str, ...], bytes | NodePanicked] = {}
+        self._values: dict[tuple[str, int, str], tuple[Any, str | None]] = {}
         self._offers: dict[int, Offer] = {}
         self._reported: dict[int, list[tuple[int, NamedDomain]]] = {}
 
@@ -194,19 +195,27 @@ class ExternalTransitions(LocalTransitions):
 
     def observe(self, number: int, fields: Locals, reply: Reply) -> Locals | Cut:
         """Return the fields with the values that a reply reports. Raises: `BadReply`."""
-        after, refs, cut = list(fields), self._shape.refs, None
+        after, cut, cluster = list(fields), None, self._shape.refs[number].cluster
         for at, field in self.reported(number):
             if field.name not in reply.fields:
                 names = ", ".join(each.name for _, each in self.reported(number))
                 raise BadReply(f"the node's reply has no field {field.name}", f"report {names} in `fields`")
-            try:
-                after[at] = from_json(field.domain, reply.fields[field.name], refs)
-                cut = field.domain.check(after[at]) or cut
-            except OutOfDomainError as error:
-                shown = excerpt(json.dumps(reply.fields[field.name]))
-                advice = f"in place of {excerpt(repr(error.value))}, report {describe_json(error.domain, refs)}"
-                raise BadReply(f"the node reports an invalid {field.name}: {shown}", advice) from None
+            key = cluster, at, repr(reply.fields[field.name])
+            if key not in self._values:
+                self._values[key] = self._convert(field, reply.fields[field.name])
+            after[at], bound = self._values[key]
+            cut = cut or bound
         return Cut(cut) if cut else tuple(after)
+
+    def _convert(self, field: NamedDomain, data: Any) -> tuple[Any, str | None]:
+        """Return a reported value and the bound that it exceeds, if any."""
+        refs = self._shape.refs
+        try:
+            value = from_json(field.domain, data, refs)
+            return value, field.domain.check(value)
+        except OutOfDomainError as error:
+            advice = f"in place of {excerpt(repr(error.value))}, report {describe_json(error.domain, refs)}"
+            raise BadReply(f"the node reports an invalid {field.name}: {excerpt(json.dumps(data))}", advice) from None
 
     def reported(self, number: int) -> list[tuple[int, NamedDomain]]:
         """Return the fields that a node must report, with their positions."""

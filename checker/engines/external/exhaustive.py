@@ -141,7 +141,7 @@ class _SetSearch:
                 if not (staying := own & known.staying):
                     continue
                 any_event = staying.bit_length() - 1
-                is_idle = tables.change(observation, -1, any_event, faults) == observation
+                is_idle = tables.change(observation, -1, any_event) == observation
                 yield from take_alarms(tables, (path, any_event)) if tables.observations.alarms else ()
                 if not is_idle:  # a history method counts steps, or sees the initial state for the first time
                     events += _bits(staying)
@@ -153,7 +153,7 @@ class _SetSearch:
         for event in events:
             number, left = tables.events[event].target, allowed.steps.get(event, faults)
             move = tables.move(states[number], event)
-            after = PRUNED if move is None else tables.change(observation, move.view, event, left)
+            after = PRUNED if move is None else tables.change(observation, move.view, event)
             if tables.observations.alarms:
                 yield from take_alarms(tables, (path, event))
             if move is not None and after != PRUNED:

@@ -3,79 +3,74 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Hashable, Iterator
-from typing import Any, Generic, NoReturn, TypeVar
+from collections.abc import Callable
+from functools import partial
+from typing import Any, cast
 
 from ....models.language import ModelError
-from ....models.semantics import Cut, Outcome, PropertyFailed, State, Step, StepFailed
-from ....models.semantics.state import Locals
+from ....models.semantics import Cut, Kind, PropertyFailed, Step, StepFailed, View
+from ....models.semantics.local_transitions import check_changed_fields, run_guarded
+from ....models.semantics.properties import Argument, evaluate_predicate, witnesses
+from ....models.semantics.state import freeze_value
 from ...core import Problem, failed_step
-
-H = TypeVar("H", bound=Hashable)
+from .numbering import Numbering
+from .projections import Memoised, Observation, ProjectedView, Projections
 
 PRUNED = -1
 """The result of a change that a bound, a constraint or an assumption excludes."""
 
-Change = tuple[int, int, int]
-"""An observation, the new view of the node that acts or -1 if none changes, and the fault taken or 0."""
-
-
-class Numbering(dict[H, int], Generic[H]):
-    """Consecutive numbers for the values that are looked up. `items_` lists those values."""
-
-    def __init__(self) -> None:
-        self.items_: list[H] = []
-
-    def __missing__(self, value: H) -> int:
-        number = self[value] = len(self.items_)
-        self.items_.append(value)
-        return number
-
-
-class _UnknownNetwork:
-    def __iter__(self) -> NoReturn:
-        raise _reads_messages()
-
-    def __getitem__(self, index: int) -> NoReturn:
-        raise _reads_messages()
-
-
-def _reads_messages() -> ModelError:
-    return ModelError(
-        "external-unsupported",
-        "a property cannot read the messages of external nodes",
-        instead="let the node report what the property needs as a field",
-    )
+Change = tuple[int, int, bool]
+"""An observation, the new view of the node that acts or -1 if none changes, and whether the step is a crash."""
 
 
 class Observations:
-    """Numbered views (a node's number and fields) and observations (ghost fields, views and the nodes that are down).
+    """Numbered views of nodes, and numbered observations of the whole system.
 
     `changes` has the observation after each change so far, and `violations` the properties that it breaks. `alarms`
     gains the name of each property when it is first broken; a model error counts as a property.
     """
 
-    def __init__(self, problem: Problem, blank: State, cut: Counter[str]) -> None:
-        self._system, self._evaluator = problem.system, problem.evaluator
-        self._blank = blank._replace(network=_UnknownNetwork())
+    def __init__(self, problem: Problem, cut: Counter[str]) -> None:
+        self._shape = shape = problem.system.shape
         self._cut = cut
-        self.views: Numbering[tuple[int, Locals]] = Numbering()
-        self._ghosts: Numbering[Locals] = Numbering()
-        self._downs: Numbering[tuple[Any, ...]] = Numbering()
-        self._numbers: Numbering[tuple[int, tuple[int, ...], int]] = Numbering()
-        self._states: list[State] = []
-        self._verdicts: list[tuple[bool, tuple[str, ...]]] = []
+        self.projections = Projections(problem.system)
+        self.views = self.projections.views
+        self.numbers: Numbering[Observation] = Numbering()
+        self._verdicts: list[tuple[bool, list[str]]] = []
         self.changes: dict[Change, int] = {}
         self.violations: dict[Change, tuple[str, ...]] = {}
         self.alarms: list[str] = []
         self._raised: set[str] = set()
+        self._step = Step(Kind.INITIAL, "initial")
+        checks = [
+            (each, self._memoise(each.name, each.function, each.argument)) for each in problem.evaluator.properties
+        ]
+        self._invariants = [(each.name, check.of_state) for each, check in checks if not each.on_step]
+        self._on_steps = [
+            [
+                (each.name, check.of_step)
+                for each, check in checks
+                if each.on_step and not (crash and each.between_crashes)
+            ]
+            for crash in (False, True)
+        ]
+        names = {each.name for each, _ in checks}
+        self._unseen = [(each.property, self._memoise(*each)) for each in witnesses(shape) if each.property in names]
+        self._constraints, self._assumptions = (
+            [
+                (name, self._memoise(name, getattr(type(shape.protocol), name), lambda view: view.protocol))
+                for name in some
+            ]
+            for some in (shape.constraints, shape.assumptions)
+        )
+        self._history = Memoised(self.projections, self._remember, frozenset(each.name for each in shape.fields))
 
-    def __len__(self) -> int:
-        return len(self._states)
+    def _memoise(self, name: str, function: Callable[..., bool], argument: Argument) -> Memoised[bool]:
+        return Memoised(self.projections, partial(_evaluate, name, function, argument))
 
-    def views_of(self, observation: int) -> tuple[int, ...]:
-        """Return the view of each node."""
-        return self._numbers.items_[observation][1]
+    def vacuous(self) -> tuple[str, ...]:
+        """Return the properties whose witness no observation has satisfied."""
+        return tuple(name for name, _ in self._unseen)
 
     def raise_alarm(self, name: str) -> None:
         """Report a violation, unless one of the same property was reported."""
@@ -85,76 +80,75 @@ class Observations:
 
     def begin(self, views: tuple[int, ...]) -> int:
         """Return the initial observation, or `PRUNED`."""
-        state = self._state(self._blank.shared, views, self._downs[self._blank.faults])
-        return self._record((-1, -1, 0), self._enter(None, None, state, views, 0))
+        return self._record((-1, -1, False), None, (*views, self.projections.ghosts[self._shape.initial]))
 
-    def apply(self, change: Change, step: Step, faults: tuple[Any, ...] | None) -> int:
-        """Run the history methods and the properties for a new change, and return the next observation or `PRUNED`.
+    def apply(self, change: Change, step: Step) -> int:
+        """Run the history methods and the properties for a new change. Return the next observation, or `PRUNED`."""
+        after = before = self.numbers.listed[change[0]]
+        if (view := change[1]) >= 0:
+            number = self.views.listed[view].number
+            after = (*before[:number], view, *before[number + 1 :])
+        self._step = step
+        return self._record(change, before, after)
 
-        `faults` is the fault state after a step that takes a node down.
-        """
-        observation, view, _ = change
-        _, views, down = self._numbers.items_[observation]
-        if view >= 0:
-            number = self.views.items_[view][0]
-            views = (*views[:number], view, *views[number + 1 :])
-        if faults is not None:
-            down = self._downs[tuple((0, nodes) for _, nodes in faults)]
-        before = self._states[observation]
-        return self._record(change, self._enter(before, step, self._state(before.shared, views, down), views, down))
-
-    def _state(self, shared: Locals, views: tuple[int, ...], down: int) -> State:
-        fields = self.views.items_
-        processes = tuple([fields[view][1] for view in views])
-        return State(shared, processes, self._blank.network, self._downs.items_[down], self._blank.sent)
-
-    def _record(self, change: Change, outcomes: Iterator[str | int]) -> int:
-        after, broken = PRUNED, []
+    def _record(self, change: Change, before: Observation | None, after: Observation) -> int:
+        broken: list[str] = []
         try:
-            for each in outcomes:
-                if isinstance(each, str):
-                    broken.append(each)
-                else:
-                    after = each
+            observation = self._enter(before, after, change[2], broken)
         except (PropertyFailed, StepFailed) as failed:
             if isinstance(failed.cause, ModelError):
                 raise failed.cause from None
+            observation = PRUNED
             broken.append(failed.name if isinstance(failed, PropertyFailed) else failed_step(failed, None).name)
         if broken:
             self.violations[change] = tuple(broken)
             for name in broken:
                 self.raise_alarm(name)
-        self.changes[change] = after
-        return after
+        self.changes[change] = observation
+        return observation
 
-    def _enter(
-        self, before: State | None, step: Step | None, after: State, views: tuple[int, ...], down: int
-    ) -> Iterator[str | int]:
-        """Yield the properties that a step breaks, then the next observation unless it is pruned."""
-        system = self._system
-        if before is not None and step is not None:
-            tried = system.remembered(step, before, Outcome(after))
-            if isinstance(tried, StepFailed):
-                raise tried
-            if isinstance(tried, Cut):
-                self._cut[tried.bound] += 1
-                return
-            after = tried.state
+    def _enter(self, before: Observation | None, after: Observation, is_crash: bool, broken: list[str]) -> int:
+        """Return the next observation or `PRUNED`, and add the properties that the step breaks to `broken`."""
+        if before is not None and self._shape.histories:
+            ghosts = self._history.of_step(before, after)
+            if isinstance(ghosts, Cut):
+                self._cut[ghosts.bound] += 1
+                return PRUNED
+            after = (*after[:-1], ghosts)
         try:
-            if system.broken_assumption(after):
-                return
+            if self._assumptions and not all(check.of_state(after) for _, check in self._assumptions):
+                return PRUNED
         except PropertyFailed as failed:
-            raise (StepFailed(step, failed.cause) if step else failed) from None
-        if before is not None and step is not None:
-            yield from (each.name for each in self._evaluator.of_step(before, step, after))
-        key = self._ghosts[after.shared], views, down
-        if key not in self._numbers:
-            constraint = system.left_out(after)
-            self._cut.update([constraint] if constraint else [])
-            self._verdicts.append((not constraint, tuple([each.name for each in self._evaluator.of_state(after)])))
-            self._states.append(after)
-        observation = self._numbers[key]
-        is_within, broken = self._verdicts[observation]
-        yield from broken
-        if is_within:
-            yield observation
+            raise StepFailed(self._step, failed.cause) from None
+        if before is not None:
+            broken += [name for name, check in self._on_steps[is_crash] if not check(before, after)]
+        if after not in self.numbers:
+            self._verdicts.append(self._judge(after))
+        is_within, names = self._verdicts[observation := self.numbers[after]]
+        broken += names
+        return observation if is_within else PRUNED
+
+    def _judge(self, observation: Observation) -> tuple[bool, list[str]]:
+        """Return whether an observation satisfies the constraints, and the invariants that it breaks."""
+        excluded = next((name for name, check in self._constraints if not check.of_state(observation)), None)
+        if excluded:
+            self._cut[excluded] += 1
+        broken = [name for name, check in self._invariants if not check(observation)]
+        if self._unseen:
+            self._unseen = [(name, check) for name, check in self._unseen if not check.of_state(observation)]
+        return not excluded, broken
+
+    def _remember(self, before: ProjectedView, after: ProjectedView) -> int | Cut:
+        """Run the history methods and return the number of the ghost fields."""
+        shape, protocol = self._shape, after.protocol
+        for name in shape.histories:
+            run_guarded(self._step, getattr(protocol, name), (before.protocol,))
+        shared = freeze_value(shape.converters[""].freeze(tuple([vars(protocol)[each.name] for each in shape.fields])))
+        ghosts = self.projections.ghosts
+        if shared not in ghosts and (bound := check_changed_fields(self._step, shape.fields, shape.initial, shared)):
+            return Cut(bound)
+        return ghosts[shared]
+
+
+def _evaluate(name: str, function: Callable[..., bool], argument: Argument, *views: Any) -> bool:
+    return evaluate_predicate(name, function, *map(argument, cast("tuple[View, ...]", views)))

@@ -25,6 +25,10 @@ class Pool(ABC):
         """Return an event of the network, or `NOTHING`."""
 
     @abstractmethod
+    def put_back(self, event: int) -> None:
+        """Keep the message of an event that is not taken now."""
+
+    @abstractmethod
     def prepare(self, event: int, sent: Sequence[int]) -> bool:
         """Return whether the network has room for the messages of a step."""
 
@@ -68,6 +72,10 @@ class SetPool(Pool):
         old.append(event)
         return event
 
+    def put_back(self, event: int) -> None:
+        if self._old and self._old[-1] == event:
+            self.commit([self._old.pop()])
+
     def prepare(self, event: int, sent: Sequence[int]) -> bool:
         return True
 
@@ -101,6 +109,9 @@ class ExactPool(Pool):
             heads = tables.network.deliverable(self._network)
             events = [each.message for each in heads if each[:2] not in style.blocked]
         return events[int(len(events) * random())] if events else NOTHING
+
+    def put_back(self, event: int) -> None:
+        pass
 
     def prepare(self, event: int, sent: Sequence[int]) -> bool:
         self._next = self._tables.send(self._tables.receive(self._network, event), sent)

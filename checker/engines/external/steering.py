@@ -100,13 +100,13 @@ class Corpus(Generic[S]):
         return self._effects[view, after]
 
     def _compare(self, one: int, other: int) -> tuple[int, ...]:
-        views = self._tables.observations.views.items_
-        return tuple(map(_relate, views[one][1], views[other][1]))
+        views = self._tables.observations.views.listed
+        return tuple(map(_relate, views[one].fields, views[other].fields))
 
     def _shape(self, observation: int) -> Hashable:
         """Return how each node compares with each other one, whatever their order."""
         if observation not in self._shapes:
-            views, relations = self._tables.observations.views_of(observation), self._relations
+            views, relations = self._tables.observations.numbers.listed[observation][:-1], self._relations
             pairs = [(one, other) for one in views for other in views if one != other]
             for pair in pairs:
                 if pair not in relations:

@@ -5,26 +5,30 @@ from __future__ import annotations
 import json
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from functools import partial
 from typing import Any, NamedTuple
 
-from ....models.language import External, MessageSet, ModelError
+from ....models.language import External, MessageSet, ModelError, Process
 from ....models.language.external import Opaque, Packet
-from ....models.semantics import Cut, Envelope, Kind, State, Step, StepFailed
+from ....models.semantics import Cut, Envelope, Kind, Step, StepFailed
 from ....models.semantics.external import Intent
 from ....models.semantics.faults import FaultEffect
+from ....models.semantics.local_transitions import run_guarded
 from ....models.semantics.network import NetworkFull, build_network_semantics
 from ....models.semantics.node_protocol import BadReply
 from ...core import Problem, failed_step
 from .histories import History, list_inputs
 from .node_table import PANICKED, NodeTable, Question
-from .observations import PRUNED, Numbering, Observations
+from .numbering import Numbering
+from .observations import PRUNED, Observations
+from .projections import Memoised, NodeView
 
 
 class Event(NamedTuple):
     """A step that a state may offer. `target` is the node that acts, or -1 for a loss.
 
     `envelope` stands for a message in the network: its sender, its receiver and the event that delivers it. `line` is
-    the input, if it does not depend on the state. `fault` counts from 1. `label` is shared by similar events.
+    the input, if it does not depend on the state. `effect` is set for a fault. `label` is shared by similar events.
     """
 
     step: Step
@@ -32,7 +36,6 @@ class Event(NamedTuple):
     label: str
     envelope: Any = None
     line: str | None = None
-    fault: int = 0
     effect: FaultEffect | None = None
 
 
@@ -95,13 +98,17 @@ class Tables:
         ]
         fresh = tuple(each.fresh() for each in system.fault_semantics)
         self.fault_events = {
-            step: self._add(Event(step, system.number(step.process), step.title, fault=number, effect=effect))
-            for number, (semantics, kept) in enumerate(zip(system.fault_semantics, fresh, strict=True), 1)
+            step: self._add(Event(step, system.number(step.process), step.title, effect=effect))
+            for semantics, kept in zip(system.fault_semantics, fresh, strict=True)
             for step, effect in semantics.steps(kept)
             if step.process and system.takes(step.title)
         }
-        blank = State(system.shape.initial, (), None, tuple((0, down) for _, down in fresh), frozenset())
-        self.observations = Observations(problem, blank, self.cut)
+        self.observations = Observations(problem, self.cut)
+        self._guards = {
+            event: Memoised(self.observations.projections, partial(self._may_be_enabled, self.events[event].step))
+            for own in self.actions
+            for event in own
+        }
         self.first = self._begin(self._fault_states[fresh])
 
     def _add(self, event: Event) -> int:
@@ -111,7 +118,7 @@ class Tables:
     def _begin(self, faults: int) -> Configuration | None:
         states, views, network = [], [], self.network.empty()
         for number, answer in enumerate(self.nodes.starts):
-            view = self._observe(self.observations.views[number, self._shapes[number].initial], answer.state)
+            view = self._observe(self.observations.views[NodeView(number, self._shapes[number].initial)], answer.state)
             network = self.send(network, [self._delivery(number, *each) for each in answer.sent])
             if view == PRUNED or network is None:
                 return None
@@ -160,7 +167,7 @@ class Tables:
     def faults(self, number: int) -> Faults:
         """Return a state of the faults."""
         if number not in self._faults:
-            system, state = self.system, self._fault_states.items_[number]
+            system, state = self.system, self._fault_states.listed[number]
             down = frozenset(system.number(ref) for _, refs in state for ref in refs)
             steps = {
                 event: self._fault_states[(*state[:at], effect.kept, *state[at + 1 :])]
@@ -173,7 +180,7 @@ class Tables:
 
     def fill(self, local: int, event: int) -> Question | None:
         """Fill an entry of `moves`, or return the question that the node must answer first."""
-        state, view = self.locals.items_[local]
+        state, view = self.locals.listed[local]
         given, move = self.events[event], None
         intent = (given.line, view) if given.line else self._intent(view, event)
         if isinstance(intent, tuple):
@@ -205,55 +212,57 @@ class Tables:
 
     def _intent(self, view: int, event: int) -> tuple[str | None, int] | str | None:
         """Return a step's input with the view in which it is given, the name of its failure, or None if disabled."""
-        if (view, event) in self._intents:
-            return self._intents[view, event]
-        (number, fields), given = self.observations.views.items_[view], self.events[event]
-        shape, step, result = self._shapes[number], given.step, None
-        try:
-            if given.effect is None:
-                done = self._external.intent(step, number, fields, step.name) if self.system.takes(step.title) else None
-            elif given.effect.restarts and shape.restart:
-                done = self._external.intent(
-                    step, number, shape.crashed(fields, given.effect.loses_disk), shape.restart
-                )
-            else:
-                done = Intent(None, shape.crashed(fields, given.effect.loses_disk))
-        except StepFailed as failed:
-            self._intents[view, event] = name = failed_step(failed, None).name
-            return name
+        given = self.events[event]
+        if given.step.kind is Kind.ACTION and self._guards[event].of_process(view) is False:
+            return None
+        if (view, event) not in self._intents:
+            try:
+                self._intents[view, event] = self._run_method(self.observations.views.listed[view], given)
+            except StepFailed as failed:
+                self._intents[view, event] = failed_step(failed, None).name
+        return self._intents[view, event]
+
+    def _run_method(self, view: NodeView, event: Event) -> tuple[str | None, int] | None:
+        shape, effect, views = self._shapes[view.number], event.effect, self.observations.views
+        fields = shape.crashed(view.fields, effect.loses_disk) if effect else view.fields
+        if effect and not effect.restarts:
+            return None, views[NodeView(view.number, fields, is_down=True)]
+        if not self.system.takes(event.step.title):
+            return None
+        done = self._external.intent(event.step, view.number, fields, str(shape.restart) if effect else event.step.name)
         if isinstance(done, Cut):
             self.cut[done.bound] += 1
-        elif done is not None:
-            result = done.line, self.observations.views[number, done.fields]
-        self._intents[view, event] = result
-        return result
+        return (done.line, views[NodeView(view.number, done.fields)]) if isinstance(done, Intent) else None
+
+    def _may_be_enabled(self, step: Step, process: Process) -> bool:
+        """Run an action's guards. Most are false, and read so few fields that their results are soon all known."""
+        arguments = self.system.shape.thaw_arguments(step.process, step.name, step.arguments)
+        try:
+            return run_guarded(step, getattr(process, step.name), arguments)
+        except StepFailed:
+            return True
 
     def _observe(self, view: int, state: int) -> int:
         """Return a view with the fields that a state of the node reports, or `PRUNED`."""
         described = self.nodes.states[state]
         after = self._observed.get((view, described.report))
         if after is None:
-            number, fields = self.observations.views.items_[view]
+            number, fields, _ = self.observations.views.listed[view]
             try:
                 observed = self._external.observe(number, fields, self.nodes.reports[described.report])
             except BadReply as bad:
                 raise bad.error(list_inputs(described.history)) from None
             if isinstance(observed, Cut):
                 self.cut[observed.bound] += 1
-            after = PRUNED if isinstance(observed, Cut) else self.observations.views[number, observed]
+            after = PRUNED if isinstance(observed, Cut) else self.observations.views[NodeView(number, observed)]
             self._observed[view, described.report] = after
         return after
 
-    def change(self, observation: int, view: int, event: int, faults: int) -> int:
-        """Return the observation after an event that leads to this view and state of the faults, or `PRUNED`."""
+    def change(self, observation: int, view: int, event: int) -> int:
+        """Return the observation after an event that leads to this view, or `PRUNED`."""
         given = self.events[event]
-        change = observation, view, event + 1 if given.fault else 0
-        after = self.observations.changes.get(change)
-        if after is None:
-            after = self.observations.apply(
-                change, given.step, self._fault_states.items_[faults] if given.fault else None
-            )
-        return after
+        after = self.observations.changes.get(change := (observation, view, given.effect is not None))
+        return self.observations.apply(change, given.step) if after is None else after
 
     def send(self, network: Any, sent: Sequence[int]) -> Any:
         """Return the network with more messages, or None if they exceed its capacity."""
@@ -289,7 +298,7 @@ class Tables:
         """Return the configuration after any event, or None if there is none, and the properties that it breaks."""
         given, faults = self.events[event], self.faults(before.faults)
         network = self.receive(before.network, event)
-        if network is None or given.target in faults.down or (given.fault and event not in faults.steps):
+        if network is None or given.target in faults.down or (given.effect and event not in faults.steps):
             return None, ()
         states, view, left = before.locals, -1, faults.steps.get(event, before.faults)
         if given.target >= 0:
@@ -299,8 +308,8 @@ class Tables:
             if (network := self.send(network, move.sent)) is None:
                 return None, ()
             states, view = (*states[: given.target], move.local, *states[given.target + 1 :]), move.view
-        observation = self.change(before.observation, view, event, left)
-        broken = self.observations.violations.get((before.observation, view, event + 1 if given.fault else 0), ())
+        observation = self.change(before.observation, view, event)
+        broken = self.observations.violations.get((before.observation, view, given.effect is not None), ())
         return None if observation == PRUNED else Configuration(states, observation, left, network), broken
 
     def claims(self, path: Sequence[int]) -> Iterator[tuple[History, int]]:
@@ -311,7 +320,7 @@ class Tables:
             given = self.events[event]
             if (number := given.target) < 0:
                 continue
-            state, view = self.locals.items_[states[number]]
+            state, view = self.locals.listed[states[number]]
             if given.effect and given.effect.loses_disk:
                 state, histories[number] = self.nodes.starts[number].state, self.nodes.starts[number].history
             intent = (given.line, view) if given.line else self._intent(view, event)

@@ -24,6 +24,12 @@ STRETCH_ATTEMPTS = 120
 FRESH_RATE = 0.15
 """The share of walks that start in the initial state. The others continue from the corpus."""
 
+ORDERED_RATE = 0.95
+"""The share of those in which nodes first act in the order of their numbers, for one stretch.
+
+Real IDs rule out symmetry reduction. This has part of its effect: most walks meet transitions that are known already.
+"""
+
 CONTINUED_STRETCHES = 2
 
 AUDIT_RATE = 0.1
@@ -97,7 +103,7 @@ class Walker:
             self._statistics.actions[self._tables.events[event].step.title] += times
             self._statistics.generated += times
         self._taken.clear()
-        self._statistics.distinct = len(self._tables.observations)
+        self._statistics.distinct = len(self._tables.observations.numbers)
 
     def _walk(self) -> Iterator[Question | Found]:
         random = self._random
@@ -116,6 +122,7 @@ class Walker:
         states, (_, observation, faults, network, path, depth) = list(start.locals), start
         pool: Pool = self._pool(tables, random, network)
         allowed, pick, is_set = tables.faults(faults), pool.pick, tables.is_set
+        awake = 0 if path is None and random() < ORDERED_RATE else len(states)
         for _ in range(stretches):
             style = self._random.choice(self._styles)
             pool.restyle(style)
@@ -129,8 +136,11 @@ class Walker:
                         continue
                     event = spontaneous[int(len(spontaneous) * random())]
                 given = events[event]
-                number, left = given.target, allowed.steps.get(event, -1) if given.fault else faults
+                number, left = given.target, allowed.steps.get(event, -1) if given.effect else faults
                 if left < 0 or number in allowed.down:
+                    continue
+                if number > awake:
+                    pool.put_back(event)
                     continue
                 local, is_new = states[number], False
                 move = moves[local].get(event, False) if number >= 0 else Move(local, -1, ())
@@ -143,9 +153,9 @@ class Walker:
                         yield from take_alarms(tables, (path, event))
                 if not move or not (is_set or pool.prepare(event, move.sent)):
                     continue
-                after = None if given.fault else changes.get((observation, move.view, 0))
+                after = changes.get((observation, move.view, given.effect is not None))
                 if after is None:
-                    after, is_new = tables.change(observation, move.view, event, left), True
+                    after, is_new = tables.change(observation, move.view, event), True
                     if tables.observations.alarms:
                         yield from take_alarms(tables, (path, event))
                 if after == PRUNED:
@@ -155,10 +165,12 @@ class Walker:
                     continue
                 pool.commit(move.sent)
                 states[number], observation, path, depth = move.local, after, (path, event), depth + 1
+                awake += number == awake
                 if left != faults:
                     faults, allowed = left, tables.faults(left)
-                if is_new and (place := self._corpus.place(tables.locals.items_[local][1], event, move, after, depth)):
+                if is_new and (place := self._corpus.place(tables.locals.listed[local][1], event, move, after, depth)):
                     self._corpus.save(place, depth, _Start(tuple(states), after, faults, pool.snapshot(), path, depth))
+            awake = len(states)
         self._taken.update(taken)
         self._statistics.depth = max(self._statistics.depth, depth + 1)
         return path

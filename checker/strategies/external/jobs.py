@@ -188,7 +188,7 @@ class _Reporter:
         self._due, status = time.monotonic() + REPORT_SECONDS, self._status
         status.transitions = self._earlier_transitions + tables.nodes.transitions
         status.has_keys &= tables.nodes.has_keys
-        status.vacuous = tables.problem.evaluator.vacuous()
+        status.vacuous = tables.observations.vacuous()
         return deepcopy(status)
 
 
