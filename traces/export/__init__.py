@@ -11,10 +11,23 @@ from .graphml import export_events_graphml, export_graphml
 from .history import export_history_edn, export_history_json
 from .itf import export_itf
 from .mermaid import export_mermaid
-from .page import export_html
-from .picture import export_svg
 from .script import export_script
 from .text import export_text
+
+
+def export_html(trace: TraceData) -> str:
+    """Export a self-contained page with the diagram and each step's state changes."""
+    from . import page  # slow to import
+
+    return page.export_html(trace)
+
+
+def export_svg(trace: TraceData) -> str:
+    """Export the diagram as a standalone SVG."""
+    from . import picture  # slow to import
+
+    return picture.export_svg(trace)
+
 
 EXPORTERS: dict[str, Callable[[TraceData], str]] = {
     "json": write,

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-import inspect
+import linecache
 import textwrap
 from collections.abc import Callable
+from itertools import takewhile
 from types import FunctionType
 from typing import NamedTuple
 
@@ -40,5 +41,13 @@ def collect_globals(*kernels: Callable[..., int]) -> KernelGlobals:
 def _source(function: Callable[..., int]) -> str:
     if function not in KERNELS:
         raise IllegalKernel(f"{function!r} is not marked @kernel")
-    text = textwrap.dedent(inspect.getsource(function))
+    # `inspect.getsource` would tokenise every kernel at each start.
+    code = function.__code__
+    last = max(end or 0 for _, end, *_ in code.co_positions())
+    linecache.checkcache(code.co_filename)
+    lines = linecache.getlines(code.co_filename, function.__globals__)[code.co_firstlineno - 1 :]
+    margin = len(lines[0]) - len(lines[0].lstrip())
+    length = max(last - code.co_firstlineno + 1, 1)
+    rest = takewhile(lambda line: not line[: margin + 1].strip(), lines[length:])
+    text = textwrap.dedent("".join([*lines[:length], *rest])).rstrip() + "\n"
     return text[text.index("def ") :]
