@@ -11,6 +11,8 @@ from typing import NamedTuple
 from .control import BATCH
 from .memory import Region, RegionAllocator
 
+_MAX_BLOCK_STATES = 2**15
+
 
 @dataclass(eq=False)
 class StateBlock:
@@ -60,7 +62,7 @@ class Frontier:
         self._lock = threading.Lock()
         self._logged = logged
         # A block must hold all successors of one batch.
-        self.capacity = max(memory.sizes.block // (words + logged), BATCH * out)
+        self.capacity = max(min(memory.sizes.block // (words + logged), _MAX_BLOCK_STATES), BATCH * out)
         self.trail = self.capacity * words if logged else 0
         self._size = self.capacity * (words + logged)
 

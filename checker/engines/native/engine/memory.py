@@ -55,6 +55,10 @@ class Region:
         for i, value in enumerate(values):
             self.cells[first + i] = signed(value)
 
+    def discard(self, first: int, count: int) -> None:
+        """Give the memory of some cells back to the system. They must start on a page, and are undefined afterwards."""
+        self._map.madvise(mmap.MADV_DONTNEED, first * CELL, count * CELL)
+
     def close(self) -> None:
         """Unmap the region. It must not be accessed afterwards."""
         self.cells.release()
@@ -80,15 +84,30 @@ class RegionAllocator:
 
     def take(self, size: int, purpose: str) -> Region:
         """Allocate `size` cells. Raises: `MemoryLimitExceeded`."""
+        return self._take(size, size, purpose)
+
+    def enlarge(self, old: Region, size: int, purpose: str) -> Region:
+        """Allocate the successor of a region, which the caller must discard as it fills the new one, and then `retire`.
+
+        Raises: `MemoryLimitExceeded`.
+        """
+        return self._take(size, size - old.size, purpose)
+
+    def _take(self, size: int, more: int, purpose: str) -> Region:
         with self._lock:
-            self._check(size * CELL)
+            self._check(more * CELL)
             try:
                 region = Region(size)
             except OSError as error:
                 raise self._reached() from error
             self._open[region.address] = region
-            self._note(size, purpose)
+            self._note(more, purpose)
             return region
+
+    def retire(self, old: Region) -> None:
+        """Unmap a region that has been enlarged."""
+        with self._lock:
+            self._open.pop(old.address).close()
 
     def reserve(self, purpose: str, slack: int = 0, sparse: int | None = None) -> Region:
         """Reserve the largest possible region. Untouched pages use no memory. Raises: `MemoryLimitExceeded`.

@@ -21,6 +21,10 @@ from .levels import LevelSearch
 from .worker import SearchWorker
 
 
+class Restart(Exception):
+    """The search must begin again, because states are now encoded in another way."""
+
+
 class BreadthFirstSearch(LevelSearch):
     """Exhaustive search. With `logged`, it visits states in the reference engine's order."""
 

@@ -7,8 +7,9 @@ from .memory import Region, RegionAllocator
 from .pool import ThreadPool
 from .program import NativeProgram
 
-_QUICK_SLOTS = 2**24
-_SEGMENT = 2**16
+_QUICK_SLOTS = 2**20
+"""Size up to which the table grows fourfold."""
+_SEGMENT = 2**17
 _LOAD = 3, 4
 _MAX_LOAD = 7, 8
 
@@ -48,19 +49,24 @@ class FingerprintTable:
         return cells[OCCUPIED] + self._slack > cells[LOAD]
 
     def grow(self, pool: ThreadPool) -> None:
-        """Grow the table while no thread is using it. Raises: `MemoryLimitExceeded`."""
+        """Grow the table while no thread is using it. Raises: `MemoryLimitExceeded`.
+
+        A segment of the old table moves to the same offset in each part of the new one, so the new table is touched no
+        faster than in proportion to the old segments that are given back. Both together never exceed the new size.
+        """
         slots = self._slots * (4 if self._slots < _QUICK_SLOTS else 2)
         while not _fits(slots, self._shared.cells[OCCUPIED] + self._slack):
             slots *= 2
-        old, self.region = self.region, self._memory.take(slots * self._width, "table")
+        old, self.region = self.region, self._memory.enlarge(self.region, slots * self._width, "table")
         self._allow(_LOAD)
         pool.share(range(0, old.size // self._width, _SEGMENT), lambda first: self._move(old, first))
-        self._memory.free(old, "table")
+        self._memory.retire(old)
 
     def _move(self, old: Region, first: int) -> None:
         last = min(first + _SEGMENT, old.size // self._width)
         if not self._shared.cells[STOP]:  # a cancelled search no longer needs the table
             self._program.rehash(old, first, last, self.region, self._slots - 1)
+        old.discard(first * self._width, (last - first) * self._width)
 
     def raise_load_factor(self) -> bool:
         """Raise the load factor when the table cannot grow. Return whether that frees enough slots."""

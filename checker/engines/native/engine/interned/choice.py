@@ -7,99 +7,42 @@ the background, and the search starts again on those. It returns to packed state
 from __future__ import annotations
 
 import math
-import threading
 from collections.abc import Callable, Sequence
-from contextlib import suppress
-from dataclasses import dataclass, field, replace
 from functools import partial
+from typing import TYPE_CHECKING
 
-from ......models.language import ModelError
 from .....core import Findings, Options, Statistics
-from ...dialect import Build, Cache, CompilerProcess, MachineCode, default_folder
-from ...dialect.backend import Optimise
 from ..frontier import WorkItem
 from ..memory import RegionAllocator
 from ..model import NativeModel
-from ..search import BreadthFirstSearch
+from ..search import BreadthFirstSearch, Restart
 from ..selfcheck import SelfCheck
-from . import control
-from .search import InternedSearch, Restart
-from .shape import Shape, Widths, shape_of
-from .tables import Tables
+from . import tuning
 
-_MIN_DECAY = 0.02
-_MAX_LANES = 512
+if TYPE_CHECKING:
+    from .building import KernelBuilder
 
-
-@dataclass(frozen=True)
-class Tuning:
-    """When to use interned states, and how. No setting changes a result.
-
-    Work is measured in states, weighted by the size of a packed state.
-
-    Attributes:
-        always: Whether to intern states from the start, and however rarely the tables hit.
-        min_states: The number of states from which the levels are extrapolated.
-        load_work: The remaining work for which it pays to load the kernels from the cache and start again.
-        compile_work: The remaining work for which it pays to compile them.
-        max_misses: The most calls of the model's code per step at which tables are the faster.
-        trial_states: The number of states after which that is tested.
-    """
-
-    always: bool = False
-    widths: Widths = field(default_factory=Widths)
-    optimise: Optimise = "full"
-    min_states: int = 3_000
-    load_work: int = 60_000
-    compile_work: int = 500_000
-    max_misses: float = 0.3
-    trial_states: int = 30_000
-
-
-TUNING = Tuning()
+_WINDOW = 3
+"""Number of levels that are added up, since their sizes often alternate."""
+_MIN_DECAY = 0.01
+_MAX_LANE_BITS = 32
+_MAX_MESSAGES = 512
 
 
 def remaining_states(levels: Sequence[int]) -> float:
     """Estimate the states in the last of these levels and beyond, if their growth keeps slowing as it has."""
-    if len(levels) < 5:
-        return levels[-1]
-    growth, before = (math.log(levels[i] / levels[i - 2]) / 2 for i in (-1, -3))
-    decay = max((before - growth) / 2, growth / len(levels), _MIN_DECAY)
+    if len(levels) < 3 * _WINDOW:
+        return levels[-1] * levels[-1] / levels[max(-2, -len(levels))]
+    old, middle, new = (math.log(sum(levels[-n * _WINDOW :][:_WINDOW])) for n in (3, 2, 1))
+    growth = (new - middle) / _WINDOW
+    decay = max((2 * middle - old - new) / _WINDOW**2, growth / (2 * len(levels)), _MIN_DECAY)
+    growth -= decay * (_WINDOW - 1)
     size, total = float(levels[-1]), 0.0
     while size >= 1 and total < 1e18:
         total += size
         growth -= decay
         size *= math.exp(growth)
     return total
-
-
-class _Kernels(threading.Thread):
-    """The kernels of a shape, from the cache or else from a compilation that `start` or `run` begins."""
-
-    def __init__(self, shape: Shape, options: Options, optimise: Optimise) -> None:
-        super().__init__(name="quorate-tables", daemon=True)
-        self.shape = shape
-        self._optimise: Optimise = optimise
-        self._build = Build(*shape.source(), Cache(default_folder() if options.cached else None))
-        self._compiler: CompilerProcess | None = None
-        self._is_cancelled = False
-        self.machine: MachineCode | None = self._build.load_cached(optimise)
-
-    def run(self) -> None:
-        self.compile(lambda: None)
-
-    def compile(self, poll: Callable[[], None]) -> None:
-        """Compile, unless LLVM fails: packed states need no more code."""
-        with suppress(ModelError), CompilerProcess(0, poll) as self._compiler:
-            if not self._is_cancelled:  # otherwise `cancel` may have missed this compiler
-                self.machine = self._build.compile(self._optimise, self._compiler)
-
-    def cancel(self) -> None:
-        self._is_cancelled = True
-        if self.ident is not None:
-            if self._compiler is not None:
-                self._compiler.end()
-            self.join()
 
 
 class _PackedSearch(BreadthFirstSearch):
@@ -121,9 +64,9 @@ class EncodingChoice:
     def __init__(self, model: NativeModel, options: Options) -> None:
         self._model = model
         self._options = options
-        self._tuning = TUNING
-        self._widths = _first_widths(model, TUNING.widths) if model.code.isolation else TUNING.widths
-        self._kernels: _Kernels | None = None
+        self._tuning = tuning.TUNING
+        self._widths = self._tuning.widths
+        self._kernels: KernelBuilder | None = None
         self._earlier: SelfCheck | None = None
         self._is_possible = bool(model.code.isolation and model.program.machine and not options.is_target)
         self._is_chosen = self._tuning.always
@@ -161,8 +104,10 @@ class EncodingChoice:
         if kernels.machine is None:
             self._is_possible = False
             return BreadthFirstSearch(model, *given, logged=logged)
-        assert model.code.isolation is not None
-        tables = Tables(model, model.code.isolation, kernels.shape, kernels.machine, memory)
+        from .search import InternedSearch
+        from .tables import Tables
+
+        tables = Tables(model, kernels.shape, kernels.machine, memory)
         review = partial(self._review_interned, statistics)
         return InternedSearch(tables, *given, logged=logged, earlier=self._earlier, review=review, overflow=self._widen)
 
@@ -170,46 +115,48 @@ class EncodingChoice:
         self._options.limits.time.check(statistics)
         self._options.progress(Statistics(compiling=True))
 
-    def _loaded(self) -> _Kernels:
+    def _loaded(self) -> KernelBuilder:
+        from .building import KernelBuilder  # most searches are too short to need these modules
+        from .shape import shape_of
+
         if self._kernels is None:
-            assert self._model.code.isolation is not None
-            shape = shape_of(self._model, self._model.code.isolation, self._widths)
-            self._kernels = _Kernels(shape, self._options, self._tuning.optimise)
+            self._kernels = KernelBuilder(shape_of(self._model, self._widths), self._options, self._tuning.optimise)
         return self._kernels
 
     def _review_packed(self, statistics: Statistics, selfcheck: SelfCheck) -> None:
         """Start to compile, or restart on interned states, if enough work seems to remain."""
-        tuning, limits = self._tuning, self._options.limits
+        settings, limits = self._tuning, self._options.limits
         levels = [level.frontier for level in statistics.course]
-        if sum(levels) < tuning.min_states or (limits.depth is not None and limits.depth < 1.2 * len(levels)):
+        done = sum(levels[:-1])
+        if sum(levels) < settings.min_states or (limits.depth is not None and limits.depth < len(levels) + _WINDOW):
             return
-        remaining = min(remaining_states(levels), (limits.states or math.inf) - sum(levels))
+        remaining = min(remaining_states(levels), (limits.states or math.inf) - done)
         work = remaining * (1 + self._model.code.words / 32)
-        if work < tuning.load_work or remaining < sum(levels):
+        if work < settings.load_work or remaining < done:
             return
         kernels = self._loaded()
         if kernels.machine is not None:
             self._is_chosen, self._earlier = True, selfcheck
             raise Restart
-        if work >= tuning.compile_work and kernels.ident is None and not self._options.brief:
+        if work >= settings.compile_work and kernels.ident is None and not self._options.brief:
             kernels.start()
 
-    def _review_interned(self, statistics: Statistics, misses: int) -> None:
-        """Return to packed states if the model's code runs too often at the end of the trial."""
+    def _review_interned(self, statistics: Statistics, effects: int) -> None:
+        """Return to packed states if local transitions are still rarely used twice at the end of the trial."""
+        done = sum(level.frontier for level in statistics.levels)
+        if not self._has_passed_trial and done >= self._tuning.trial_states:
+            self._is_possible = self._has_passed_trial = effects <= self._tuning.max_effects * done
+            if not self._is_possible:
+                raise Restart
 
-    def _widen(self, exhausted: int) -> None:
-        """Make room for what did not fit."""
-        widths = self._widths
-        if exhausted & control.OUT_OF_IDS:
-            widths = replace(widths, lane_bits=2 * widths.lane_bits)
-        if exhausted & control.OUT_OF_LANES:
-            widths = replace(widths, messages=2 * max(widths.messages, 64 // widths.lane_bits))
-        self._is_possible = widths.lane_bits <= 32 and widths.messages <= _MAX_LANES
-        self._widths, self._kernels = widths, None
-
-
-def _first_widths(model: NativeModel, widths: Widths) -> Widths:
-    """Return widths with room for all messages if a capacity keeps them few."""
-    isolation = model.code.isolation
-    assert isolation is not None
-    return replace(widths, messages=min(widths.messages, sum(len(queue.slots) for queue in isolation.queues)))
+    def _widen(self, lacks_ids: bool) -> None:
+        """Make room for more ids or more messages, or else return to packed states."""
+        bits, messages, _ = self._widths
+        if lacks_ids:
+            self._widths = self._widths._replace(lane_bits=2 * bits)
+        else:
+            self._widths = self._widths._replace(messages=2 * max(messages, 64 // bits))
+        self._is_possible = self._widths.lane_bits <= _MAX_LANE_BITS and self._widths.messages <= _MAX_MESSAGES
+        # Ids that run out within the trial show that the tables would fail it.
+        self._is_possible &= self._has_passed_trial or not lacks_ids
+        self._kernels = None

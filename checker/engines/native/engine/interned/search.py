@@ -12,15 +12,11 @@ from ...contract import ModelCode
 from ..frontier import Frontier, WorkItem
 from ..memory import CELL, RegionAllocator
 from ..program import Kernel
-from ..search import BreadthFirstSearch
+from ..search import BreadthFirstSearch, Restart
 from ..selfcheck import SelfCheck
 from ..worker import CoverageSample, SearchWorker
 from . import control
 from .tables import Tables, TablesFull
-
-
-class Restart(Exception):
-    """The search must begin again, because states are now encoded in another way."""
 
 
 class _Worker(SearchWorker):
@@ -57,8 +53,8 @@ class _LaterCheck(SelfCheck):
 class InternedSearch(BreadthFirstSearch):
     """The search of `BreadthFirstSearch` on the model of some tables.
 
-    `review` is called before each level with the number of times that the model's code has run, and may raise
-    `Restart`. `overflow` is called with the bits of `control.EXHAUSTED` before a restart for lack of room.
+    `review` is called before each level with the number of local transitions so far, and may raise `Restart`.
+    `overflow` is called with `TablesFull.lacks_ids` before a restart for lack of room.
     """
 
     def __init__(
@@ -72,7 +68,7 @@ class InternedSearch(BreadthFirstSearch):
         logged: bool,
         earlier: SelfCheck | None,
         review: Callable[[int], None],
-        overflow: Callable[[int], None],
+        overflow: Callable[[bool], None],
     ) -> None:
         self._tables = tables
         self._review = review
@@ -105,7 +101,7 @@ class InternedSearch(BreadthFirstSearch):
                 raise
             self._tables.check()
         except TablesFull as full:
-            self._overflow(full.what)
+            self._overflow(full.lacks_ids)
             raise Restart from None
 
     def begin(self, poll: Callable[[], None]) -> None:
@@ -117,7 +113,7 @@ class InternedSearch(BreadthFirstSearch):
             super().run()
 
     def _check(self, level: list[WorkItem]) -> None:
-        self._review(self._tables.effects + sum(worker.misses for worker in self._own))
+        self._review(self._tables.effects)
         super()._check(level)
 
     def _has_new_successor(self, level: list[WorkItem]) -> bool:

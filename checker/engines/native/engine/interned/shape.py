@@ -5,37 +5,30 @@ from __future__ import annotations
 import itertools
 import math
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import cache
 from typing import NamedTuple
 
 from ......models.language import Ref
-from ...contract import SAMPLES, PortableCode
+from ...contract import PortableCode, hash_keys
 from ...dialect import collect_globals, source_of
 from ...dialect.intrinsics import KERNELS
 from ...isolation import Bits, Isolation
 from ..model import NativeModel
 from ..program import Kernel, ProgramSource, program_source
 from . import control, effects, lanes, outcomes, records, steps, symmetry, verdicts
+from .tuning import Widths
 
 _WORD_BITS = 64
 _MAX_ID_BITS = 22
 """Ids are narrower than a wide lane: each has a cell in a directory, and a tag has room for the id of a rest."""
 
 
-@dataclass(frozen=True)
-class Widths:
-    """The bits of an id, the messages that a state has room for, and the logarithm of the size of a cache."""
-
-    lane_bits: int = 16
-    messages: int = 12
-    cache_bits: int = 14
-
-
 class Shape(NamedTuple):
     """Kernels that implement `contract` on interned states, and the cells of the shared region before its arena."""
 
     code: PortableCode
+    isolation: Isolation
     arena: int
 
     def source(self) -> ProgramSource:
@@ -44,9 +37,10 @@ class Shape(NamedTuple):
         return source._replace(exports=(*source.exports, "inflate", "deflate"))
 
 
-def shape_of(model: NativeModel, isolation: Isolation, widths: Widths) -> Shape:
+def shape_of(model: NativeModel, widths: Widths) -> Shape:
     """Specialise the kernels to a model."""
-    packed = model.code
+    packed, isolation = model.code, model.code.isolation
+    assert isolation is not None
     text, constants = _kernels()
     tables = _part_tables(isolation) | _network_tables(isolation) | _event_tables(isolation) | _symmetry_tables(model)
     sizes = _sizes(isolation, widths, tables) | {"PACKED_WORDS": packed.words}
@@ -75,7 +69,7 @@ def shape_of(model: NativeModel, isolation: Isolation, widths: Widths) -> Shape:
     shared, arena = _offsets(control.HEADER, BUCKETS=1 << sizes["BUCKET_BITS"], **directories)
     key = control.KEY + sizes["KEY_WORDS"]
     record, _ = _offsets(key, IMAGES=sizes["PERMUTATIONS"], UNPACKED=0, CRASHES=sizes["EVENT_COUNT"], DELIVERIES=0)
-    keys = {name: value for name, value in packed.constants.items() if name != SAMPLES}
+    keys = {name: packed.constants[name] for name in hash_keys(0)}
     code = replace(
         PortableCode.of(packed),
         words=sizes["STATE_WORDS"],
@@ -87,7 +81,7 @@ def shape_of(model: NativeModel, isolation: Isolation, widths: Widths) -> Shape:
         tables={name: tuple(values) or (0,) for name, values in tables.items()},
         isolation=None,
     )
-    return Shape(code, arena)
+    return Shape(code, isolation, arena)
 
 
 @cache
@@ -109,7 +103,8 @@ def _sizes(isolation: Isolation, widths: Widths, tables: dict[str, Sequence[int]
     processes, channels, bits = len(isolation.processes), len(isolation.channels), widths.lane_bits
     per_word, id_bits = _WORD_BITS // bits, min(bits, _MAX_ID_BITS)
     ones = sum(1 << bits * lane for lane in range(per_word))
-    id_words, net_words = math.ceil((processes + 1) / per_word), max(1, math.ceil(widths.messages / per_word))
+    messages_at_most = min(widths.messages, len(tables["QUEUE_SLOT"]))
+    id_words, net_words = math.ceil((processes + 1) / per_word), max(1, math.ceil(messages_at_most / per_word))
     permutations = len(tables["NEW_NUMBER"]) // processes
     shared, messages, faults, end = isolation.starts[-4:]
     return {

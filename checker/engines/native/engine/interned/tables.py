@@ -11,7 +11,7 @@ from ......models.semantics import State
 from .....core import SelfCheckFailed
 from ...contract import CUT, NUMBER_AT, PortableCode
 from ...dialect import MachineCode
-from ...isolation import DEFERRED, EXPORTS, Isolation
+from ...isolation import DEFERRED, EXPORTS
 from ..memory import Region, RegionAllocator
 from ..model import NativeModel
 from ..program import load_program
@@ -25,11 +25,11 @@ _UNLIMITED = 2**30
 
 
 class TablesFull(Exception):
-    """A state or an entry does not fit. `what` has the bits of `control.EXHAUSTED`."""
+    """There are too many records for the ids or the arena (`lacks_ids`), or too many messages in a state."""
 
-    def __init__(self, what: int) -> None:
-        super().__init__(what)
-        self.what = what
+    def __init__(self, lacks_ids: bool) -> None:
+        super().__init__(lacks_ids)
+        self.lacks_ids = lacks_ids
 
 
 @dataclass(frozen=True)
@@ -50,9 +50,7 @@ class InternedCode(PortableCode):
 class Tables:
     """The region that `control` describes. `model` is `packed` with the kernels for interned states."""
 
-    def __init__(
-        self, packed: NativeModel, isolation: Isolation, shape: Shape, machine: MachineCode, memory: RegionAllocator
-    ) -> None:
+    def __init__(self, packed: NativeModel, shape: Shape, machine: MachineCode, memory: RegionAllocator) -> None:
         self.packed = packed
         self._memory = memory
         self._lock = threading.Lock()
@@ -67,7 +65,7 @@ class Tables:
         self._packed_state = memory.take(packed.code.words, "desks")
         self._scratch.cells[control.TABLES] = region.address
         self._inflate, self._deflate = machine.function("inflate", 3), machine.function("deflate", 3)
-        self._prepare(isolation, shape)
+        self._prepare(shape)
         self.link()
         code = InternedCode(**vars(shape.code), tables_of_search=self)
         self.model = replace(packed, code=code, program=load_program(machine, code))
@@ -77,8 +75,8 @@ class Tables:
         """The value for the cell `control.TABLES` of any scratch memory."""
         return self._region.address
 
-    def _prepare(self, isolation: Isolation, shape: Shape) -> None:
-        cells, constants = self._region.cells, shape.code.constants
+    def _prepare(self, shape: Shape) -> None:
+        cells, constants, isolation = self._region.cells, shape.code.constants, shape.isolation
         cells[control.ARENA_END] = self._region.size
         cells[constants["LOCALS"]] = cells[constants["VIEWS"]] = cells[constants["RESTS"]] = shape.arena
         titles = [max(0, isolation.loss), *(event.title for event in isolation.events[1:])]
@@ -112,7 +110,7 @@ class Tables:
                 self._memory.use(used - self._accounted, _PURPOSE)
                 self._accounted = used
         if cells[control.EXHAUSTED]:
-            raise TablesFull(cells[control.EXHAUSTED])
+            raise TablesFull(cells[control.EXHAUSTED] & control.OUT_OF_IDS != 0)
         if cells[control.DIFFERS]:
             raise SelfCheckFailed("the tables of local transitions and the model's machine code disagree on a step")
 

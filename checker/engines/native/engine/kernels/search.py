@@ -304,3 +304,10 @@ def insert_initial(shared: Words, worker: Words, table: Words) -> Word:
     new = insert(table, shared[MASK], fingerprint(s))
     fetch_add(shared, OCCUPIED, new)
     return new
+
+
+KERNELS = (
+    *(expand, generate, admit, hash_entries, differ, process_batch, process_parent, process_entry),
+    *(add_state, append, record_witnesses, probe, probe_batch, insert_initial),
+)
+"""The kernels of the search, apart from those of `table`."""

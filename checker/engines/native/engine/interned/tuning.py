@@ -1,0 +1,41 @@
+"""Settings of the search on interned states. None of them changes a result."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from ...dialect.backend import Optimise
+
+
+class Widths(NamedTuple):
+    """The bits of an id, the messages that a state has room for, and the logarithm of the size of a cache."""
+
+    lane_bits: int = 16
+    messages: int = 12
+    cache_bits: int = 14
+
+
+class Tuning(NamedTuple):
+    """When to use interned states, and how. Work is a number of states, weighted by the size of a packed state.
+
+    Attributes:
+        always: Whether to intern states from the start, and however rarely the tables hit.
+        widths: The first widths. They are raised if something does not fit.
+        min_states: The number of states from which the levels are extrapolated.
+        load_work: The remaining work for which it pays to load the kernels from the cache and start again.
+        compile_work: The remaining work for which it pays to compile them.
+        trial_states: The number of states after which the tables are judged.
+        max_effects: The most new local transitions per state with which they pass.
+    """
+
+    always: bool = False
+    widths: Widths = Widths()
+    optimise: Optimise = "full"
+    min_states: int = 3_000
+    load_work: int = 100_000
+    compile_work: int = 500_000
+    trial_states: int = 30_000
+    max_effects: float = 0.25
+
+
+TUNING = Tuning()
