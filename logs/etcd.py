@@ -96,7 +96,8 @@ class _ServerReader:
     def __init__(self, who: Ref[Any], cluster: EtcdLog) -> None:
         self._who = who
         self._cluster = cluster
-        self._starting = self._has_run = self._saving = self._appending = False
+        self._starting = self._has_run = self._saving = False
+        self._proposals = 0
         self._previous: Fields = {}
         self._vote_request: Receives | None = None
         self._change: Fields | None = None
@@ -107,6 +108,7 @@ class _ServerReader:
             if self._has_run:
                 yield Crashes(self._who)
             self._starting, self._saving, self._vote_request = True, False, None
+            self._change, self._proposals = None, 0
         elif self._starting and event["name"] in STARTUP_EVENTS:
             if self._has_run and event["name"] == "BecomeFollower":
                 yield self._state(event)
@@ -171,6 +173,10 @@ class _ServerReader:
 
     def _explicit_events(self, event: Fields) -> Iterator[Observation]:
         name, state = event["name"], self._state(event)
+        if name == "SendAppendEntriesResponse" and event["msg"]["from"] == event["msg"]["to"]:
+            yield from self._append(event)
+        elif name != "Replicate" and (self._proposals or self._change):
+            yield from self._requests()
         if name in ("Ready", "Commit", "BecomeLeader"):
             yield state
         elif name == "BecomeCandidate":
@@ -186,8 +192,7 @@ class _ServerReader:
                 yield Takes(self._who, "apply_change")
         elif name == "Replicate":
             yield state
-            yield Takes(self._who, "client_request", {"value": COMMAND})
-            self._appending = True
+            self._proposals += 1  # All entries of a proposal are traced before the first is appended.
         elif name == "ChangeConf":
             self._change = self._change_arguments(event)
         elif name.startswith("Receive"):
@@ -217,8 +222,6 @@ class _ServerReader:
                 yield delivery
 
     def _send(self, m: Fields, state: Looks) -> Iterator[Observation]:
-        if m["type"] == "MsgAppResp" and m["from"] == m["to"]:
-            yield from self._append()
         if m["type"] in SEND_ACTIONS:
             yield state
             action, arguments = SEND_ACTIONS[m["type"]](m)
@@ -229,13 +232,23 @@ class _ServerReader:
         if m["type"] in ("MsgVote", "MsgAppResp", "MsgHeartbeatResp"):
             yield state
 
-    def _append(self) -> Iterator[Observation]:
-        """Handle a leader's acknowledgement to itself, which is the only sign of leaving a joint configuration."""
-        if self._change is not None:
+    def _append(self, event: Fields) -> Iterator[Observation]:
+        """Handle a leader's acknowledgement to itself, which is the only sign of leaving a joint configuration.
+
+        The trace does not tell where a change is among the other entries of its proposal. First is the position at
+        which the leader can apply it soonest.
+        """
+        has_change = not self._proposals or event["log"] - self._previous["log"] > self._proposals
+        if has_change and self._change is not None:
             yield Takes(self._who, "change", {**self._change, "value": COMMAND})
-        elif not self._appending:
+        elif has_change and (not self._proposals or event["conf"][1]):
             yield Takes(self._who, "leave_joint", {"value": COMMAND})
-        self._change, self._appending = None, False
+        yield from self._requests()
+
+    def _requests(self) -> list[Takes]:
+        """End a proposal, and return the steps that append its commands."""
+        count, self._proposals, self._change = self._proposals, 0, None
+        return [Takes(self._who, "client_request", {"value": COMMAND})] * count
 
     def _change_arguments(self, event: Fields) -> Fields:
         """Return the voters after a membership change. Several changes at once need a joint configuration."""

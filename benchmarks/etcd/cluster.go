@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand"
 	"os"
+	"slices"
 
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
@@ -74,10 +75,12 @@ func (c *cluster) live(now int, s *server) {
 	case s.leads():
 		s.node.Tick()
 		if c.happens(*request) {
-			s.node.Propose([]byte(fmt.Sprint("at ", now)))
+			c.propose(s, &pb.Entry{Data: []byte(fmt.Sprint("at ", now))})
 		}
 		if c.happens(*change) {
-			s.node.ProposeConfChange(c.newMembers(s.members.GetVoters()))
+			kind, data, err := pb.MarshalConfChange(c.newMembers(s.members.GetVoters()))
+			must(err)
+			c.propose(s, &pb.Entry{Type: kind.Enum(), Data: data})
 		}
 	case now > s.heard+10 && c.happens(0.1):
 		s.node.Campaign()
@@ -86,6 +89,17 @@ func (c *cluster) live(now int, s *server) {
 	if c.happens(*compact) && s.down == 0 {
 		s.compact()
 	}
+}
+
+// propose gives a leader an entry. With -batch, further commands come before and after it in the same proposal.
+func (c *cluster) propose(s *server, entry *pb.Entry) {
+	entries := []*pb.Entry{entry}
+	if *batch > 0 {
+		for range c.random.Intn(*batch + 1) {
+			entries = slices.Insert(entries, c.random.Intn(len(entries)+1), &pb.Entry{Data: []byte("more")})
+		}
+	}
+	s.node.Step(&pb.Message{Type: pb.MsgProp.Enum(), From: new(s.id), Entries: entries})
 }
 
 // newMembers adds, removes or demotes a server, or does two such things at once; two voters stay at least.

@@ -23,6 +23,7 @@ var (
 	founders  = flag.Int("founders", 3, "the servers that found the cluster")
 	joiners   = flag.Int("joiners", 0, "servers that can be added later")
 	request   = flag.Float64("request", 0.2, "how probable a client's request is in a tick, as all below")
+	batch     = flag.Int("batch", 0, "further commands in a proposal, at most")
 	change    = flag.Float64("change", 0, "a change of the members")
 	compact   = flag.Float64("compact", 0, "a snapshot, for each server")
 	loss      = flag.Float64("loss", 0.05, "the loss of a message")

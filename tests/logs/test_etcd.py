@@ -6,6 +6,7 @@ import gzip
 import json
 import re
 from collections import Counter
+from itertools import pairwise
 from pathlib import Path
 
 import pytest
@@ -65,6 +66,18 @@ def test_etcd_test_scenarios_are_accepted(name: str) -> None:
     stops = result.lines if result.verdict is Verdict.REFUSED else None
     assert result.verdict is not Verdict.INCONCLUSIVE
     assert stops == UNSUPPORTED.get(name)
+
+
+@pytest.mark.exhaustive
+def test_proposal_with_several_entries_is_accepted_only_if_all_are_appended(tmp_path: Path) -> None:
+    lines = read("batches").splitlines(keepends=True)
+    names = [json.loads(line)["event"]["name"] for line in lines]
+    assert ("ChangeConf", "Replicate") in pairwise(names)
+    assert follow([path("batches")], EtcdRaft(servers=5))
+    second = list(pairwise(names)).index(("Replicate", "Replicate")) + 1
+    for changed in (lines[:second] + lines[second + 1 :], lines[: second + 1] + lines[second:]):
+        (tmp_path / "it.log").write_text("".join(changed[: second + 6]))
+        assert follow([str(tmp_path / "it.log")], EtcdRaft(servers=5)).verdict is Verdict.REFUSED
 
 
 def test_log_that_starts_in_mid_run_is_an_error(tmp_path: Path) -> None:
