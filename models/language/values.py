@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import ItemsView, Iterable, Iterator, Mapping, ValuesView
 from typing import Any, ClassVar, Generic, TypeVar, cast, final, overload
 
 from .errors import ModelError
@@ -112,6 +112,16 @@ class Map(Mapping[K, V]):
 
     def __len__(self) -> int:
         return len(self._items)
+
+    # The inherited versions of these three call `__getitem__` for every key.
+    def __contains__(self, key: object) -> bool:
+        return key in self._items
+
+    def values(self) -> ValuesView[V]:
+        return self._items.values()
+
+    def items(self) -> ItemsView[K, V]:
+        return self._items.items()
 
     def __or__(self, other: Mapping[K, V]) -> Map[K, V]:
         return Map({**self._items, **other})

@@ -56,8 +56,10 @@ def thawing(domain: d.Domain, maps: bool, hashable: bool = False) -> Conversion:
             return lambda value: make_dict(
                 (key, domain.unbox(parts[1](item))) for key, item in value.items() if item is not None
             )
-        case d.MapDomain() if maps or parts[1] is not _unchanged:
+        case d.MapDomain() if parts[1] is not _unchanged:
             return lambda value: Map({key: parts[1](item) for key, item in value.items()})
+        case d.MapDomain() if maps:
+            return lambda value: value.copy() if type(value) is Map else Map(value)
     return _lift(domain, parts)
 
 
@@ -117,7 +119,9 @@ def _lift(domain: d.Domain, parts: Sequence[Conversion]) -> Conversion:
 
 
 def _apply(conversions: Sequence[Conversion], values: Iterable[Any]) -> tuple[Any, ...]:
-    return tuple([convert(value) for convert, value in zip(conversions, values, strict=True)])
+    return tuple(
+        [value if convert is _unchanged else convert(value) for convert, value in zip(conversions, values, strict=True)]
+    )
 
 
 class Converter:
