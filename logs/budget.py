@@ -48,6 +48,8 @@ class Budget:
 
 def size_of(value: Any) -> int:
     """Return the length of a collection, or of the longest one in a map; 0 for other values."""
+    if type(value) is int:
+        return 0
     if type(value) is Map:
         return max([len(value), *map(size_of, value.values())])
     return len(value) if isinstance(value, _COLLECTIONS) else 0

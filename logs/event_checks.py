@@ -29,6 +29,8 @@ class EventChecker:
 
         Values that are only compared need checking only after a mismatch; `all_values` includes them.
         """
+        if not all_values and self._has_known_names(event):
+            return
         if not isinstance(event, Observation):
             raise ModelError(
                 "no-observation",
@@ -49,13 +51,25 @@ class EventChecker:
                 values, domains = event.fields, self._domains_of(event.target, event.message)
             case Saves() | Crashes():
                 return
-        is_input = isinstance(event, Begins | Takes)
+        is_input = isinstance(event, (Begins, Takes))
         for name, value in values.items():
             if name not in domains:
                 advice = suggest_names(str(name), list(domains))
                 raise ModelError("unknown-name", f"unknown field or argument {name}", instead=advice)
             if is_input or (all_values and not (type(value) is Size and is_collection(domains[name]))):
                 _check_value(name, domains[name], value)
+
+    def _has_known_names(self, event: Observation) -> bool:
+        """Return whether an event only has values to compare, under names that an earlier check has looked up."""
+        if type(event) is Looks:
+            domains = self._domains.get((event.who, None))
+        elif type(event) is Sent and event.who in self._signatures:
+            domains = self._domains.get((event.target, event.message))
+        elif type(event) is Receives and event.source in self._signatures:
+            domains = self._domains.get((event.who, event.message))
+        else:
+            return False
+        return domains is not None and event.fields.keys() <= domains.keys()
 
     def _check_process(self, who: Ref[Any]) -> None:
         if who not in self._signatures:

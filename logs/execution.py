@@ -3,16 +3,24 @@
 from __future__ import annotations
 
 import sys
+from itertools import compress, count
+from operator import is_not
 from typing import Any
 
-from ..models.language import Process
+from ..models.language import Map, Process, Ref
 from ..models.semantics import OutOfDomainError
 from ..models.semantics.shape import Shape
 from ..models.semantics.state import Locals
 from .domain_checks import UpdateCheck, update_check
 from .line_tracer import LineTracer
-from .messages import MessageIndex
+from .messages import MessageIndex, Packet
 from .steps import LocalMove, StepCall, Timestamp
+
+MAX_CACHED = 64
+"""Number of calls in one state whose effects are remembered."""
+
+_Effects = tuple[Locals, tuple[Packet, ...], tuple[Ref[Any], ...]]
+"""The new fields, the sent packets and the disconnected peers."""
 
 
 class ProcessExecutor:
@@ -20,12 +28,16 @@ class ProcessExecutor:
 
     def __init__(self, process: Process, shape: Shape, messages: MessageIndex, tracer: LineTracer) -> None:
         self.process = process
+        self._who = process.id
+        self._cached_fields: Locals | None = None
+        self._cached: dict[object, _Effects] = {}
         self._trace = tracer.trace
         self._messages = messages
         self._attributes = vars(process)
         self._shape = shape
         self._converter = shape.converters[process.id.cluster]
         self._field_checks = {f.name: update_check(f.domain) for f in shape.shapes[process.id.cluster].fields}
+        self._numbered_checks = list(self._field_checks.items())
         self._message_checks = {domain.cls: update_check(domain) for domain in shape.messages}
 
     def execute(self, call: StepCall, time: Timestamp = (0, 0), record_coverage: bool = False) -> LocalMove:
@@ -36,28 +48,52 @@ class ProcessExecutor:
             Stray: A value is outside its domain.
             Exception: Any error in the model's code.
         """
-        context, attributes = self.process._seat, self._attributes
         if not call.method:
-            return LocalMove(context.id, time, call, call.fields, (), ())
+            return LocalMove(self._who, time, call, call.fields, (), ())
+        if not record_coverage or call.fault:
+            return LocalMove(self._who, time, call, *self._run(call, record_coverage))
+        # Heartbeats and retransmissions repeat a call while the state stays the same.
+        if call.fields is not self._cached_fields or len(self._cached) >= MAX_CACHED:
+            self._cached_fields, self._cached = call.fields, {}
+        key = call.packet or (call.method, call.arguments)
+        try:
+            effects = self._cached.get(key)
+        except TypeError:  # An argument is a mutable set.
+            return LocalMove(self._who, time, call, *self._run(call, record_coverage))
+        if effects is None:
+            effects = self._cached[key] = self._run(call, record_coverage)
+        return LocalMove(self._who, time, call, *effects)
+
+    def _run(self, call: StepCall, record_coverage: bool) -> _Effects:
+        context, attributes = self.process._seat, self._attributes
         attributes.update(zip(self._field_checks, self._converter.thaw(call.fields), strict=True))
         context.outbox.clear()
         context.cut.clear()
+        method = getattr(self.process, call.method)
+        arguments = self._shape.thaw_arguments(self._who, call.method, call.arguments)
         outer_trace = sys.gettrace()
         sys.settrace(self._trace if record_coverage else outer_trace)
         try:
-            getattr(self.process, call.method)(*self._shape.thaw_arguments(context.id, call.method, call.arguments))
+            method(*arguments)
         finally:
             sys.settrace(outer_trace)
-        fields = self._converter.freeze(tuple([attributes[name] for name in self._field_checks]))
-        fields = call.fields if fields == call.fields else self._check_fields(call.fields, fields)
+        fields = self._converter.freeze(tuple(map(attributes.__getitem__, self._field_checks)))
+        fields = self._check_fields(call.fields, fields)
         checks, freeze = self._message_checks, self._shape.message_converter.freeze
         posted = [(to, checks[type(m)](None, freeze(m))) for to, m in context.outbox]
-        sent = tuple([self._messages.intern(context.id, to, m) for to, m in posted])
-        return LocalMove(context.id, time, call, fields, sent, tuple(context.cut))
+        return fields, tuple([self._messages.intern(self._who, to, m) for to, m in posted]), tuple(context.cut)
 
     def _check_fields(self, before: Locals, after: Locals) -> Locals:
-        updates = zip(self._field_checks.items(), before, after, strict=True)
-        return tuple([new if new is old else self._check_field(*check, old, new) for check, old, new in updates])
+        """Return the checked new fields, with the old object for whatever is unchanged."""
+        changed = list(compress(count(), map(is_not, before, after)))
+        # Comparing tuples of different lengths would go through their items.
+        if all(not _has_new_length(before[i], after[i]) and before[i] == after[i] for i in changed):
+            return before
+        fields = list(before)
+        for i in changed:
+            if type(after[i]) is not Map or after[i] != before[i]:  # Every step gets its own copy of a map.
+                fields[i] = self._check_field(*self._numbered_checks[i], before[i], after[i])
+        return tuple(fields)
 
     def _check_field(self, name: str, check: UpdateCheck, old: Any, new: Any) -> Any:
         try:
@@ -65,3 +101,7 @@ class ProcessExecutor:
         except OutOfDomainError as error:
             error.where, error.field = f"{self.process.id!r}.{name}", name
             raise
+
+
+def _has_new_length(old: Any, new: Any) -> bool:
+    return type(old) is tuple is type(new) and len(old) != len(new)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import partial
 from typing import Any
@@ -13,11 +13,13 @@ from ..models.semantics.properties import properties
 from ..models.semantics.shape import Shape
 from .budget import FREE_SIZE, Budget, OverBudget, size_of
 from .domain_checks import update_check
+from .equivalents import equivalent_property
 from .global_state import GlobalState, Mismatch
+from .limits import SearchLimitError
 from .messages import MessageIndex
 from .network import LogNetwork
 from .remaining_code import RemainingCode
-from .tracking import DROPPED, Dependency, TrackingView
+from .tracking import DROPPED, Query, TrackingView
 
 _SKIPPED = object()
 _UNAVAILABLE = object()
@@ -25,13 +27,15 @@ _UNAVAILABLE = object()
 
 @dataclass(slots=True, eq=False)
 class _Computation:
-    """A function of the views, with its latest result and the values that the result depends on."""
+    """A function of the views, with its latest result and the fields and queries that the result depends on."""
 
     name: str
     function: Callable[[], Any]
     kind: str = "invariant"
     skips_crashes: bool = False
-    dependencies: list[Dependency] | None = None
+    fields: int = 0
+    queries: Sequence[Query] = ()
+    is_stale: bool = True
     result: Any = None
     skipped: int = 0
 
@@ -43,15 +47,17 @@ class PropertyMonitor:
     it is dropped instead, and properties can no longer read it.
 
     Set `partial_history` if the log does not determine the protocol's own fields or the earlier messages.
+    `saw_part_of_network` names the computations that read messages in flight after a live run dropped some.
     """
 
     def __init__(self, shape: Shape, network: LogNetwork, messages: MessageIndex, unlimited: bool = False) -> None:
         self.budget = Budget(unlimited)
-        self._remaining = RemainingCode(type(shape.protocol))
+        self._remaining = RemainingCode(type(shape.protocol), (field.name for field in shape.fields))
         self.partial_history = bool(shape.actions or shape.initials)
+        self.saw_part_of_network: set[str] = set()
         self._shape = shape
         self._before = before = TrackingView(shape, network, messages)
-        self._after = after = TrackingView(shape, network, messages)
+        self._after = after = TrackingView(shape, network, messages, before.end_bit)
         self._field_checks = [update_check(field.domain) for field in shape.fields]
         self._histories = [_Computation(n, partial(self._run_history, n), "history") for n in shape.histories]
         self._checks = [_Computation(n, getattr(after.protocol, n), "assumption") for n in shape.assumptions]
@@ -60,17 +66,30 @@ class PropertyMonitor:
                 function = partial(p.function, p.argument(before), p.argument(after))
                 self._checks.append(_Computation(p.name, function, "step invariant", p.between_crashes))
             elif not p.lemma:
-                self._checks.append(_Computation(p.name, partial(p.function, p.argument(after))))
+                self._checks.append(_Computation(p.name, partial(equivalent_property(p.function), p.argument(after))))
+        self._computations = [*self._histories, *self._checks]
 
     def check(self, before: GlobalState | None, after: GlobalState) -> Mismatch | None:
         """Update the history variables of `after` in place, and return a violation if there is one.
 
         A conclusive violation takes precedence. `before` is None for the model's initial state.
         """
-        self._before.state, self._after.state = before or after, after
+        self._invalidate(self._before.show(before or after) | self._after.show(after))
         self.budget.states += 1
         doubtful = None
-        for mismatch in self._violations(before, after):
+        for computation in self._computations if before else self._checks:
+            if computation.kind == "history":
+                if not self._record(computation, after):
+                    continue
+            elif computation.kind == "step invariant" and (
+                after.move is None or (computation.skips_crashes and after.move.call.fault)
+            ):
+                continue
+            else:
+                is_valid = computation.result is True and not (computation.is_stale or computation.queries)
+                if is_valid or not self._is_violated(computation):
+                    continue
+            mismatch = self._mismatch(computation)
             # Otherwise the search could get past a violation by retrying until the property is skipped.
             self.budget.suspended = True
             if not mismatch.doubt or mismatch.code == "assumption":
@@ -86,28 +105,36 @@ class PropertyMonitor:
         """Return the properties whose latest evaluation needed a dropped history variable."""
         return tuple(check.name for check in self._checks if check.result is _UNAVAILABLE)
 
-    def _violations(self, before: GlobalState | None, after: GlobalState) -> Iterator[Mismatch]:
-        for history in self._histories if before else ():
-            updates = self._evaluate(history)
-            if isinstance(updates, Exception):
-                yield self._mismatch(history)
-            elif updates:
+    def _invalidate(self, changed_fields: int) -> None:
+        if changed_fields:
+            for computation in self._computations:
+                if computation.fields & changed_fields:
+                    computation.is_stale = True
+
+    def _record(self, history: _Computation, after: GlobalState) -> bool:
+        """Apply a history method to a state, and return whether it failed."""
+        updates = self._evaluate(history)
+        if isinstance(updates, Exception):
+            return True
+        for index, value in updates.items():
+            if value is not after.shared[index]:
                 after.shared = tuple([updates.get(index, value) for index, value in enumerate(after.shared)])
-        move = after.move
-        for check in self._checks:
-            if check.kind == "step invariant" and (move is None or (check.skips_crashes and move.call.fault)):
-                continue
-            result = self._evaluate(check)
-            if result is _SKIPPED or result is _UNAVAILABLE:
-                check.skipped += 1
-            elif not result or isinstance(result, Exception):
-                yield self._mismatch(check)
+                self._invalidate(self._after.show(after))
+                break
+        return False
+
+    def _is_violated(self, check: _Computation) -> bool:
+        result = self._evaluate(check)
+        if result is _SKIPPED or result is _UNAVAILABLE:
+            check.skipped += 1
+            return False
+        return not result or isinstance(result, Exception)
 
     def _evaluate(self, computation: _Computation) -> Any:
         """Return the result of a computation in the current states, or the exception that it raises."""
         budget, before, after = self.budget, self._before, self._after
-        if computation.dependencies is not None and not (computation.result is _SKIPPED and budget.allows(computation)):
-            for get, value, _ in computation.dependencies:
+        if not computation.is_stale and not (computation.result is _SKIPPED and budget.allows(computation)):
+            for get, value, _ in computation.queries:
                 if (current := get()) is not value and current != value:
                     break
             else:
@@ -117,11 +144,20 @@ class PropertyMonitor:
             computation.result = computation.function()
         except OverBudget:
             computation.result = _UNAVAILABLE if after.allows_large else _SKIPPED
+        except SearchLimitError:
+            raise
         except Exception as error:
             computation.result = error
         if before.largest or after.largest:
             budget.charge(computation, max(before.largest, after.largest))
-        computation.dependencies = before.reset() + after.reset()
+        if before.saw_part_of_network or after.saw_part_of_network:
+            self.saw_part_of_network.add(computation.name)
+            self.partial_history |= computation.kind == "history"
+        computation.fields, computation.is_stale = before.fields_read | after.fields_read, False
+        computation.queries = before.queries + after.queries
+        if before.fields_read or before.queries or before.largest or before.saw_part_of_network:
+            before.reset()
+        after.reset()
         return computation.result
 
     def _run_history(self, name: str) -> dict[int, Any]:
@@ -150,6 +186,10 @@ class PropertyMonitor:
         self.budget.charge(index, size)
         return self._field_checks[index](old, value)
 
+    def _reads_history(self, computation: _Computation) -> bool:
+        shared = self._before.shared_fields | self._after.shared_fields
+        return bool(computation.fields & shared) or any(query.is_history for query in computation.queries)
+
     def _mismatch(self, computation: _Computation) -> Mismatch:
         name, result = computation.name, computation.result
         outcome = f"raised {result!r}" if isinstance(result, Exception) else "is violated"
@@ -158,7 +198,9 @@ class PropertyMonitor:
         doubt = ""
         if isinstance(result, Exception) and not isinstance(result, AssertionError | OutOfDomainError):
             doubt = f"{name} cannot be evaluated on this log"
-        elif self.partial_history and any(each.is_history for each in computation.dependencies or ()):
+        elif name in self.saw_part_of_network:
+            doubt = f"{name} depends on undelivered messages that a live run has dropped"
+        elif self.partial_history and self._reads_history(computation):
             doubt = f"{name} depends on protocol fields or earlier messages that the log does not determine"
         code = "assumption" if computation.kind == "assumption" else "property"
         return Mismatch(code, f"{computation.kind} {name} {outcome}", name, state=self._after.state, doubt=doubt)

@@ -9,7 +9,8 @@ from __future__ import annotations
 import math
 from abc import ABC, abstractmethod
 from collections.abc import Iterator, Mapping
-from typing import Any, NamedTuple
+from dataclasses import dataclass
+from typing import Any
 
 from ..models.language import Bag, Fifo, MessageSet, ModelError
 from ..models.language.arithmetic import names_in
@@ -18,30 +19,45 @@ from ..models.semantics.shape import Shape
 from .messages import Packet
 from .steps import LocalMove
 
+LIVE_PENDING = 1024
+"""Number of undelivered messages per class that a live run keeps in an unordered network."""
+
+LIVE_PENDING_CONSUMED = 16_384
+"""The same if duplicates are limited, so that deliveries depend on those messages, and not only properties."""
+
+_RECENT = 8
+
 
 def literal_limit(bound: Bound | None, shape: Shape) -> float:
     """Return the value of a literal limit, or infinity if it is absent or depends on a parameter."""
     return math.inf if bound is None or names_in(bound) else shape.resolver.count(bound)[0]
 
 
-class NetworkState(NamedTuple):
-    """An immutable network state.
+@dataclass(slots=True, eq=False)
+class NetworkState:
+    """A network state. It is never changed.
 
     Attributes:
-        sent: For each message class, a bit set of the serial numbers of all packets ever sent.
         pending: Undelivered packets, in a layout that depends on the network type.
         duplicates: Number of repeated deliveries.
         discarded: Number of packets removed by a disconnection or by the limit on copies.
+        sent: A bit set of the serial numbers of the packets sent so far, except settled ones.
+        first_serial: The serial number of its lowest bit.
     """
 
-    sent: Mapping[type, int]
     pending: Mapping[Any, tuple[Any, ...]]
     duplicates: int = 0
     discarded: int = 0
+    sent: int = 0
+    first_serial: int = 0
 
     def was_sent(self, packet: Packet) -> bool:
         """Return whether the packet was ever sent."""
-        return bool(self.sent.get(type(packet.message), 0) >> packet.serial & 1)
+        return packet.is_settled or bool(self.sent >> (packet.serial - self.first_serial) & 1)
+
+    def after_delivery(self, pending: Mapping[Any, tuple[Any, ...]], duplicates: int = 0) -> NetworkState:
+        """Return the state with other pending packets, and more repeated deliveries."""
+        return NetworkState(pending, self.duplicates + duplicates, self.discarded, self.sent, self.first_serial)
 
 
 class LogNetwork(ABC):
@@ -50,20 +66,26 @@ class LogNetwork(ABC):
     Attributes:
         consumes: False if any sent message can be delivered at any time.
         has_branched: Whether some delivery has had more than one possible result.
+        first_serial: The lowest serial number of a packet that is not settled.
+        forgotten: The message classes of which a live run has dropped the oldest undelivered packets.
     """
 
     consumes = True
     has_branched = False
+    first_serial = 0
+    forgotten: frozenset[type] = frozenset()
 
     def send(self, state: NetworkState, move: LocalMove) -> NetworkState:
         """Apply the disconnections and sends of a move."""
         if not move.sent and not move.disconnected:
             return state
-        sent, pending = dict(state.sent), dict(state.pending)
+        first = self.first_serial
+        sent, pending = state.sent >> (first - state.first_serial), dict(state.pending)
         for packet in move.sent:
-            sent[type(packet.message)] = sent.get(type(packet.message), 0) | 1 << packet.serial
+            if not packet.is_settled:
+                sent |= 1 << (packet.serial - first)
         discarded = self._enqueue(pending, move)
-        return NetworkState(sent, pending, state.duplicates, state.discarded + discarded)
+        return NetworkState(pending, state.duplicates, state.discarded + discarded, sent, first)
 
     @abstractmethod
     def _enqueue(self, pending: dict[Any, tuple[Any, ...]], move: LocalMove) -> int:
@@ -85,11 +107,12 @@ class LogNetwork(ABC):
 class UnorderedNetwork(LogNetwork):
     """A `Bag` or `MessageSet`. Pending packets are grouped by message class."""
 
-    def __init__(self, duplicates: float, copies: float, retains: bool = False) -> None:
+    def __init__(self, duplicates: float, copies: float, retains: bool, is_live: bool) -> None:
         self.consumes = duplicates < math.inf
         self._duplicates = duplicates
         self._copies = copies
         self._retains = retains
+        self._most = (LIVE_PENDING_CONSUMED if self.consumes else LIVE_PENDING) if is_live else math.inf
 
     def _enqueue(self, pending: dict[Any, tuple[Any, ...]], move: LocalMove) -> int:
         if move.disconnected:
@@ -98,26 +121,28 @@ class UnorderedNetwork(LogNetwork):
             )
         discarded = 0
         for packet in move.sent:
-            packets = pending.get(type(packet.message), ())
-            if packets.count(packet) < self._copies:
-                pending[type(packet.message)] = (*packets, packet)
-            else:
+            cls = type(packet.message)
+            packets = pending.get(cls, ())
+            if self._copies < math.inf and (packet.was_enqueued and packets.count(packet)) >= self._copies:
                 discarded += 1
+                continue
+            if len(packets) >= self._most:
+                packets = packets[1:]
+                self.forgotten |= {cls}
+            pending[cls], packet.was_enqueued = (*packets, packet), True
         return discarded
 
     def deliver(self, state: NetworkState, packet: Packet) -> Iterator[NetworkState]:
         if not state.was_sent(packet):
             return
-        packets = state.pending[type(packet.message)]
+        cls = type(packet.message)
+        packets = state.pending[cls]
         if self._retains or packet.handler.keeps:
             yield state
-        elif packet in packets:
-            index = packets.index(packet)
-            yield state._replace(
-                pending={**state.pending, type(packet.message): packets[:index] + packets[index + 1 :]}
-            )
+        elif (index := _find(packet, packets)) is not None:
+            yield state.after_delivery({**state.pending, cls: packets[:index] + packets[index + 1 :]})
         elif state.duplicates < self._duplicates:
-            yield state._replace(duplicates=state.duplicates + 1)
+            yield state.after_delivery(state.pending, duplicates=1)
 
     def in_flight(self, state: NetworkState, kind: type) -> tuple[Packet, ...]:
         return sum((packets for cls, packets in state.pending.items() if issubclass(cls, kind)), ())
@@ -125,6 +150,14 @@ class UnorderedNetwork(LogNetwork):
     def interferes(self, move: LocalMove, packet: Packet) -> bool:
         shares_budget = self.consumes and self._duplicates > 0
         return shares_budget or packet in move.sent or (self.consumes and move.call.packet is packet)
+
+
+def _find(packet: Packet, packets: tuple[Packet, ...]) -> int | None:
+    """Return an index of a packet. Recent packets come first, since the old ones are mostly lost."""
+    for start in (max(0, len(packets) - _RECENT), 0):
+        if packet in packets[start:]:
+            return packets.index(packet, start)
+    return None
 
 
 class FifoNetwork(LogNetwork):
@@ -152,7 +185,7 @@ class FifoNetwork(LogNetwork):
         self.has_branched |= len(batches) > 1
         for batch in batches:
             rest = (batch[1:],) if len(batch) > 1 else ()
-            yield state._replace(pending={**state.pending, ends: rest + queue[queue.index(batch) + 1 :]})
+            yield state.after_delivery({**state.pending, ends: rest + queue[queue.index(batch) + 1 :]})
 
     def in_flight(self, state: NetworkState, kind: type) -> tuple[Packet, ...]:
         batches = (batch for queue in state.pending.values() for batch in queue)
@@ -164,12 +197,12 @@ class FifoNetwork(LogNetwork):
         return uses_queue or (move.who in ends and bool(move.disconnected))
 
 
-def create_network(shape: Shape) -> LogNetwork:
+def create_network(shape: Shape, is_live: bool = False) -> LogNetwork:
     """Return the delivery rules for a protocol's network."""
     match type(shape.protocol).network:
         case MessageSet():
-            return UnorderedNetwork(math.inf, 1, retains=True)
+            return UnorderedNetwork(math.inf, 1, True, is_live)
         case Bag(duplicates=duplicates, copies=copies):
-            return UnorderedNetwork(literal_limit(duplicates, shape), literal_limit(copies, shape))
+            return UnorderedNetwork(literal_limit(duplicates, shape), literal_limit(copies, shape), False, is_live)
         case Fifo(loses=loses):
             return FifoNetwork(loses)

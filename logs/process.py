@@ -69,13 +69,13 @@ class ProcessValidator:
     def satisfies(self, state: LocalState, event: Looks | Sent) -> bool:
         """Return whether a state has the logged fields, or has just sent the logged message."""
         if isinstance(event, Sent):
-            return any(
-                p.target is event.target and type(p.message) is event.message and p.has_fields(event.fields)
-                for p in state.sent
-            )
-        index = self.signature.field_index
+            for p in state.sent:
+                if p.target is event.target and type(p.message) is event.message and p.has_fields(event.fields):
+                    return True
+            return False
+        index, fields = self.signature.field_index, state.fields
         for name, logged in event.fields.items():
-            value = state.fields[index[name]]
+            value = fields[index[name]]
             if value is not logged and not matches(logged, value):
                 return False
         return True
@@ -91,7 +91,7 @@ class ProcessValidator:
         errors = []
         for prefix in prefixes:
             state = prefix.after
-            if isinstance(event, Looks | Sent):
+            if isinstance(event, (Looks, Sent)):
                 transitions += [prefix] if self.satisfies(state, event) else []
             elif isinstance(event, Saves):
                 saved = LocalState(state.fields, state.sent, (), state.down)
@@ -102,6 +102,8 @@ class ProcessValidator:
                         transitions.append(self.extend(prefix, call, number, record_coverage=True))
                     except (Disabled, AssertionError, OutOfDomainError):
                         continue
+                    except SearchLimitError:
+                        raise
                     except Exception as error:
                         errors.append(error)
         if errors and not transitions:

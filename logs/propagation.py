@@ -27,7 +27,11 @@ class Propagator:
 
     def add(self, step: LogStep) -> bool:
         """Propagate the consequences of a new step. Return False if some process has no explanation left."""
-        self._record_sends(self._processes[step.event.who], step)
+        process = self._processes[step.event.who]
+        self._record_sends(process, step)
+        if self._is_isolated(process, step):
+            process.candidates = [step.transitions[0].after]
+            return True
         self._worklist = [step]
         while self._worklist:
             step = self._worklist.pop()
@@ -43,6 +47,12 @@ class Propagator:
             if isinstance(step.event, Receives):
                 self._require_sent(self._processes[step.event.source], step)
         return True
+
+    def _is_isolated(self, process: ProcessValidator, step: LogStep) -> bool:
+        """Return whether a new step has one explanation and can prune nothing, as is usual."""
+        if len(step.viable) > 1 or process.uncertain or (step.previous and len(step.previous.viable) > 1):
+            return False
+        return not (isinstance(step.event, Receives) and self._processes[step.event.source].uncertain)
 
     def _restrict(self, step: LogStep, viable: list[LocalTransition]) -> None:
         if len(viable) < len(step.viable):

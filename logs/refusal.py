@@ -177,7 +177,7 @@ def _call_failure(process: ProcessValidator, call: StepCall) -> Iterator[Objecti
 
 
 def _missing_message(process: ProcessValidator, event: Receives) -> Objection:
-    sent = [packet.message for packet in reversed(process.messages.find(replace(event, fields={})))]
+    sent = [packet.message for packet in reversed(process.messages.find(replace(event, fields={}), archived=False))]
     if not sent:
         return Objection(f"{event.source!r} has not sent any {event.message.__name__} to {event.who!r}")
     closest = max(sent, key=lambda m: sum(matches(logged, getattr(m, name)) for name, logged in event.fields.items()))

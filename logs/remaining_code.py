@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 import dis
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from types import CodeType, FunctionType, ModuleType, TracebackType
 from typing import Any
 
 
 class RemainingCode:
-    """Finds the names that unfinished calls mention from their current position on, directly or through helpers."""
+    """Finds the `fields` that unfinished calls mention from their current position on, directly or through helpers."""
 
-    def __init__(self, protocol: type) -> None:
+    def __init__(self, protocol: type, fields: Iterable[str]) -> None:
+        self._fields = set(fields)
         self._classes = [vars(cls) for cls in protocol.__mro__]
         self._cache: dict[tuple[CodeType, int], set[str]] = {}
 
@@ -22,7 +23,9 @@ class RemainingCode:
             frame = traceback.tb_frame
             key = frame.f_code, traceback.tb_lasti
             if key not in self._cache:
-                self._cache[key] = set(self._walk(*key, frame.f_globals | dict(frame.f_locals), set()))
+                self._cache[key] = self._fields.intersection(
+                    self._walk(*key, frame.f_globals | dict(frame.f_locals), set())
+                )
             names |= self._cache[key]
             traceback = traceback.tb_next
         return names

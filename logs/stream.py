@@ -18,6 +18,8 @@ from .steps import Position
 MAX_NESTING = 100
 """Maximum depth of arrays and objects in a JSON line."""
 
+_DECODER = json.JSONDecoder()
+
 
 class EventStream:
     """Yields the events of one log, and None while a live log has no new line.
@@ -95,12 +97,21 @@ def describe_exception(error: Exception) -> str:
 
 def _parse_json(text: str) -> Any:
     try:
-        value = json.loads(text)
+        value = _loads(text)
         if text.count("[") + text.count("{") <= MAX_NESTING or not _is_too_deep(value):
             return value
     except RecursionError:
         pass
     raise ModelError("bad-log", f"the line is nested more than {MAX_NESTING} levels deep", instead="log flatter values")
+
+
+def _loads(text: str) -> Any:
+    """Return `json.loads(text)`, without its search for white space if the line is just a value."""
+    try:
+        value, end = _DECODER.raw_decode(text)
+    except json.JSONDecodeError:
+        return json.loads(text)
+    return value if text[end:] == "\n" else json.loads(text)
 
 
 def _is_too_deep(value: Any) -> bool:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ..models.language import Crash, ModelError, Ref
@@ -47,7 +47,7 @@ class LogSystem:
             if outcome is None:
                 raise ModelError("failed-model", "the model has no initial state", instead="fix its @initial methods")
             shared = outcome.state.shared
-        return GlobalState(tuple(shape.shapes[who.cluster].initial for who in shape.refs), shared, NetworkState({}, {}))
+        return GlobalState(tuple(shape.shapes[who.cluster].initial for who in shape.refs), shared, NetworkState({}))
 
     def start(self, base: GlobalState, overrides: Mapping[Ref[Any], Locals]) -> GlobalState | Mismatch:
         """Replace the fields of some processes, and check the resulting start state."""
@@ -77,6 +77,10 @@ class LogSystem:
                 else:
                     stack.append((result, done + 1))
 
+    def successors(self, state: GlobalState, moves: Sequence[LocalMove]) -> Iterable[GlobalState | Mismatch]:
+        """Return what `run` yields, with less overhead for the usual single move."""
+        return self._apply(state, moves[0]) if len(moves) == 1 and not moves[0].call.fault else self.run(state, moves)
+
     def _apply(self, state: GlobalState, move: LocalMove) -> Successors:
         packet, fault, crashes = move.call.packet, move.call.fault, state.crashes
         if fault is not None and (limit := self._crash_limits[fault]) < float("inf"):
@@ -103,7 +107,10 @@ class LogSystem:
             reason = f"overtakes an earlier message, which {network} forbids"
         else:
             reason = f"is no longer in flight in {network}"
-        return Mismatch("delivery", f"{format_message(packet.message)} from {packet.source!r} {reason}", packet=packet)
+        is_unsure = self.network.forgotten and state.network.was_sent(packet)
+        doubt = "the message may be one of the undelivered ones that a live run has dropped" if is_unsure else ""
+        text = f"{format_message(packet.message)} from {packet.source!r} {reason}"
+        return Mismatch("delivery", text, packet=packet, doubt=doubt)
 
     def _roll_back(self, state: GlobalState, crash: LocalMove, lost_from: Timestamp) -> Successors:
         """Replay the execution without the moves that a crash loses.
@@ -125,8 +132,7 @@ class LogSystem:
         for result in self.run(state, moves[::-1], replaying=True):
             if isinstance(result, Mismatch) and result.packet is not None:
                 received = f"{result.packet.target!r} received {format_message(result.packet.message)}"
-                yield Mismatch(
-                    "lost-write", f"{crash.who!r} lost unsaved steps in a crash, but {received}, which depends on them"
-                )
+                text = f"{crash.who!r} lost unsaved steps in a crash, but {received}, which depends on them"
+                yield Mismatch("lost-write", text, doubt=result.doubt)
             else:
                 yield result

@@ -4,14 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from functools import cache
-from itertools import islice
+from itertools import count, islice
 from typing import Any, NamedTuple
 
 from ..models.language import Process
 from ..models.language.protocol import Sent
 from ..models.semantics import Domain, View
 from ..models.semantics.shape import Shape
+from ..models.semantics.state import Locals
 from .budget import FREE_SIZE, OverBudget, size_of
+from .equivalents import equivalent_methods
 from .global_state import GlobalState
 from .messages import MessageIndex, Packet
 from .network import LogNetwork
@@ -22,11 +24,13 @@ MAX_DOMAIN = 100_000
 DROPPED: Any = object()
 """The value of a history variable that has become too expensive to maintain."""
 
+_UNSEEN = object()
 
-class Dependency(NamedTuple):
-    """A value that an evaluation read, and a function that returns its current value.
 
-    `is_history` marks protocol fields and messages, which `Begins` cannot set.
+class Query(NamedTuple):
+    """A value that an evaluation computed from a state, and a function that returns its current value.
+
+    `is_history` marks messages, which `Begins` cannot set.
     """
 
     get: Callable[[], Any]
@@ -37,67 +41,138 @@ class Dependency(NamedTuple):
 class _LazyField:
     """A non-data descriptor: the first read is recorded, and later ones hit the instance dictionary at full speed."""
 
-    def __init__(self, view: TrackingView, name: str, get: Callable[[], Any], is_history: bool) -> None:
+    __slots__ = ("_bit", "_index", "_place", "_row", "_size", "_value", "_view")
+
+    def __init__(self, view: TrackingView, owner: object, name: str, row: int, index: int, bit: int) -> None:
         self._view = view
-        self._name = name
-        self._get = get
-        self._is_history = is_history
+        self._place = vars(owner), name
+        self._row = row
+        self._index = index
+        self._bit = bit
+        self._value: object = None
+        self._size = 0
 
     def __get__(self, instance: object, owner: type) -> Any:
         if instance is None:
             return self
-        attributes = vars(instance)
-        value = attributes[self._name] = self._view.read(self._get, self._is_history)
-        self._view.loaded.append((attributes, self._name))
+        view = self._view
+        value = view.rows[self._row][self._index]
+        if value is not self._value:
+            self._value, self._size = value, size_of(value)
+        if self._size > FREE_SIZE:
+            view.admit(self._size)
+        view.fields_read |= self._bit
+        if value is DROPPED:
+            raise OverBudget
+        attributes, name = place = self._place
+        attributes[name] = value
+        view.loaded.append(place)
         return value
+
+
+class _LazyMethod:
+    """A non-data descriptor for a method that is prepared once per evaluation, and again after an assignment."""
+
+    def __init__(self, view: TrackingView, name: str, prepare: Callable[[Any], Any]) -> None:
+        self._view = view
+        self._name = name
+        self._prepare = prepare
+
+    def __get__(self, instance: object, owner: type) -> Any:
+        if instance is None:
+            return self
+        method = vars(instance)[self._name] = self._prepare(instance)
+        self._view.loaded.append((vars(instance), self._name))
+        return method
 
 
 class TrackingView(View):
-    """Protocol and process objects that load their fields from `state` on demand.
+    """Protocol and process objects that load their fields from a state on demand.
 
-    `largest` is the size of the largest collection read since the last reset.
+    Sets of fields are bit sets, in which this view has the bits from `first_bit` to before `end_bit`.
+
+    Attributes:
+        rows: The fields of each process, and then those of the protocol.
+        shared_fields: The protocol's fields.
+        fields_read: The fields read since the last reset.
+        queries: The other parts of the state that were read since then.
+        largest: The size of the largest collection among them.
+        saw_part_of_network: Whether they lack messages that a live run has dropped.
     """
 
     state: GlobalState
-    allows_large = True
-    largest = 0
 
-    def __init__(self, shape: Shape, network: LogNetwork, messages: MessageIndex) -> None:
+    def __init__(self, shape: Shape, network: LogNetwork, messages: MessageIndex, first_bit: int = 0) -> None:
         super().__init__(shape, lambda state: frozenset(), lambda state: frozenset())
         self.loaded: list[tuple[dict[str, Any], str]] = []
-        self._dependencies: list[Dependency] = []
+        self.queries: list[Query] = []
+        self.fields_read = self.largest = 0
+        self.allows_large = True
+        self.saw_part_of_network = False
         self._network = network
         self._messages = messages
         self._resolve = cache(shape.resolver.domain)
-        for number, process in enumerate(self.processes):
-            fields = shape.shapes[process.id.cluster].fields
-            _override(process, {f.name: self._process_field(f.name, number, i) for i, f in enumerate(fields)})
-        _override(self.protocol, {f.name: self._shared_field(f.name, i) for i, f in enumerate(shape.fields)})
+        owners = [*self.processes, self.protocol]
+        declared = [*(shape.shapes[process.id.cluster].fields for process in self.processes), shape.fields]
+        bits = count(first_bit)
+        self._bits = [[1 << next(bits) for _ in fields] for fields in declared]
+        self.end_bit, self.shared_fields = next(bits), sum(self._bits[-1])
+        self.rows: tuple[Locals, ...] = tuple((_UNSEEN,) * len(fields) for fields in declared)
+        for row, (owner, fields) in enumerate(zip(owners, declared, strict=True)):
+            lazy = {f.name: _LazyField(self, owner, f.name, row, i, self._bits[row][i]) for i, f in enumerate(fields)}
+            _override(owner, lazy | ({"id": owner.id} if isinstance(owner, Process) else self._lazy_methods()))
         vars(self.protocol).update(sent=self._read_sent, under_way=self._read_in_flight, domain=self._read_domain)
 
-    def read(self, get: Callable[[], Any], is_history: bool = False) -> Any:
-        """Return a part of the state and record the dependency. Raises `OverBudget` if it is unavailable."""
-        value = get()
-        if type(value) is not int:
-            self._admit(size_of(value))
-        self._dependencies.append(Dependency(get, value, is_history))
-        if value is DROPPED:
-            raise OverBudget
-        return value
+    def _lazy_methods(self) -> dict[str, Any]:
+        methods = equivalent_methods(type(self.protocol))
+        attributes, assign = vars(self.protocol), type(self.protocol).__setattr__
 
-    def _admit(self, size: int) -> None:
+        def assign_and_unload(protocol: Any, field: str, value: Any) -> None:
+            assign(protocol, field, value)
+            for name in methods:
+                attributes.pop(name, None)
+
+        lazy: dict[str, Any] = {name: _LazyMethod(self, name, prepare) for name, prepare in methods.items()}
+        return lazy and lazy | {"__setattr__": assign_and_unload}
+
+    def show(self, state: GlobalState) -> int:
+        """Switch to a state, and return the fields that changed."""
+        earlier, changed = self.rows, 0
+        self.state = state
+        self.rows = rows = (*state.processes, state.shared)
+        for row, fields in enumerate(rows):
+            if fields is not earlier[row]:
+                for bit, old, new in zip(self._bits[row], earlier[row], fields, strict=True):
+                    # Tuples of different lengths are still compared item by item.
+                    if old is not new and ((type(old) is tuple is type(new) and len(old) != len(new)) or old != new):
+                        changed |= bit
+        return changed
+
+    def admit(self, size: int) -> None:
+        """Account for reading a collection. Raises `OverBudget` if it is too large."""
         if size > FREE_SIZE:
             if not self.allows_large:
                 raise OverBudget
-            self.largest = max(self.largest, size)
+            if size > self.largest:
+                self.largest = size
 
-    def reset(self) -> list[Dependency]:
-        """Unload all fields, and return the dependencies recorded since the last reset."""
+    def reset(self) -> None:
+        """Unload all fields, and forget what was read."""
         for attributes, name in self.loaded:
             attributes.pop(name, None)
-        dependencies = self._dependencies
-        self.loaded, self._dependencies, self.largest = [], [], 0
-        return dependencies
+        self.loaded.clear()
+        self.queries.clear()
+        self.fields_read = self.largest = 0
+        self.saw_part_of_network = False
+
+    def _query(self, get: Callable[[], Any], is_history: bool = False) -> Any:
+        """Return a part of the state and record the dependency. Raises `OverBudget` if it is unavailable."""
+        value = get()
+        self.admit(size_of(value))
+        self.queries.append(Query(get, value, is_history))
+        if value is DROPPED:
+            raise OverBudget
+        return value
 
     def _typed_values(self) -> Iterator[tuple[Domain, Any]]:
         """Yield every field value and message in flight, with its declared domain."""
@@ -107,21 +182,12 @@ class TrackingView(View):
         yield from zip((field.domain for field in shape.fields), state.shared, strict=True)
         for who, values in zip(shape.refs, state.processes, strict=True):
             yield from zip((field.domain for field in shape.shapes[who.cluster].fields), values, strict=True)
+        self.saw_part_of_network |= bool(self._network.forgotten)
         for packet in self._network.in_flight(state.network, object):
             yield packet.handler.message, packet.message
 
-    def _process_field(self, name: str, number: int, index: int) -> _LazyField:
-        return _LazyField(self, name, lambda: self.state.processes[number][index], is_history=False)
-
-    def _shared_field(self, name: str, index: int) -> _LazyField:
-        return _LazyField(self, name, lambda: self.state.shared[index], is_history=True)
-
     def _read_sent(self, kind: type) -> frozenset[Any]:
-        def get() -> list[Packet]:
-            classes = (packets for cls, packets in self._messages.by_class.items() if issubclass(cls, kind))
-            return [packet for packets in classes for packet in packets if self.state.network.was_sent(packet)]
-
-        return self._read_packets(get)
+        return self._read_packets(lambda: list(filter(self.state.network.was_sent, self._messages.all_of(kind))))
 
     def _read_in_flight(self, kind: type, *, skip: int = 0) -> frozenset[Any]:
         def get() -> tuple[Packet, ...]:
@@ -130,10 +196,11 @@ class TrackingView(View):
             queues = ([packet for batch in queue for packet in batch] for queue in self.state.network.pending.values())
             return tuple(packet for queue in queues for packet in queue[skip:] if isinstance(packet.message, kind))
 
+        self.saw_part_of_network |= any(issubclass(cls, kind) for cls in self._network.forgotten)
         return self._read_packets(get)
 
     def _read_packets(self, get: Callable[[], Any]) -> frozenset[Any]:
-        return frozenset([Sent(p.source, p.target, p.message) for p in self.read(get, is_history=True)])
+        return frozenset([Sent(p.source, p.target, p.message) for p in self._query(get, is_history=True)])
 
     def _read_domain(self, of: Any) -> tuple[Any, ...]:
         """Enumerate a type, including the values by which the log has exceeded the model's bounds."""
@@ -146,15 +213,15 @@ class TrackingView(View):
             except OverBudget:
                 return DROPPED
 
-        domain = self.read(get)
+        domain = self._query(get)
         values = tuple(islice(domain.values(), MAX_DOMAIN + 1))
         if len(values) > MAX_DOMAIN:
             raise OverflowError(f"a domain has more than {MAX_DOMAIN:,} values")
-        self._admit(len(values))
+        self.admit(len(values))
         return values
 
 
-def _override(instance: object, attributes: dict[str, _LazyField]) -> None:
+def _override(instance: object, attributes: dict[str, Any]) -> None:
     subclass = type(type(instance).__name__, (type(instance),), {"__module__": type(instance).__module__})
     # Set afterwards, because the language validates class bodies.
     for name, attribute in attributes.items():

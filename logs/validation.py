@@ -93,8 +93,8 @@ def follow(
 
     Raises: `ModelError` if a log is unreadable or uses a name or value that the model does not have.
     """
-    validator = LogValidator(protocol, frozenset(unlogged), properties, every_state)
-    with closing(_Validation(logs, validator, reader, grows)) as run:
+    validator = LogValidator(protocol, frozenset(unlogged), properties, every_state, grows)
+    with closing(validator), closing(_Validation(logs, validator, reader, grows)) as run:
         try:
             with _intercept_first(ends if grows else (), run.stop_waiting):
                 return run.validate()
@@ -159,12 +159,14 @@ class _Validation:
             warnings.append("the log has no field values, so nothing was compared")
         if self._validator.monitor is None:
             warnings.append("properties and assumptions were not evaluated")
+        elif names := sorted(self._validator.monitor.saw_part_of_network):
+            advice = "use --every-state, or validate the finished log"
+            warnings.append(f"these saw only the latest undelivered messages: {', '.join(names)}; {advice}")
         warnings += _budget_warnings(coverage)
-        names = tuple(stream.name for stream in self._streams)
         lines = sum(stream.position.line for stream in self._streams)
         return Followed(
             verdict,
-            names,
+            tuple(stream.name for stream in self._streams),
             lines,
             self._event_count,
             reason=reason,
@@ -209,6 +211,8 @@ class _Validation:
         mismatch = validator.mismatch
         if validator.unlogged:
             return "the bounded search for unlogged steps found none that explain this line", "log those steps"
+        if mismatch and mismatch.doubt and validator.system.network.forgotten:
+            return mismatch.doubt, "validate the finished log, without --live"
         if mismatch and validator.search.doubt:
             advice = (
                 "log the run from its start, or use --no-properties"

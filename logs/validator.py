@@ -29,6 +29,11 @@ from .witness import WitnessSearch
 MAX_CANDIDATES = 256
 """Maximum number of states that one process may be in."""
 
+RELEASE_STEPS = 32
+"""Number of steps between two attempts to free memory."""
+
+_STATE_EVENTS = (Looks, Sent)
+_MOVE_EVENTS = (Takes, Receives, Crashes)
 _NO_POSITION = Position()
 _INCONSISTENT = Mismatch("delivery", "this line contradicts the messages that other lines send or receive")
 
@@ -38,6 +43,7 @@ class LogValidator:
 
     Call `validate` for each event and then `finish`. Once either returns False, `event` and `position` identify the
     rejected line. `mismatch` gives the global reason, or is None if the process itself cannot explain the event.
+    Call `close` at the end. With `is_live`, the network keeps only the latest undelivered messages.
 
     Raises:
         ModelError: The protocol has no processes, or `unlogged` names an unknown step.
@@ -51,6 +57,7 @@ class LogValidator:
         unlogged: frozenset[str] = frozenset(),
         properties: bool = True,
         every_state: bool = False,
+        is_live: bool = False,
     ) -> None:
         self.shape = shape = Shape(protocol)
         _check_model(shape, unlogged)
@@ -63,7 +70,7 @@ class LogValidator:
             p.id: ProcessValidator(self.signatures[p.id], ProcessExecutor(p, shape, messages, self.tracer), messages)
             for p in View(shape, lambda state: frozenset(), lambda state: frozenset()).processes
         }
-        network = create_network(shape)
+        network = create_network(shape, is_live and not every_state)
         self.monitor = PropertyMonitor(shape, network, messages, every_state) if properties else None
         self.system = LogSystem(shape, network, self.monitor)
         self.search = WitnessSearch(self.system)
@@ -84,13 +91,16 @@ class LogValidator:
         """
         self.event, self.position, self.mismatch = event, position, None
         process = self.processes[event.who]
-        if isinstance(event, Looks | Sent | Receives):
-            self.compared[event.who.cluster if isinstance(event, Looks) else event.message.__name__].update(
-                event.fields
-            )
-        if isinstance(event, Looks | Sent):
-            if not self.unlogged and all(process.satisfies(state, event) for state in process.candidates):
+        if isinstance(event, _STATE_EVENTS):
+            owner = event.who.cluster if isinstance(event, Looks) else event.message.__name__
+            self.compared[owner].update(event.fields)
+            for state in process.candidates:
+                if self.unlogged or not process.satisfies(state, event):
+                    break
+            else:
                 return True
+        elif isinstance(event, Receives):
+            self.compared[event.message.__name__].update(event.fields)
         elif isinstance(event, Begins):
             process.begin(event)
             self.search.set_initial(event.who, process.initial.fields)
@@ -100,9 +110,11 @@ class LogValidator:
         step = LogStep(self.search.step_count, event, position, process.last_step, process.candidates)
         if not (self._add_with_unlogged(process, step) if self.unlogged else self._add(process, step)):
             return False
-        if isinstance(event, Takes | Receives | Crashes):
+        if isinstance(event, _MOVE_EVENTS):
             process.step_counts[step.transitions[0].moves[-1].call.method or "crash"] += 1
             self._may_begin.discard(event.who)
+        if step.number % RELEASE_STEPS == 0:
+            self._release_memory()
         is_deferred = self.system.monitor is not self.monitor
         return self._run_deferred() if is_deferred and (self.search.is_full or not self._may_begin) else True
 
@@ -115,6 +127,22 @@ class LogValidator:
         self.monitor.budget.unlimited = True
         self.search.rewind_last_move()
         return self._run_deferred()
+
+    def close(self) -> None:
+        """Delete the temporary files."""
+        self.messages.close()
+
+    def _release_memory(self) -> None:
+        """Commit the steps that no later event can revise, and archive old messages."""
+        search = self.search
+        search.resize_window()
+        # Unlogged moves are inserted into earlier steps, and a late `Begins` or a deferred check repeats them.
+        if not (self.unlogged or (self._may_begin and search.has_start)) and self.system.monitor is self.monitor:
+            states = (state for process in self.processes.values() for state in process.candidates)
+            search.commit_forced(time[0] for state in states for time, _ in state.unsaved or ())
+        if self.messages.weight >= 0 and (settled := search.settled_state):
+            self.system.network.first_serial = self.messages.settle(settled.network.was_sent, search.revisable_sends())
+            self.messages.sweep()
 
     def _run_deferred(self) -> bool:
         self._may_begin.clear()

@@ -2,17 +2,20 @@
 
 The search picks one viable transition per step, depth first, with conflict-directed backjumping (Prosser, "Hybrid
 Algorithms for the Constraint Satisfaction Problem", 1993). It is incremental, so a log without ambiguity costs one
-move per step.
+move per step. Old steps are committed, which frees their states: early if they leave no choice, and otherwise when the
+window is full.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections import defaultdict, deque
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from typing import Any
 
 from ..models.language import Ref
 from ..models.semantics.state import Locals
+from .budget import size_of
 from .events import Crashes
 from .global_state import GlobalState, Mismatch
 from .messages import Packet
@@ -21,6 +24,17 @@ from .system import LogSystem
 
 WINDOW = 16_384
 """Number of recent steps whose choices can be revised."""
+
+WINDOW_ELEMENTS = 2**24
+"""Limit on the window times the size of the largest collection in a state, of which each step may hold a copy."""
+
+MIN_WINDOW = 256
+
+RECENT_SHARE = 16
+"""The window divided by this is the number of steps that are kept for reports, even if they leave no choice."""
+
+STEPS_PER_PROCESS = 16
+"""Number of committed steps that each process keeps for reports."""
 
 MAX_RETRIES = 20_000
 """Maximum number of steps that are repeated after backjumps, per event."""
@@ -63,16 +77,63 @@ class WitnessSearch:
         self._first = 0
         self._committed: dict[Ref[Any], LocalState] = {}
         self._committed_a_guess = False
+        self._window = WINDOW
+        self._last_committed: defaultdict[Ref[Any], deque[LogStep]] = defaultdict(deque)
+        self._crashes: list[LogStep] = []
 
     @property
     def is_full(self) -> bool:
         """Whether the next step will push the oldest one out of the window."""
-        return len(self._steps) >= WINDOW
+        return len(self._steps) >= self._window
+
+    @property
+    def has_start(self) -> bool:
+        """Whether no step has been committed yet."""
+        return self._first == 0
+
+    @property
+    def settled_state(self) -> GlobalState | None:
+        """The state after the committed steps, unless a later crash may have lost some of them."""
+        return self._base if self._crash_horizon(self._first) == self._first else None
+
+    def revisable_sends(self) -> Iterator[Packet]:
+        """Yield the packets that the steps in the window may send."""
+        moves = (move for step in self._steps.values() for each in step.transitions for move in each.moves)
+        return (packet for move in moves for packet in move.sent)
+
+    def resize_window(self) -> None:
+        """Fit the window to the size of the current state."""
+        largest = max([1, *[size_of(value) for fields in self.state.processes for value in fields]])
+        self._window = min(WINDOW, max(MIN_WINDOW, WINDOW_ELEMENTS // largest))
+
+    def commit_forced(self, unsaved: Iterable[int]) -> None:
+        """Commit the oldest steps that leave no choice. A later crash may lose the steps numbered in `unsaved`."""
+        end = self._first + len(self._frames) - max(1, self._window // RECENT_SHARE)
+        end = min([end, *[number for number in unsaved if number >= self._first]])
+        number = self._first
+        while number < end and not self._is_guess(self._steps[number]):
+            number += 1
+        for _ in range(self._first, self._crash_horizon(number)):
+            self._commit_oldest()
+
+    def _crash_horizon(self, number: int) -> int:
+        """Return the latest step up to `number` before which no crash from that step on loses anything."""
+        self._crashes = [crash for crash in self._crashes if crash.number >= self._first]
+        for crash in reversed(self._crashes):
+            if crash.number >= number:
+                times = [move.call.lost_from for each in crash.transitions for move in each.moves]
+                number = min([number, *[time[0] for time in times if time]])
+        return number
+
+    def _is_guess(self, step: LogStep) -> bool:
+        return len(step.viable) > 1 or self._system.network.has_branched
 
     def add(self, step: LogStep) -> None:
         """Append the step with number `step_count`."""
-        if self.is_full and self._frames:
+        while len(self._steps) >= self._window and self._frames:
             self._commit_oldest()
+        if isinstance(step.event, Crashes):
+            self._crashes.append(step)
         self._steps[step.number] = step
         self.step_count += 1
 
@@ -152,7 +213,7 @@ class WitnessSearch:
             transitions.sort(key=lambda transition: transition.packet not in pending)
         for transition in transitions:
             if transition in step.viable:
-                for result in self._system.run(state, transition.moves):
+                for result in self._system.successors(state, transition.moves):
                     yield transition, result
 
     def _choose(self, step: LogStep, frame: _Frame) -> bool:
@@ -203,7 +264,11 @@ class WitnessSearch:
         assert frame.chosen is not None
         self._first += 1
         self._committed[step.event.who] = frame.chosen.after
-        self._committed_a_guess |= len(step.viable) > 1 or self._system.network.has_branched
+        self._committed_a_guess |= self._is_guess(step)
         self._start = self._base = frame.state
         self._overrides.clear()
-        step.previous = frame.state.previous = None
+        frame.state.previous = None
+        latest = self._last_committed[step.event.who]
+        latest.append(step)
+        if len(latest) >= STEPS_PER_PROCESS:
+            latest.popleft().previous = None

@@ -1,0 +1,77 @@
+"""Faster equivalents of bundled property code that is slow on a long replicated log.
+
+The originals are written for the compiler, which sees logs of a few entries. Each equivalent reads the same fields and
+returns the same value, which `tests/logs/test_equivalents.py` checks. A model's own code always runs as written.
+"""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Callable
+from importlib.util import resolve_name
+from itertools import combinations
+from typing import Any
+
+from ..invariants import logs
+from ..models.language import Has, Protocol
+
+Function = Callable[..., Any]
+
+
+def equivalent_property(function: Function) -> Function:
+    """Return the faster equivalent of a property, or else the property itself."""
+    return _PROPERTIES.get(function, function)
+
+
+def equivalent_methods(protocol: type[Protocol]) -> dict[str, Callable[[Any], Function]]:
+    """Return equivalents for the bundled helper methods that a protocol inherits unchanged.
+
+    Each takes a protocol object and returns the method for the current values of its fields.
+    """
+    raft = sys.modules.get(resolve_name("..models.raft.raft", __package__))  # Other models need not import it.
+    if raft and getattr(protocol, "was_committed", None) is raft.Raft.was_committed:
+        return {"was_committed": lambda self: {each.index for each in self.committed}.__contains__}
+    return {}
+
+
+def _log_matching(p: Has[logs.Keeps]) -> bool:
+    for one, other in combinations([process.log for process in p.members], 2):
+        if not _is_one_a_prefix(one, other):
+            pairs = list(zip(one, other, strict=False))
+            first = next(index for index, (a, b) in enumerate(pairs) if a is not b and a != b)
+            if any(mine.term == theirs.term for mine, theirs in pairs[first:]):
+                return False
+    return True
+
+
+def _committed_prefix_agreement(p: Has[logs.Commits]) -> bool:
+    prefixes = [process.log[: process.commit] for process in p.members]
+    return all(_is_one_a_prefix(one, other) for one, other in combinations(prefixes, 2))
+
+
+def _log_terms(p: Has[logs.Leads]) -> bool:
+    pairs = [(process, [entry.term for entry in process.log]) for process in p.members]
+    return all(terms == sorted(terms) for _, terms in pairs) and all(
+        terms[-1] <= process.epoch() for process, terms in pairs if terms
+    )
+
+
+def _state_machine_safety(p: logs.RemembersCommits) -> bool:
+    for log in p.committed_logs():
+        size = len(log)
+        for each in p.commitments():
+            if each.index <= size and (entry := log[each.index - 1]) is not each.entry and entry != each.entry:
+                return False
+    return True
+
+
+def _is_one_a_prefix(one: tuple[Any, ...], other: tuple[Any, ...]) -> bool:
+    return one[: len(other)] == other[: len(one)]
+
+
+_PROPERTIES: dict[Function, Function] = {
+    logs.log_matching: _log_matching,
+    logs.log_terms: _log_terms,
+    logs.state_machine_safety: _state_machine_safety,
+    logs.committed_prefix_agreement: _committed_prefix_agreement,
+}
