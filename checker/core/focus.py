@@ -15,5 +15,7 @@ class Focus:
     """The steps that get more weight."""
     branches: frozenset[object] = frozenset()
     """The `Arm`s to list in `Result.reached` if a step takes them."""
+    phased: bool = False
+    """Whether walks go through phases in which some processes sleep, so that messages arrive late."""
     skips_errors: bool = False
     """Whether walks treat a step that raises as disabled, because that error is already known."""

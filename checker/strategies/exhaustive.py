@@ -3,16 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import replace
 from functools import partial
 from typing import Literal
 
 from ...models.language import ModelError
+from ...models.semantics import PropertyEvaluator
 from ..core import INTERRUPTED, FinishedRun, LimitExceeded, Options, Problem, Result, Runner, Statistics, Stop
 from ..core.warning import TaggedWarning, WarningKind
 from ..engines.native.engine import NativeExplorer, NativeModel
 from ..engines.native.running import FALLBACK_CODES, run_natively
 from ..engines.reference import ReferenceExplorer, SubsumptionExplorer
+from ..ir import Program
 from ..runtime.supervisor import WorkerLost
+from .changes import taken_branches
 from .flooding import can_flood, explore_with_limit
 from .problem import CompiledProblem
 
@@ -82,7 +86,7 @@ def _run_with_fallback(
     program, problem, warnings = compiled.program, compiled.problem, compiled.warnings
     if engine != "reference":
         try:
-            return _collect_run("native", compiled, options, *run_natively(program, problem, options, native, walks))
+            return _collect_run("native", compiled, options, *_run_focused(program, problem, options, native, walks))
         except ModelError as error:
             if engine == "native" and isinstance(error.__cause__, WorkerLost):
                 raise error.__cause__ from None
@@ -91,6 +95,34 @@ def _run_with_fallback(
             compiled = CompiledProblem(program, problem.fresh_copy(), (describe_engine_fallback(error), *warnings))
     runner = reference(compiled.problem, options)
     return _collect_run("reference", compiled, options, runner, runner.run())
+
+
+def _run_focused(
+    program: Program, problem: Problem, options: Options, native: Callable[[NativeModel, Options], Runner], walks: bool
+) -> tuple[Runner, Stop, tuple[str, ...]]:
+    """Run on the native engine, with the guides of walks compiled in, and note the watched branches that were taken."""
+    focus, checked = options.focus, [each.name for each in problem.evaluator.properties]
+    guides = tuple(name for name in focus.guides if walks and name not in checked)
+    models: list[NativeModel] = []
+
+    def start(model: NativeModel, given: Options) -> Runner:
+        models.append(model)
+        return native(model, given)
+
+    def run(own: Problem, guides: tuple[str, ...]) -> tuple[Runner, Stop, tuple[str, ...]]:
+        focused = replace(options, focus=replace(focus, guides=guides))
+        runner, stop, warnings = run_natively(program, own, focused, start, walks)
+        if focus.branches and not runner.findings:
+            runner.statistics.reached.update(taken_branches(problem.system, models[-1].samples, focus.branches))
+        return runner, stop, warnings
+
+    if guides:
+        try:
+            return run(replace(problem, evaluator=PropertyEvaluator(problem.system, [*checked, *guides])), guides)
+        except ModelError as error:  # a rule that is not checked must not slow down or fail the check
+            if error.code not in FALLBACK_CODES:
+                raise
+    return run(problem, ())
 
 
 def _collect_run(

@@ -78,7 +78,7 @@ def test_code_swap_preserves_search_result(bad: int, threads: int) -> None:
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("bad", [-1, 0x50])
 def test_code_swap_preserves_walks(bad: int, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("quorate.checker.engines.native.engine.random_walks.FAMILY", 1)  # one kernel call each
+    monkeypatch.setattr("quorate.checker.engines.native.engine.walk_layout.FAMILY", 1)  # one kernel call each
 
     def walked(model: NativeModel) -> tuple[object, ...]:
         walker = NativeWalker(model, Options(threads=1), WalkOptions(100, 20), SMALL)
@@ -90,6 +90,10 @@ def test_code_swap_preserves_walks(bad: int, monkeypatch: pytest.MonkeyPatch) ->
 
 def statistics_of(result: Result) -> tuple[object, ...]:
     return result.verdict, result.distinct_states, result.generated_states, result.depth, result.actions
+
+
+def kinds_in(folder: Path) -> set[str]:
+    return {file.stem.rpartition("-")[2] for file in folder.iterdir()}
 
 
 @pytest.fixture
@@ -105,14 +109,19 @@ def test_optimised_code_is_used_and_cached(folder: Path, monkeypatch: pytest.Mon
 
     class Finished(BackgroundOptimiser):
         def __enter__(self) -> None:
-            before = self._model.program.expand
             super().__enter__()
             self.join()
-            changed.append(self._model.program.expand is not before)
 
+    swap_code = NativeProgram.swap_code
+
+    def swap(program: NativeProgram, other: NativeProgram) -> None:
+        changed.append(program.expand is not other.expand)
+        swap_code(program, other)
+
+    monkeypatch.setattr(NativeProgram, "swap_code", swap)
     monkeypatch.setattr("quorate.checker.engines.native.running.BackgroundOptimiser", Finished)
     first = check(DieHard())
-    assert sorted(file.stem.rpartition("-")[2] for file in folder.iterdir()) == ["full", "quick"]
+    assert kinds_in(folder) >= {"full", "quick"}
     assert statistics_of(check(DieHard())) == statistics_of(first)
     assert changed == [True]
 
@@ -142,7 +151,7 @@ def test_search_survives_optimiser_failure(folder: Path, monkeypatch: pytest.Mon
     monkeypatch.setattr(CompilerProcess, "compile_ir", doomed)
     assert statistics_of(check(DieHard())) == wanted
     begun[0].join()
-    assert [file.stem.rpartition("-")[2] for file in folder.iterdir()] == ["quick"]
+    assert kinds_in(folder) & {"full", "part", "quick"} == {"quick"}
 
 
 def test_optimiser_thread_exits_with_search(monkeypatch: pytest.MonkeyPatch) -> None:

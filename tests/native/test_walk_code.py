@@ -9,7 +9,7 @@ from typing import Annotated
 import pytest
 
 from quorate.checker import Verdict, check, simulate
-from quorate.checker.engines.native.engine.control import FAMILY
+from quorate.checker.engines.native.engine.walk_layout import FAMILY
 from quorate.models.language import (
     Bag,
     Cluster,

@@ -7,17 +7,17 @@ from collections import Counter
 from collections.abc import Callable
 from dataclasses import replace
 
-from .....models.semantics import Outcome, PropertyFailed, State, StepFailed
+from .....models.semantics import Outcome, PropertyEvaluator, PropertyFailed, State, StepFailed
 from ....core import Finding, LimitExceeded, Options, Statistics, WalkOptions, erase_loops, failed_step, first_violation
 from ....runtime.stop import Stop
-from ..contract import WITHIN, undecided_error
+from ..contract import WITHIN, FallbackRequired, undecided_error
+from .archive import WalkArchive, family_size
 from .control import (
     ARRIVED,
     ASK,
     DONE,
     ENTRY,
     FAILED,
-    FAMILY,
     GAVE_UP,
     LENGTH,
     LIMIT,
@@ -36,7 +36,6 @@ from .control import (
 from .memory import RegionAllocator, signed
 from .model import NativeModel, disagreement_error
 from .pool import ThreadPool
-from .program import sizes
 from .selfcheck import SelfCheck
 from .table import FingerprintTable
 from .work_queue import WorkQueue
@@ -48,10 +47,10 @@ _SAMPLE = 4
 class WalkWorker(KernelWorker):
     """A worker with the path of its current walk."""
 
-    def __init__(self, model: NativeModel, most: int | None, memory: RegionAllocator, walks: WalkOptions) -> None:
-        super().__init__(model.program, model.code, memory, most, deadlocks=False)
+    def __init__(self, model: NativeModel, options: Options, memory: RegionAllocator, walks: WalkOptions) -> None:
+        super().__init__(model.program, model.code, memory, options.limits.states, deadlocks=False)
         self.path = memory.take((walks.steps + 1) * model.code.words, "paths")
-        self.archive = memory.take(sizes(model.code)["MARKS"] + 2 * (walks.steps + 1), "paths")
+        self.archive = WalkArchive(model.code, memory, walks.steps, options.focus)
         self.busy = False
         self.cells[STEPS] = walks.steps
         self.cells[SEED] = signed(walks.seed % 2**64)
@@ -80,7 +79,8 @@ class RandomWalks:
     ) -> None:
         self._model = model
         self._most = options.limits.states
-        self._chunks = iter(range(0, count, FAMILY))
+        self._guides, self._family = options.focus.guides, family_size(options.focus)
+        self._chunks = iter(range(0, count, self._family))
         self._count = count
         self._selfcheck = SelfCheck(model, memory)
         self._memory = memory
@@ -88,7 +88,7 @@ class RandomWalks:
         self._pool = ThreadPool(threads)
         self._shared = memory.take(SHARED, "desks")
         self._shared.cells[LOWEST] = NO_LIMIT
-        self._workers = [WalkWorker(model, self._most, memory, walks) for _ in range(threads)]
+        self._workers = [WalkWorker(model, options, memory, walks) for _ in range(threads)]
         self._table = FingerprintTable(model.program, memory, self._shared, threads * WALK_BATCH)
         self._queue: WorkQueue[WalkWorker] = WorkQueue(self._pool, self._shared, self._table)
         self.found: tuple[int, Finding] | None = None
@@ -135,11 +135,12 @@ class RandomWalks:
         stats.generated = sum(w.cells[ARRIVED] for w in workers)
         stats.depth = max(w.cells[LONGEST] for w in workers)
         stats.actions = sum((w.actions() for w in workers), Counter[str]())
+        stats.reached = {name for w in workers for name in w.archive.broken_guides()}
 
     def _walk(self, worker: WalkWorker) -> bool:
         """Run walks until none remain. Return False if the current one must wait for the next round."""
         while worker.busy or self._claim_walks(worker):
-            regions = worker.region, self._starts, worker.path, worker.archive, self._table.region
+            regions = worker.region, self._starts, worker.path, worker.archive.region, self._table.region
             code = self._model.program.walk(self._shared, *regions)
             worker.busy = code != DONE
             if code < FAILED:  # a finding is replayed anyway
@@ -151,7 +152,7 @@ class RandomWalks:
 
     def _claim_walks(self, worker: WalkWorker) -> bool:
         first = next(self._chunks, self._count)
-        worker.begin_walks(first, min(first + FAMILY, self._count))
+        worker.begin_walks(first, min(first + self._family, self._count))
         return first < min(self._count, self._shared.cells[LOWEST])
 
     def _handle_status(self, worker: WalkWorker, code: int) -> bool:
@@ -197,7 +198,11 @@ class RandomWalks:
         else:
             step, outcome = self._model.step(before, number, Outcome)
             after = outcome.state
-        finding = first_violation(self._model, before, step, after)
+        checked = [each.name for each in self._model.evaluator.properties if each.name not in self._guides]
+        problem = replace(self._model, evaluator=PropertyEvaluator(self._model.system, checked))
+        finding = first_violation(problem, before, step, after)
+        if finding is None and self._guides:
+            raise FallbackRequired("a design rule that guides the walks raised an error")
         if finding is None:
             raise disagreement_error("a violation", "none", after)
         return finding

@@ -1,1 +1,78 @@
 """Layout of the archive that steers a family of random walks. Upper-case names become kernel constants."""
+
+from __future__ import annotations
+
+FAMILY = 4096
+"""Number of walks that share an archive."""
+KINDS = 256
+MAX_KINDS_LISTED = 32
+MAX_REPEATS = 3
+"""Number of steps of one kind after which further ones are not told apart."""
+FEATURES = 2**16
+FEATURE_STRIDE = 40503
+"""Multiplier that spreads the features of different kinds over the table."""
+SAME_PROCESS = 21011
+"""Offset of a feature whose two kinds of step occurred in one process."""
+FRESH_SHARE = 8
+"""One walk in this many begins in an initial state."""
+CONTENDERS = 4
+"""Number of saved walks from which the rarest is continued."""
+STAGES = 6
+"""A walk's stage is the number of guides that it has broken, up to one less than this."""
+PHASE_STEPS = 10
+"""Mean number of steps after which a phased walk draws new weights."""
+PATIENCE = 16
+"""Number of steps without a new feature after which a phased walk ends."""
+PROMPTNESS = 5
+"""Base 2 logarithm of the factor on the weight of a delivery, in a phase that delivers promptly."""
+
+# A saved state is preceded by these cells. The mark is the kind of its step and, from bit MARK_ACTOR_AT, the process.
+NODE_PARENT = 0
+NODE_MARK = 1
+NODE_LENGTH = 2
+NODE_BROKEN = 3
+NODE_HEAD = 4
+MARK_ACTOR_AT = 8
+MARK_CELLS = 3
+"""Each state of the current walk has a mark, the address of its node or 0, and the mask of the guides broken so far."""
+
+# Cells that the driver sets.
+NODE_LIMIT = 0
+GOALS_AT = 1
+"""Per stage, NODE_LIMIT pairs of the last node and the feature of a saved walk."""
+NODES_AT = 2
+MARKS_AT = 3
+FAVOURED_AT = 4
+"""A flag for each title."""
+FAMILY_SIZE = 5
+STAGES_USED = 6
+STATE_GUIDES = 7
+"""The bits of a verdict that are no violation. STEP_GUIDES has those of a tag."""
+STEP_GUIDES = 8
+SKIPS_ERRORS = 9
+PHASED = 10
+
+# Cells that the kernels set.
+STATE_GUIDES_BROKEN = 11
+STEP_GUIDES_BROKEN = 12
+ASLEEP = 13
+"""Mask of the processes that take no step in this phase."""
+MUTED = 14
+"""Mask of the processes whose messages are held back in this phase."""
+DELIVERY_SHIFT = 15
+IDLE_STEPS = 16
+NODE_COUNT = 17
+TOP_STAGE = 18
+KINDS_LISTED = 19
+OMITTED = 20
+"""Mask of the titles of the actions and faults that this phase does not take."""
+GOAL_COUNTS = 21
+KIND_LIST = GOAL_COUNTS + STAGES
+"""The kinds of step in the current walk. KIND_COUNTS has their counts, by kind."""
+KIND_COUNTS = KIND_LIST + MAX_KINDS_LISTED
+KINDS_BY_ACTOR = KIND_COUNTS + KINDS
+"""Per process, a Bloom filter of the kinds of step that it took in the current walk."""
+HITS = KINDS_BY_ACTOR + 64
+"""Per stage and feature, the length of the shortest walk that showed it and, from bit HITS_AT, a counter."""
+HITS_AT = 24
+SHORTEST = (1 << HITS_AT) - 1

@@ -6,7 +6,7 @@ zero until that process changes. The moves of one process form a section, and th
 
 from __future__ import annotations
 
-from ...contract import MOVE_AT, NUMBER, fixed_move, open_moves
+from ...contract import ACTOR_AT, MOVE_AT, MOVE_TITLE, SENDER_AT, fixed_move, open_moves
 from ...dialect.intrinsics import Word, Words, at, copy, ctz, kernel, lshr, urem
 from ..control import (
     ACTIONS,
@@ -24,6 +24,7 @@ from ..control import (
     TOTALS,
     WEIGHTS,
 )
+from ..walk_layout import ASLEEP, DELIVERY_SHIFT, FAVOURED_AT, MUTED, OMITTED, PHASED, PROMPTNESS
 from .table import mix
 
 
@@ -35,21 +36,25 @@ def draw(worker: Words, n: Word) -> Word:
 
 
 @kernel
-def draw_weights(worker: Words) -> Word:
-    """Give each title a weight from 1 to 128 for one walk.
+def draw_weights(worker: Words, archive: Words) -> Word:
+    """Give each title a weight from 1 to 128 for one walk or phase. A favoured title gets the higher of two.
 
     Under a uniform choice, numerous steps crowd out the rare ones that a bug may need. Those are unknown, so the
     weights vary per walk (Holzmann, Joshi and Groce, Swarm Verification Techniques, 2011).
     """
     for title in range(TITLES):
-        worker[TITLE_WEIGHTS + title] = 1 << draw(worker, 8)
+        weight = 1 << draw(worker, 8)
+        other = 1 << draw(worker, 8) if archive[archive[FAVOURED_AT] + title] else 0
+        worker[TITLE_WEIGHTS + title] = weight if weight > other else other
+    if archive[PHASED]:
+        draw_phase(worker, archive)
     sections = 0
     for move in range(ACTIONS):
         while sections <= fixed_move(move) >> MOVE_AT:
             worker[SECTION_STARTS + sections] = move
             worker[FULL_TOTALS + sections] = 0
             sections += 1
-        worker[FULL_WEIGHTS + move] = worker[TITLE_WEIGHTS + (fixed_move(move) & NUMBER)]
+        worker[FULL_WEIGHTS + move] = weigh_move(worker, archive, fixed_move(move))
         worker[FULL_TOTALS + sections - 1] += worker[FULL_WEIGHTS + move]
     worker[SECTION_STARTS + sections] = ACTIONS
     worker[SECTIONS] = sections
@@ -58,7 +63,36 @@ def draw_weights(worker: Words) -> Word:
 
 
 @kernel
-def offer_moves(worker: Words) -> Word:
+def draw_phase(worker: Words, archive: Words) -> Word:
+    """Choose the processes that sleep, the actions to omit, and which messages arrive promptly or are held back.
+
+    A leader is deposed while it sleeps, and its messages are late when it wakes. With equal weights, a large cluster
+    would hardly ever finish an election.
+    """
+    archive[ASLEEP] = draw(worker, 1 << 62) & ~1 if draw(worker, 8) else 0
+    archive[OMITTED] = draw(worker, 1 << 62)
+    archive[MUTED] = archive[ASLEEP] if draw(worker, 2) else 0
+    archive[DELIVERY_SHIFT] = PROMPTNESS if draw(worker, 4) else 0
+    return 0
+
+
+@kernel
+def weigh_move(worker: Words, archive: Words, move: Word) -> Word:
+    """Return the weight of a move in the current phase."""
+    weight = worker[TITLE_WEIGHTS + (move & MOVE_TITLE)]
+    if archive[PHASED]:
+        sender = (move >> SENDER_AT) & 63
+        if (lshr(archive[ASLEEP], (move >> ACTOR_AT) & 63) | lshr(archive[MUTED], sender)) & 1:
+            return 0
+        if sender:
+            return weight << archive[DELIVERY_SHIFT]
+        if lshr(archive[OMITTED], urem(move & MOVE_TITLE, 62)) & 1:
+            return 0
+    return weight
+
+
+@kernel
+def offer_moves(worker: Words, archive: Words) -> Word:
     """Weigh the moves of the state in scratch memory, and return the total."""
     sections = worker[SECTIONS]
     stale = (worker[STALE] | 1) & ~(-1 << sections)
@@ -73,7 +107,7 @@ def offer_moves(worker: Words) -> Word:
         stale &= stale - 1
     total = 0
     for i in range(open_moves(at(worker, SCRATCH), at(worker, MOVES))):
-        weight = worker[TITLE_WEIGHTS + (worker[MOVES + i] & NUMBER)]
+        weight = weigh_move(worker, archive, worker[MOVES + i])
         worker[WEIGHTS + ACTIONS + i] = weight
         total += weight
     worker[TOTALS + sections] = total

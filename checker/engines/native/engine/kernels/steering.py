@@ -2,56 +2,78 @@
 
 A step's kind is its title together with the fields that it changes, so the vote that makes a leader differs from other
 votes. A feature says that one kind occurred for the n-th time after another had occurred m times, as in "a second
-leader after one change of membership". A walk that shows a new feature is saved up to that step. Most later walks
-continue a saved one whose feature has stayed rare (compare Ecoffet et al., First Return, Then Explore, 2021).
+leader after one change of membership". In phased walks it also says whether both occurred in one process, as when a
+leader is deposed and leads again. A walk that shows a new feature is saved up to that step. Most later walks continue a
+saved one whose feature has stayed rare (compare Ecoffet et al., First Return, Then Explore, 2021).
+
+Design rules tend to break one after another on the way to a broken guarantee. Each number of broken guides is therefore
+a stage with features of its own, and the highest stage gets half of the walks.
 
 The archive belongs to a family of consecutive walks, which one thread runs in order.
 """
 
 from __future__ import annotations
 
-from ...dialect.intrinsics import Word, Words, at, copy, kernel
-from ..control import (
+from ...dialect.intrinsics import Word, Words, at, copy, kernel, lshr, popcount, urem
+from ..control import LENGTH, WORDS
+from ..walk_layout import (
     CONTENDERS,
     FEATURE_STRIDE,
     FEATURES,
     FRESH_SHARE,
-    GOAL_COUNT,
-    GOALS,
+    GOAL_COUNTS,
+    GOALS_AT,
     HITS,
     HITS_AT,
+    IDLE_STEPS,
     KIND_COUNTS,
     KIND_LIST,
     KINDS,
+    KINDS_BY_ACTOR,
     KINDS_LISTED,
-    LENGTH,
-    MARKS,
+    MARK_ACTOR_AT,
+    MARK_CELLS,
+    MARKS_AT,
     MAX_KINDS_LISTED,
-    MAX_NODES,
     MAX_REPEATS,
+    NODE_BROKEN,
     NODE_COUNT,
     NODE_HEAD,
-    NODES,
+    NODE_LENGTH,
+    NODE_LIMIT,
+    NODE_MARK,
+    NODE_PARENT,
+    NODES_AT,
+    PHASED,
+    SAME_PROCESS,
     SHORTEST,
-    WORDS,
+    STAGES,
+    STAGES_USED,
+    TOP_STAGE,
 )
 from .moves import draw
+from .table import mix
 
 
 @kernel
 def clear_archive(archive: Words) -> Word:
     """Start a family."""
     if archive[NODE_COUNT]:
-        for feature in range(FEATURES):
+        for feature in range(FEATURES * archive[STAGES_USED]):
             archive[HITS + feature] = 0
     archive[NODE_COUNT] = 0
-    archive[GOAL_COUNT] = 0
+    archive[TOP_STAGE] = 0
+    for stage in range(STAGES):
+        archive[GOAL_COUNTS + stage] = 0
     return 0
 
 
 @kernel
-def count_kind(archive: Words, kind: Word) -> Word:
+def count_kind(archive: Words, mark: Word) -> Word:
     """Count a step of the current walk. Return whether its kind still yields features."""
+    kind = mark & (KINDS - 1)
+    if archive[PHASED] and mark >> MARK_ACTOR_AT:
+        archive[KINDS_BY_ACTOR + (mark >> MARK_ACTOR_AT)] |= 1 << urem(kind, 61)
     count = archive[KIND_COUNTS + kind]
     if count == 0 and archive[KINDS_LISTED] < MAX_KINDS_LISTED:
         archive[KIND_LIST + archive[KINDS_LISTED]] = kind
@@ -63,80 +85,126 @@ def count_kind(archive: Words, kind: Word) -> Word:
 
 
 @kernel
-def record_step(worker: Words, archive: Words, path: Words, kind: Word) -> Word:
-    """Count the features of the walk's last step, and save the walk if one is new or came sooner than before."""
+def record_step(worker: Words, archive: Words, path: Words, mark: Word, broken: Word) -> Word:
+    """Count the features of the walk's last step, and save the walk if one is new or came sooner than before.
+
+    `broken` is the mask of the guides that the step breaks.
+    """
     length = worker[LENGTH]
-    archive[MARKS + 2 * length - 2] = kind
-    archive[MARKS + 2 * length - 1] = 0
-    if count_kind(archive, kind):
-        own = (kind * MAX_REPEATS + archive[KIND_COUNTS + kind]) * FEATURE_STRIDE
-        new = -1
-        for i in range(archive[KINDS_LISTED]):
-            other = archive[KIND_LIST + i]
-            feature = (own + other * MAX_REPEATS + archive[KIND_COUNTS + other]) & (FEATURES - 1)
-            cell = archive[HITS + feature]
-            if cell == 0 or length < cell & SHORTEST:
-                new = feature
-                cell = cell & ~SHORTEST | length
-            archive[HITS + feature] = cell + (1 << HITS_AT)
-        if new >= 0 and archive[NODE_COUNT] + length <= MAX_NODES:
-            archive[GOALS + 2 * archive[GOAL_COUNT]] = save_walk(archive, path, length)
-            archive[GOALS + 2 * archive[GOAL_COUNT] + 1] = new
-            archive[GOAL_COUNT] += 1
+    marks = archive[MARKS_AT] + MARK_CELLS * (length - 1)
+    earlier = archive[marks + 2 - MARK_CELLS]
+    archive[marks] = mark
+    archive[marks + 1] = 0
+    archive[marks + 2] = earlier | broken
+    archive[IDLE_STEPS] += 1
+    own_kinds = archive[KINDS_BY_ACTOR + (mark >> MARK_ACTOR_AT)]
+    if count_kind(archive, mark) or broken & ~earlier or archive[PHASED]:
+        stage = popcount(earlier | broken)
+        if stage >= archive[STAGES_USED]:
+            stage = archive[STAGES_USED] - 1
+        new = count_features(archive, HITS + stage * FEATURES, mark & (KINDS - 1), own_kinds, length)
+        if new >= 0 and archive[NODE_COUNT] + length <= archive[NODE_LIMIT]:
+            goal = archive[GOALS_AT] + 2 * (stage * archive[NODE_LIMIT] + archive[GOAL_COUNTS + stage])
+            archive[goal] = save_walk(archive, path, length)
+            archive[goal + 1] = new
+            archive[GOAL_COUNTS + stage] += 1
+            archive[IDLE_STEPS] = 0
+            if stage > archive[TOP_STAGE]:
+                archive[TOP_STAGE] = stage
     return 0
 
 
 @kernel
-def save_walk(archive: Words, path: Words, length: Word) -> Word:
-    """Add the walk's unsaved states to the tree of nodes, and return the address of the last.
+def count_features(archive: Words, table: Word, kind: Word, own_kinds: Word, length: Word) -> Word:
+    """Count the features of a step in a stage's table. Return the address of one that is new or sooner, or -1."""
+    own = (kind * MAX_REPEATS + archive[KIND_COUNTS + kind]) * FEATURE_STRIDE
+    new = -1
+    for i in range(archive[KINDS_LISTED]):
+        other = archive[KIND_LIST + i]
+        number = own + other * MAX_REPEATS + archive[KIND_COUNTS + other]
+        if own_kinds:
+            number += SAME_PROCESS * (lshr(own_kinds, urem(other, 61)) & 1)
+        new = count_feature(archive, table + (number & (FEATURES - 1)), length, new)
+    if own_kinds:
+        new = count_feature(archive, table + (mix(mix(own_kinds) + kind) & (FEATURES - 1)), length, new)
+    return new
 
-    A node holds its parent's address, the kind of its step, its walk's length and its state.
-    """
+
+@kernel
+def count_feature(archive: Words, feature: Word, length: Word, otherwise: Word) -> Word:
+    """Count a hit. Return the feature's address if it is new or came sooner than before, else `otherwise`."""
+    cell = archive[feature]
+    if cell == 0 or length < cell & SHORTEST:
+        archive[feature] = (cell & ~SHORTEST | length) + (1 << HITS_AT)
+        return feature
+    archive[feature] = cell + (1 << HITS_AT)
+    return otherwise
+
+
+@kernel
+def save_walk(archive: Words, path: Words, length: Word) -> Word:
+    """Add the walk's unsaved states to the tree of nodes, and return the address of the last."""
     parent = 0
     for i in range(length):
-        if archive[MARKS + 2 * i + 1] == 0:
-            node = NODES + archive[NODE_COUNT] * (NODE_HEAD + WORDS)
+        marks = archive[MARKS_AT] + MARK_CELLS * i
+        if archive[marks + 1] == 0:
+            node = archive[NODES_AT] + archive[NODE_COUNT] * (NODE_HEAD + WORDS)
             archive[NODE_COUNT] += 1
-            archive[node] = parent
-            archive[node + 1] = archive[MARKS + 2 * i]
-            archive[node + 2] = i + 1
+            archive[node + NODE_PARENT] = parent
+            archive[node + NODE_MARK] = archive[marks]
+            archive[node + NODE_LENGTH] = i + 1
+            archive[node + NODE_BROKEN] = archive[marks + 2]
             copy(at(archive, node + NODE_HEAD), at(path, i * WORDS), WORDS)
-            archive[MARKS + 2 * i + 1] = node
-        parent = archive[MARKS + 2 * i + 1]
+            archive[marks + 1] = node
+        parent = archive[marks + 1]
     return parent
 
 
 @kernel
 def resume_walk(worker: Words, archive: Words, path: Words) -> Word:
     """Begin a walk with a saved one, and return 1, or return 0 if it is to begin in an initial state."""
-    for kind in range(KINDS):
-        archive[KIND_COUNTS + kind] = 0
+    for cell in range(KIND_COUNTS, HITS):
+        archive[cell] = 0
     archive[KINDS_LISTED] = 0
-    archive[MARKS + 1] = 0
-    if archive[GOAL_COUNT] == 0 or draw(worker, FRESH_SHARE) == 0:
+    archive[IDLE_STEPS] = 0
+    archive[archive[MARKS_AT] + 1] = 0
+    if archive[NODE_COUNT] == 0 or draw(worker, FRESH_SHARE) == 0:
         return 0
-    node = rarest_goal(worker, archive)
-    worker[LENGTH] = archive[node + 2]
+    node = rarest_goal(worker, archive, draw_stage(worker, archive))
+    worker[LENGTH] = archive[node + NODE_LENGTH]
     while node != 0:
-        i = archive[node + 2] - 1
+        i = archive[node + NODE_LENGTH] - 1
         copy(at(path, i * WORDS), at(archive, node + NODE_HEAD), WORDS)
-        archive[MARKS + 2 * i + 1] = node
-        node = archive[node]
-        if node != 0:
-            count_kind(archive, archive[archive[MARKS + 2 * i + 1] + 1])
+        marks = archive[MARKS_AT] + MARK_CELLS * i
+        archive[marks + 1] = node
+        archive[marks + 2] = archive[node + NODE_BROKEN]
+        if i != 0:
+            count_kind(archive, archive[node + NODE_MARK])
+        node = archive[node + NODE_PARENT]
     return 1
 
 
 @kernel
-def rarest_goal(worker: Words, archive: Words) -> Word:
+def draw_stage(worker: Words, archive: Words) -> Word:
+    """Return a stage that has a saved walk. The lower ones keep a share, since the highest may be a dead end."""
+    stage = archive[TOP_STAGE]
+    if stage and draw(worker, 2):
+        stage = draw(worker, stage)
+        while archive[GOAL_COUNTS + stage] == 0:
+            stage += 1
+    return stage
+
+
+@kernel
+def rarest_goal(worker: Words, archive: Words, stage: Word) -> Word:
     """Return the node of a saved walk, preferring one that is short and whose feature has few hits."""
     best = 0
     least = -1
     for _ in range(CONTENDERS):
-        goal = GOALS + 2 * draw(worker, archive[GOAL_COUNT])
-        cost = (archive[HITS + archive[goal + 1]] >> HITS_AT) * archive[archive[goal] + 2]
+        goal = archive[GOALS_AT] + 2 * (stage * archive[NODE_LIMIT] + draw(worker, archive[GOAL_COUNTS + stage]))
+        cost = (archive[archive[goal + 1]] >> HITS_AT) * archive[archive[goal] + NODE_LENGTH]
         if least < 0 or cost < least:
             best = goal
             least = cost
-    archive[HITS + archive[best + 1]] += 1 << HITS_AT
+    archive[archive[best + 1]] += 1 << HITS_AT
     return archive[best]

@@ -6,6 +6,7 @@ A family of walks depends only on the seed and its first index, so any thread ca
 from __future__ import annotations
 
 from ...contract import (
+    BRANCHES_AT,
     ERROR,
     FAILURE,
     KIND,
@@ -26,7 +27,7 @@ from ...contract import (
     state_verdict,
     step,
 )
-from ...dialect.intrinsics import Word, Words, at, copy, fetch_add, kernel, load, lshr
+from ...dialect.intrinsics import Word, Words, at, copy, ctz, fetch_add, kernel, load, lshr, urem
 from ..control import (
     ACTIONS,
     ARRIVED,
@@ -39,11 +40,9 @@ from ..control import (
     ENTRIES,
     ENTRY,
     FAILED,
-    FAMILY,
     FRESH,
     GAVE_UP,
     HAS_MOVES,
-    KINDS,
     LAST,
     LENGTH,
     LIMIT,
@@ -51,6 +50,7 @@ from ..control import (
     LOWEST,
     MASK,
     MAX_ATTEMPTS,
+    MAX_ENTRIES,
     MOVES,
     OCCUPIED,
     PENDING,
@@ -72,9 +72,33 @@ from ..control import (
     WALK_BATCH,
     WORDS,
 )
-from .moves import draw, draw_move, draw_weights, offer_moves, withdraw_move
+from ..walk_layout import (
+    FAMILY_SIZE,
+    IDLE_STEPS,
+    KINDS,
+    MARK_ACTOR_AT,
+    PATIENCE,
+    PHASE_STEPS,
+    PHASED,
+    SKIPS_ERRORS,
+    STATE_GUIDES,
+    STATE_GUIDES_BROKEN,
+    STEP_GUIDES,
+    STEP_GUIDES_BROKEN,
+)
+from .moves import draw, draw_move, draw_phase, draw_weights, offer_moves, weigh_move, withdraw_move
 from .search import differ
-from .steering import clear_archive, count_kind, rarest_goal, record_step, resume_walk, save_walk
+from .steering import (
+    clear_archive,
+    count_feature,
+    count_features,
+    count_kind,
+    draw_stage,
+    rarest_goal,
+    record_step,
+    resume_walk,
+    save_walk,
+)
 from .table import fingerprint, insert, mix, reserve
 
 
@@ -101,7 +125,8 @@ def walk_batch(worker: Words, starts: Words, path: Words, archive: Words, table:
     left = WALK_BATCH
     while code == DONE and left > 0 and worker[WALK] < worker[LAST]:
         left -= 1
-        if worker[LENGTH] > worker[STEPS]:
+        if worker[LENGTH] > worker[STEPS] or (archive[PHASED] and archive[IDLE_STEPS] > PATIENCE):
+            archive[IDLE_STEPS] = 0
             end_walk(worker)
         elif worker[DISTINCT] >= worker[STATE_LIMIT]:
             code = LIMIT
@@ -127,50 +152,70 @@ def start_walk(worker: Words, starts: Words, path: Words, archive: Words, table:
     if worker[STARTS] == 0:
         end_walk(worker)
         return DONE
-    if worker[WALK] % FAMILY == 0:
+    if urem(worker[WALK], archive[FAMILY_SIZE]) == 0:
         clear_archive(archive)
-    draw_weights(worker)
+    draw_weights(worker, archive)
     if HAS_MOVES and resume_walk(worker, archive, path):
         return DONE
     worker[ENTRY] = draw(worker, worker[STARTS])
     s = at(starts, worker[ENTRY] * WORDS)
-    return arrive(worker, s, path, table, mask, state_verdict(s, at(worker, SCRATCH)))
+    return arrive(worker, s, path, table, mask, without_guides(state_verdict(s, at(worker, SCRATCH)), archive))
 
 
 @kernel
 def advance_walk(worker: Words, path: Words, archive: Words, table: Words, mask: Word) -> Word:
     """Take one step, or end the walk if none makes progress."""
     here = at(path, (worker[LENGTH] - 1) * WORDS)
-    if worker[PENDING] or HAS_MOVES == 0 or try_moves(worker, here) == 0:
+    if worker[PENDING] or HAS_MOVES == 0 or try_moves(worker, archive, here) == 0:
         if worker[PENDING] == 0:
             worker[ENTRIES] = step(here, at(worker, SCRATCH), at(worker, STATES), at(worker, TAGS))
         if worker[ENTRIES] < 0:
             return ASK
         worker[PENDING] = 0
-        choose(worker, here)
+        choose(worker, archive, here)
     if worker[ENTRY] < 0:
-        end_walk(worker)
+        if archive[PHASED]:
+            archive[IDLE_STEPS] += 1
+            draw_weights(worker, archive)
+        else:
+            end_walk(worker)
         return DONE
-    code = take(worker, here, path, table, mask)
+    tag = worker[TAGS + worker[ENTRY]]
+    verdict = WITHIN if tag & SAME else worker[VERDICT]
+    code = take(worker, here, path, table, mask, tag & ~archive[STEP_GUIDES], without_guides(verdict, archive))
     if HAS_MOVES and code == DONE:
         after = at(here, WORDS)
-        worker[STALE] |= changed_sections(here, after)
-        kind = mix(mix(changed_fields(here, after)) + (worker[TAGS + worker[ENTRY]] >> NUMBER_AT))
-        record_step(worker, archive, path, kind & (KINDS - 1))
+        sections = changed_sections(here, after)
+        worker[STALE] |= sections
+        archive[STATE_GUIDES_BROKEN] |= verdict & archive[STATE_GUIDES]
+        archive[STEP_GUIDES_BROKEN] |= tag & archive[STEP_GUIDES]
+        step_kind = ((tag >> NUMBER_AT) & NUMBER) + (((tag >> BRANCHES_AT) & 15) << STEPS_AT)
+        kind = mix(mix(changed_fields(here, after)) + step_kind) & (KINDS - 1)
+        broken = (verdict & archive[STATE_GUIDES]) | (tag & archive[STEP_GUIDES])
+        record_step(worker, archive, path, kind | (ctz(sections) if sections else 0) << MARK_ACTOR_AT, broken)
+        if archive[PHASED] and draw(worker, PHASE_STEPS) == 0:
+            draw_weights(worker, archive)
     return code
 
 
 @kernel
-def try_moves(worker: Words, here: Words) -> Word:
+def without_guides(verdict: Word, archive: Words) -> Word:
+    """Return a verdict in which broken guides do not count."""
+    return verdict if verdict & UNSURE else verdict & ~archive[STATE_GUIDES]
+
+
+@kernel
+def try_moves(worker: Words, archive: Words, here: Words) -> Word:
     """Attempt random moves until `choose` finds an entry. Return 0 if all entries are needed instead.
 
     They are needed when few moves are enabled, and to locate a violation among the reference engine's steps.
     """
     m = at(worker, SCRATCH)
     ready(here, m)
-    total = offer_moves(worker)
+    total = offer_moves(worker, archive)
     worker[ENTRY] = -1
-    for _ in range(MAX_ATTEMPTS):
+    # Computing all entries would wake the processes that sleep.
+    for _ in range(ACTIONS + MAX_ENTRIES if archive[PHASED] else MAX_ATTEMPTS):
         if total == 0:
             return 1
         position = draw_move(worker, total)
@@ -178,7 +223,7 @@ def try_moves(worker: Words, here: Words) -> Word:
         worker[ENTRIES] = attempt(here, m, at(worker, STATES), at(worker, TAGS), 0, move)
         if worker[ENTRIES] != 0:
             worker[VERDICT] = -1
-            if worker[ENTRIES] < 0 or choose(worker, here):
+            if worker[ENTRIES] < 0 or choose(worker, archive, here):
                 return 0
             if worker[ENTRY] >= 0:
                 return 1
@@ -189,13 +234,13 @@ def try_moves(worker: Words, here: Words) -> Word:
 
 
 @kernel
-def choose(worker: Words, here: Words) -> Word:
+def choose(worker: Words, archive: Words, here: Words) -> Word:
     """Select the first violating entry and return 1. Otherwise select one by weight, or -1 if none makes progress."""
     worker[ENTRY] = -1
     verdict = worker[VERDICT]
     total = 0
     for j in range(worker[ENTRIES]):
-        weight = weigh(worker, here, j)
+        weight = weigh(worker, archive, here, j)
         if weight < 0:
             worker[ENTRY] = j
             return 1
@@ -209,9 +254,11 @@ def choose(worker: Words, here: Words) -> Word:
 
 
 @kernel
-def weigh(worker: Words, here: Words, j: Word) -> Word:
+def weigh(worker: Words, archive: Words, here: Words, j: Word) -> Word:
     """Return an entry's weight: 0 if it makes no progress, negative for a violation or error. Set the verdict."""
-    tag = worker[TAGS + j]
+    tag = worker[TAGS + j] & ~archive[STEP_GUIDES]
+    if archive[SKIPS_ERRORS] and (tag & KIND == FAILURE or tag & STEP_ERROR):
+        return 0
     if tag & KIND != STATE:
         return -1 if tag & KIND == FAILURE else 0
     if tag & SAME:
@@ -219,7 +266,9 @@ def weigh(worker: Words, here: Words, j: Word) -> Word:
     s = at(worker, STATES + j * WORDS)
     verdict = state_verdict(s, at(worker, SCRATCH))
     worker[VERDICT] = verdict
-    if is_violating(tag, verdict):
+    if archive[SKIPS_ERRORS] and verdict & ERROR:
+        return 0
+    if is_violating(tag, without_guides(verdict, archive)):
         return -1
     # Entries from the reference engine never carry the SAME flag.
     return worker[TITLE_WEIGHTS + ((tag >> NUMBER_AT) & NUMBER)] if verdict & WITHIN and differ(s, here) else 0
@@ -234,15 +283,13 @@ def is_violating(tag: Word, verdict: Word) -> Word:
 
 
 @kernel
-def take(worker: Words, here: Words, path: Words, table: Words, mask: Word) -> Word:
-    """Take the chosen step."""
-    tag = worker[TAGS + worker[ENTRY]]
+def take(worker: Words, here: Words, path: Words, table: Words, mask: Word, tag: Word, verdict: Word) -> Word:
+    """Take the chosen step, which has this tag and verdict."""
     if tag & KIND == FAILURE:
         return FAILED
     s = at(worker, STATES + worker[ENTRY] * WORDS)
     if tag & SAME:
         copy(s, here, WORDS)
-    verdict = WITHIN if tag & SAME else worker[VERDICT]
     if verdict & WITHIN:
         worker[COUNTS + ((tag >> NUMBER_AT) & NUMBER)] += 1
     code = arrive(worker, s, path, table, mask, verdict)
@@ -278,7 +325,17 @@ def extend(worker: Words, s: Words, path: Words, table: Words, mask: Word) -> Wo
 
 KERNELS = (
     *(walk, walk_batch, end_walk, start_walk, advance_walk, try_moves, choose, weigh, is_violating, take, arrive),
-    *(extend, draw, draw_weights, offer_moves, draw_move, withdraw_move),
-    *(clear_archive, count_kind, record_step, save_walk, resume_walk, rarest_goal),
+    *(extend, without_guides, draw, draw_weights, draw_phase, weigh_move, offer_moves, draw_move, withdraw_move),
+    *(
+        clear_archive,
+        count_kind,
+        record_step,
+        count_features,
+        count_feature,
+        save_walk,
+        resume_walk,
+        draw_stage,
+        rarest_goal,
+    ),
 )
 """The kernels that only random walks need."""

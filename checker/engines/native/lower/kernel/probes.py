@@ -25,10 +25,13 @@ class Probes:
 
     `fresh` is non-zero if the current step took a new branch. `spot` is one more than the bit of the message that is
     being received on an unbounded network, else zero. Each mask has two cells: the branches seen, and those pending.
+    `path` receives a hash of the branches that a step takes at the `watched` conditions, which are given by identity.
     """
 
     def __init__(self, first: int) -> None:
-        self.fresh, self.spot, self._masks = first, first + 1, first + 2
+        self.fresh, self.spot, self.path, self._masks = range(first, first + 4)
+        self.watched: set[int] = set()
+        self._watched_bits: dict[int, int] = {}
         self._sizes: list[int] = []
         self._open: dict[str, int] = {}
         self._bits: dict[tuple[str, int], tuple[int, int]] = {}
@@ -53,6 +56,8 @@ class Probes:
             self._bits[step, id(node)] = self._open[step], self._sizes[self._open[step]]
             self._sizes[self._open[step]] += 2
         mask, bit = self._bits[step, id(node)]
+        if id(node) in self.watched:
+            self._watched_bits[mask] = self._watched_bits.get(mask, 0) | 3 << bit
         taken = writer.let(taken)
         writer.set(f"{MASK}{mask}", select(taken, 1 << bit, 2 << bit), "|")
         return taken
@@ -67,6 +72,8 @@ class Probes:
             seen = self._masks + 2 * mask
             writer.emit(f"m[{seen + 1}] = {MASK}{mask}")
             writer.emit(f"m[{self.fresh}] |= {MASK}{mask} & ~m[{seen}]")
+            if bits := self._watched_bits.get(mask):
+                writer.emit(f"m[{self.path}] += urem({MASK}{mask} & {bits}, 65521)")
 
     def _masks_of(self, step: str) -> list[int]:
         return sorted({mask for (owner, _), (mask, _) in self._bits.items() if owner == step})

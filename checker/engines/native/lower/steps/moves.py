@@ -12,11 +12,14 @@ from contextlib import contextmanager
 from typing import Any
 
 from ......models.semantics.shape import MethodShape
-from ...contract import MAX_SECTION, MOVE_AT
+from ..... import ir
+from .....ir.changes import changed_functions
+from ...contract import ACTOR_AT, BRANCHES_AT, MAX_SECTION, MOVE_AT, MOVE_TITLE, SENDER_AT
 from ...layout.faults import CrashLayout, PartitionLayout
 from ...layout.network import BagLayout, BitStore, FifoLayout, SetLayout
 from ...layout.pack import Packing
 from ..changes import change_kernel, field_cells
+from ..errors import NotNative
 from ..kernel.cells import Cell, add, call, multiply, sub, udiv, urem
 from ..kernel.context import Context
 from ..methods.kernels import new_frame, new_kernel
@@ -38,6 +41,11 @@ def step(s: Words, m: Words, out: Words, tags: Words) -> Word:
 """
 
 
+def _actor(number: int) -> int:
+    """Return the number by which a move refers to the process with this index."""
+    return min(number + 1, MAX_SECTION)
+
+
 class MoveBuilder(StepBuilder):
     """Generator of the walk kernels in `contract`, and of a `step` that attempts every move.
 
@@ -49,7 +57,11 @@ class MoveBuilder(StepBuilder):
         self._packing = packing
         self._menu = new_frame(new_kernel(context, writes=True), "open_moves")
         self._next = 0
+        changed = ir.walk(*changed_functions(context.program))
+        context.probes.watched = {id(each.test) for each in changed if isinstance(each, ir.If | ir.Conditional)}
         super().__init__(context, packing, step_invariants)
+        if len(self.titles) > MOVE_TITLE:
+            raise NotNative(f"it has more than {MOVE_TITLE} kinds of step", context.program.place)
 
     def _entry_points(self) -> Iterator[str]:
         head = "def attempt(s: Words, m: Words, out: Words, tags: Words, n: Word, move: Word) -> Word:"
@@ -68,7 +80,13 @@ class MoveBuilder(StepBuilder):
 
     def _outcome(self, status: str, title: int, changed: frozenset[int], crash: int = 0, choice: Cell = 0) -> None:
         # One epilogue for all steps compiles much sooner, and a walk runs it only once per state.
+        writer, probes = self._f.writer, self._context.probes
+        first = writer.variable("n") if probes.watched else None
         super()._outcome(status, title, frozenset(range(self._context.layout.cells)), crash)
+        if first is not None:
+            with writer.nest(f"if n > {first}:"):
+                writer.emit(f"tags[{first}] |= urem(m[{probes.path}], 13) << {BRANCHES_AT}")
+            writer.emit(f"m[{probes.path}] = 0")
 
     def _write(self) -> None:
         self._menu.writer.emit("n = 0")
@@ -141,8 +159,9 @@ class MoveBuilder(StepBuilder):
         if not titles:
             return
         # An assumption reads the whole state, so it may enable an action whose process has not changed.
-        sections = [0 if context.program.assumptions else min(number + 1, MAX_SECTION) for number in numbers]
-        self.fixed += [title | section << MOVE_AT for section in sections for title in titles]
+        sections = [0 if context.program.assumptions else _actor(number) for number in numbers]
+        owners = [section << MOVE_AT | _actor(n) << ACTOR_AT for section, n in zip(sections, numbers, strict=True)]
+        self.fixed += [title | owner for owner in owners for title in titles]
         with self._moves(len(numbers) * len(titles)) as index:
             position, own = writer.let(udiv(index, len(titles))), writer.let(urem(index, len(titles)))
             me = writer.let(context.lookup(numbers, position))
@@ -183,11 +202,14 @@ class MoveBuilder(StepBuilder):
             for ref in context.system.refs
             for payload in context.layout.envelopes.messages
         ]
-        _, target = decode_endpoints(self._f, code)
+        source, target = decode_endpoints(self._f, code)
         index = writer.let(add(multiply(target.cell, context.layout.envelopes.kinds), decode_kind(context, code)))
         title = writer.let(context.lookup(titles, index))
         with writer.nest(f"if {title} >= 0:"):
-            self._offer(title, add(at, self._next))
+            actors = [_actor(number) for number in range(len(context.system.refs))]
+            sender = context.lookup([each << SENDER_AT for each in actors], source.cell)
+            receiver = context.lookup([each << ACTOR_AT for each in actors], target.cell)
+            self._offer(add(add(title, sender), receiver), add(at, self._next))
 
     def _handler_title(self, cluster: str, message: type) -> int:
         """Return the number of the title of a delivery, or -1 if it is never taken."""

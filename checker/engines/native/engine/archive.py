@@ -1,0 +1,53 @@
+"""Python access to the archive of a worker that takes random walks."""
+
+from __future__ import annotations
+
+from ....core.focus import Focus
+from ..contract import STATES_AT, STEPS_AT, CodeText, names_in
+from . import walk_layout as layout
+from .memory import RegionAllocator
+
+MAX_NODES = 2**15
+MAX_NODE_CELLS = 2**20
+
+PHASED_WALKS = 8
+PHASED_NODES = 4
+"""The factors on an archive's walks and on its size if the walks are phased, since those aim at deep states."""
+
+
+def family_size(focus: Focus) -> int:
+    """Return the number of consecutive walks that share an archive."""
+    return layout.FAMILY * (PHASED_WALKS if focus.phased else 1)
+
+
+class WalkArchive:
+    """A region in the format of `walk_layout`, for walks of at most `steps` steps."""
+
+    def __init__(self, code: CodeText, memory: RegionAllocator, steps: int, focus: Focus) -> None:
+        self._code = code
+        node = layout.NODE_HEAD + code.words
+        nodes = min(MAX_NODES, MAX_NODE_CELLS // node) * (PHASED_NODES if focus.phased else 1)
+        stages = min(layout.STAGES, len(focus.guides) + 1)
+        goals = layout.HITS + stages * layout.FEATURES
+        first_node = goals + 2 * stages * nodes
+        marks = first_node + nodes * node
+        favoured = marks + layout.MARK_CELLS * (steps + 1)
+        self.region = memory.take(favoured + len(code.titles), "paths")
+        self.region.write(favoured, [title in focus.titles for title in code.titles])
+        cells = self.region.cells
+        cells[layout.NODE_LIMIT], cells[layout.GOALS_AT], cells[layout.NODES_AT] = nodes, goals, first_node
+        cells[layout.MARKS_AT], cells[layout.FAVOURED_AT] = marks, favoured
+        cells[layout.FAMILY_SIZE], cells[layout.STAGES_USED] = family_size(focus), stages
+        cells[layout.STATE_GUIDES] = _mask(code.properties, focus) << STATES_AT
+        cells[layout.STEP_GUIDES] = _mask(code.step_properties, focus) << STEPS_AT
+        cells[layout.SKIPS_ERRORS], cells[layout.PHASED] = focus.skips_errors, focus.phased
+
+    def broken_guides(self) -> list[str]:
+        """Return the guides that some walk has broken."""
+        cells, code = self.region.cells, self._code
+        on_states = names_in(cells[layout.STATE_GUIDES_BROKEN] >> STATES_AT, code.properties)
+        return on_states + names_in(cells[layout.STEP_GUIDES_BROKEN] >> STEPS_AT, code.step_properties)
+
+
+def _mask(names: tuple[str, ...], focus: Focus) -> int:
+    return sum(1 << number for number, name in enumerate(names) if name in focus.guides)

@@ -1,0 +1,112 @@
+"""The steps and branches that a candidate change adds, and the focus that steers random walks towards them."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator
+from dataclasses import dataclass
+from functools import cached_property
+
+from ...models.language import Protocol
+from ...models.language.protocol import cluster_classes
+from ...models.semantics import Outcome, State, System
+from ...traces.branches import Arm, BranchCoverage
+from .. import ir
+from ..core.focus import Focus
+from ..ir.callgraph import fields_read, fields_written, reachable_functions, walk_reachable
+from ..ir.changes import changed_functions, unchanged_protocols
+
+
+@dataclass(frozen=True)
+class Change:
+    """The difference between a model and the protocols that it extends. It is empty unless there are any."""
+
+    program: ir.Program
+    protocol: Protocol
+
+    @cached_property
+    def _functions(self) -> list[ir.Function]:
+        return changed_functions(self.program)
+
+    @cached_property
+    def _steps(self) -> dict[str, ir.Function]:
+        """The function of each action and handler, by title."""
+        program = self.program
+        names = {name.rpartition(".")[2]: name for name in program.actions}
+        for cluster in program.clusters:
+            for process in (each for each in program.processes if each.type == cluster.process):
+                own = (*process.actions, *(handler.function for handler in process.handlers))
+                names |= {f"{cluster.name}.{name.rpartition('.')[2]}": name for name in own}
+        return {title: program.functions[name] for title, name in names.items()}
+
+    @cached_property
+    def added_steps(self) -> list[str]:
+        """The titles of the actions and handlers that the change defines, and no unchanged protocol has."""
+        bases, own = unchanged_protocols(type(self.protocol)), {each.name for each in self._functions}
+
+        def is_inherited(title: str) -> bool:
+            cluster, _, name = title.rpartition(".")
+            return any(hasattr(cluster_classes(base).get(cluster) if cluster else base, name) for base in bases)
+
+        return [title for title, each in self._steps.items() if each.name in own and not is_inherited(title)]
+
+    @cached_property
+    def branches(self) -> frozenset[Arm]:
+        """The arms of its `if` statements, except those in which no step is meant to end."""
+        statements = [node for node in ir.walk(*self._functions) if isinstance(node, ir.If)]
+        if not statements:
+            return frozenset()
+        live = {
+            (each.place.file, each.place.line, holds)
+            for each in statements
+            for holds, body in ((True, each.then), (False, each.other))
+            if not any(map(_always_stops, body))
+        }
+        arms = BranchCoverage(System(self.protocol)).arms
+        return frozenset(arm for arm in arms if (arm.file, arm.line, arm.holds) in live)
+
+    @property
+    def largest_number(self) -> int:
+        """The largest integer in its code, which may be a threshold that a counter or length has to reach."""
+        nodes = (node for node in ir.walk(*self._functions) if isinstance(node, ir.Literal))
+        return max((node.value for node in nodes if type(node.value) is int), default=0)
+
+    def focus(self, missing: Collection[object] = ()) -> Focus:
+        """Return a focus on the steps that run changed code, and on those that may enable what is `missing`."""
+        program, own = self.program, {each.name for each in self._functions}
+        if not own:
+            return Focus()
+        lines = {each.line for each in missing if isinstance(each, Arm)}
+        tests = [
+            each.test for each in ir.walk(*self._functions) if isinstance(each, ir.If) and each.place.line in lines
+        ]
+        guards = walk_reachable(program, *(each for title, each in self._steps.items() if title in missing))
+        needed = fields_read(program, *tests, *(each for each in guards if isinstance(each, ir.Require)))
+        titles = (
+            title
+            for title, step in self._steps.items()
+            if any(each.name in own for each in reachable_functions(program, step.name))
+            or not needed.isdisjoint(fields_written(program, step))
+        )
+        return Focus(titles=frozenset(titles), branches=self.branches)
+
+
+def _always_stops(statement: ir.Stmt) -> bool:
+    """Return whether a statement is `require(False)`, `assert False` or `raise`."""
+    is_test = isinstance(statement, ir.Require | ir.Assert)
+    return is_test and isinstance(statement.condition, ir.Literal) and not statement.condition.value
+
+
+def taken_branches(system: System, samples: Iterable[tuple[State, str]], wanted: Collection[object]) -> Iterator[Arm]:
+    """Yield the `wanted` branches that the steps with a sample's title take from its state."""
+    traced = System(system.protocol, system.without)
+    coverage, left = BranchCoverage(traced), set(wanted)
+    for state, title in samples:
+        if not left:
+            return
+        for step in [
+            step for step, tried in system.attempts(state) if step.title == title and isinstance(tried, Outcome)
+        ]:
+            with coverage.record() as taken:
+                traced.take(state, step)
+            yield from taken & left
+            left -= taken
