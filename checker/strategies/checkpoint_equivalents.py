@@ -7,13 +7,19 @@ from importlib import import_module
 from ..frontend import compile_model
 from ..ir import Program
 
+_RELEASED = {
+    "quorate.models.zab.zab": "quorate.models.zab._deprecated",
+    "quorate.models.raft.lease": "quorate.models.raft._released_lease",
+}
+"""The module with the released code for each bundled one, by name, since the checker depends on no protocol."""
+
 
 def as_released(program: Program) -> Program:
     """Return the program with the released code wherever that means the same for this model."""
-    if not any(base.__module__ == "quorate.models.zab.zab" for base in program.cls.__mro__):
+    earlier = [_RELEASED[base.__module__] for base in program.cls.__mro__ if base.__module__ in _RELEASED]
+    if not earlier:
         return program
-    # by name, because the checker does not depend on any bundled protocol
-    released_equivalent = import_module("quorate.models.zab._deprecated").released_equivalent
+    released_equivalent = import_module(earlier[0]).released_equivalent
     servers = tuple(cls for each in program.clusters for cls in each.process.classes)
     released = released_equivalent(program.cls, servers)
     return program if released is None else compile_model(released)

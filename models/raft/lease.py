@@ -5,6 +5,7 @@ can therefore serve reads locally for about that long.
 
 Clocks are not modelled: timers and leases can expire at any time. The assumption `leases_end_first` expresses bounded
 clock drift. It excludes states in which a lease depends on an expired timer, so a late acknowledgement never counts.
+A subclass that makes `leaders_heard` volatile forgets its leader in a crash, which does not make the timer expire.
 """
 
 from __future__ import annotations
@@ -22,10 +23,12 @@ from ..language import (
     assume,
     cluster,
     durable,
+    ghost,
     require,
     timer,
     volatile,
 )
+from ..language.fields import FieldDeclaration, StorageClass
 from ._messages import RequestVote, Term
 from .raft import Raft, Server
 from .reads import Confirm, Confirmed, Read, ReadIndexRaft, ReadIndexServer
@@ -37,6 +40,16 @@ class LeaseServer(ReadIndexServer):
     # Durable, to model that a restarted server waits one election timeout before it votes or campaigns.
     leaders_heard: frozenset[Term] = durable(frozenset())
     lease: frozenset[Ref[Server]] = volatile(frozenset())
+
+    def __init_subclass__(cls) -> None:
+        # The ghost field is added only where it can differ from `leaders_heard`, so other models keep their states.
+        declared = cls.leaders_heard
+        is_forgetful = isinstance(declared, FieldDeclaration) and declared.keeping is StorageClass.VOLATILE
+        if is_forgetful and not issubclass(cls, _TimedServer):
+            bases = cls.__bases__
+            at = bases.index(LeaseServer) if LeaseServer in bases else len(bases)
+            cls.__bases__ = (*bases[:at], _TimedServer, *bases[at:])
+        super().__init_subclass__()
 
     def recognise_leader(self) -> None:
         """Recognise the leader and reset the election timer."""
@@ -53,6 +66,10 @@ class LeaseServer(ReadIndexServer):
     def stands_by_leader(self) -> bool:
         """Return whether this server has heard from a leader since its timer last ran out."""
         return len(self.leaders_heard) > 0
+
+    def unexpired_terms(self) -> frozenset[Term]:
+        """Return the terms of the leaders that it heard from less than an election timeout ago, in real time."""
+        return self.leaders_heard
 
     def timeout(self) -> None:
         """Start an election unless a leader is active."""
@@ -96,6 +113,23 @@ class LeaseServer(ReadIndexServer):
         self.lease = frozenset()
 
 
+class _TimedServer(LeaseServer):
+    """The base of a server that forgets its leader in a crash, although real time goes on."""
+
+    heard_in_real_time: frozenset[Term] = ghost(frozenset())
+
+    def recognise_leader(self) -> None:
+        super().recognise_leader()
+        self.heard_in_real_time |= {self.term}
+
+    def timer_runs_out(self) -> None:
+        super().timer_runs_out()
+        self.heard_in_real_time = frozenset()
+
+    def unexpired_terms(self) -> frozenset[Term]:
+        return self.leaders_heard | self.heard_in_real_time
+
+
 class LeaseRaft(ReadIndexRaft):
     """Raft whose leaders answer reads under a lease."""
 
@@ -128,5 +162,5 @@ class LeaseRaft(ReadIndexRaft):
     def leases_end_first(self) -> bool:
         """A lease never depends on a follower whose election timer has expired."""
         return all(
-            leader.term in self.servers[voter].leaders_heard for leader in self.servers for voter in leader.lease
+            leader.term in self.servers[voter].unexpired_terms() for leader in self.servers for voter in leader.lease
         )
