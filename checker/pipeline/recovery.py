@@ -6,9 +6,10 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from ...models.language import ModelError, Protocol
-from ...models.language.recovery import RecoveryGoal, recovery_goals
+from ...models.language.recovery import RecoveryGoal, goal_functions, recovery_goals
 from ..core import Parameters
 from ..ir import Program
+from ..ir.changes import changed_classes, unchanged_protocols
 from ..ir.roles import ParameterRole
 from ..runtime.deadline import Deadline
 from ..strategies.auto_bounds.minimum import is_small
@@ -28,7 +29,26 @@ def select_goals(protocol: Protocol, request: CheckRequest) -> tuple[RecoveryGoa
     named = tuple(goal for goal in declared if goal.name in (*selected, request.expected))
     _validate(protocol, request, declared, named)
     is_all = is_checked_by_default(request) or (request.recovery and all(goal.name not in selected for goal in named))
-    return declared if is_all else named
+    if not is_all:
+        return named
+    return tuple(goal for goal in declared if request.recovery or goal in named or not _is_outdated(goal, protocol))
+
+
+def _is_outdated(goal: RecoveryGoal, protocol: Protocol) -> bool:
+    """Return whether a change inherits an idle goal, but redefines what recovery means in another goal.
+
+    It may exempt a process from catching up, which the idle goal would then report as stuck.
+    """
+    own = {name for cls in changed_classes(type(protocol)) for name in vars(cls)} if goal.idle else set()
+    if not own or goal.name in own:
+        return False
+    return any(
+        function.__name__ in own
+        for base in unchanged_protocols(type(protocol))
+        for other in recovery_goals(base)
+        if hasattr(base, goal.name)
+        for function in goal_functions(replace(other, when=None, resets_timer=None), base)
+    )
 
 
 def is_checked_by_default(request: CheckRequest) -> bool:

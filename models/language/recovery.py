@@ -34,6 +34,7 @@ class RecoveryGoal:
     down: int
     reliable: bool
     name: str = ""
+    idle: bool = False
 
     @property
     def parts(self) -> tuple[object, ...]:
@@ -49,12 +50,14 @@ def recovery_goal(
     resets_timer: TimerRule | None = None,
     down: int = 0,
     reliable: bool = False,
+    idle: bool = False,
 ) -> Callable[[F], F]:
     """Declare a protocol method as a goal that stays reachable from every state, once faults stop.
 
     `when(protocol)` is the precondition: states in which it is false need not recover. Up to `down` processes may stay
     down for good; use `is_down` in the precondition to say which. With `probe`, each process is offered one new request
-    through its `@from_client` action, and the goal counts only after one has changed a field.
+    through its `@from_client` action, and the goal counts only after one has changed a field. With `idle`, no
+    such action is taken, so the goal must be reachable without a new request.
 
     Bounds that prune a step are raised during recovery. So are those in a guard or in the range of an argument, with a
     warning unless `headroom` names them. `resets_timer(protocol, process, senders)` disables the `@timer` actions of a
@@ -66,7 +69,7 @@ def recovery_goal(
     """
 
     def mark(method: F) -> F:
-        vars(method)[_GOAL] = RecoveryGoal(method, when, headroom, probe, resets_timer, down, reliable)
+        vars(method)[_GOAL] = RecoveryGoal(method, when, headroom, probe, resets_timer, down, reliable, idle=idle)
         return method
 
     return mark
@@ -182,4 +185,6 @@ def _validate(goal: RecoveryGoal, cls: Any) -> RecoveryGoal:
         raise reject(f"has headroom={goal.headroom!r}", f"give a tuple of integer parameters: {tuple(bounds)!r}")
     if type(goal.down) is not int or goal.down < 0 or (goal.down and goal.when is None):
         raise reject(f"has down={goal.down!r}", "give a number of processes, and say with when=... which may be down")
+    if goal.probe and goal.idle:
+        raise reject("has both probe=True and idle=True", "keep one: probe offers a new request, and idle forbids it")
     return goal

@@ -162,3 +162,13 @@ class HearsStaleLeader(CheckQuorumServer):
             super().on_append_entries(m, sender)
         elif not self.leads():
             self.hears_leader = True
+
+
+@source("Ongaro and Ousterhout, 2014, section 5.3: heartbeats carry the commit index too")
+@mutant("raft-commits-only-with-entries", Raft, "catches_up_when_idle", 4, servers=2)
+class CommitsOnlyWithEntries(Server):
+    """A follower ignores the commit index of a heartbeat, so it learns of a commit only with the next request."""
+
+    def follow_commit(self, m: AppendEntries) -> None:
+        if len(m.entries) > 0:
+            super().follow_commit(m)

@@ -284,6 +284,12 @@ class Replica(StateMachine):
         return self.ballot
 
 
+def _has_current_leader(paxos: MultiPaxos, replica: Replica, senders: frozenset[Ref[Replica]]) -> bool:
+    """Return whether a replica that is up leads the highest ballot, so that no other would suspect it."""
+    up = [each for each in paxos.replicas if not is_down(each)]
+    return any(each.leads() and each.epoch() == max(other.epoch() for other in up) for each in up)
+
+
 class MultiPaxos(Protocol):
     """Multi-Paxos: replicas that agree on a log of commands.
 
@@ -373,6 +379,14 @@ class MultiPaxos(Protocol):
             leader is not None
             and leader.next_slot > 1
             and all(replica.first_open() >= leader.next_slot or is_down(replica) for replica in self.replicas)
+        )
+
+    @recovery_goal(when=has_live_quorum, idle=True, resets_timer=_has_current_leader, headroom=("ballots", "slots"))
+    def catches_up_when_idle(self) -> bool:
+        """Once faults stop, every replica that is up executes what the leader has, without a new command."""
+        leader = max((each for each in self.replicas if each.leads()), key=lambda each: each.epoch(), default=None)
+        return leader is not None and all(
+            replica.first_open() >= leader.first_open() or is_down(replica) for replica in self.replicas
         )
 
     def leaders_ever(self) -> frozenset[tuple[Ballot, Ref[Replica]]]:

@@ -450,6 +450,14 @@ class ViewstampedReplication(Protocol):
             and all(replica.commit >= len(primary.log) or is_down(replica) for replica in self.replicas)
         )
 
+    @recovery_goal(when=has_live_quorum, idle=True, headroom=("views", "operations"))
+    def catches_up_when_idle(self) -> bool:
+        """Once faults stop, every replica that is up commits what the primary has, without a new operation."""
+        primary = max((each for each in self.replicas if each.leads()), key=lambda each: each.epoch(), default=None)
+        return primary is not None and all(
+            replica.commit >= primary.commit or is_down(replica) for replica in self.replicas
+        )
+
     def was_committed(self, index: Number) -> bool:
         """Return whether anything was ever committed at a position."""
         return any(committed.index == index for committed in self.committed)

@@ -226,6 +226,18 @@ class Zab(Protocol):
         storing = frozenset(server.id for server in self.servers if server.log[at - 1 : at] == (committed.entry,))
         return any(server.is_quorum(storing) for server in self.servers)
 
+    @recovery_goal(
+        when=has_live_quorum, idle=True, resets_timer=has_established_leader, headroom=("epochs", "transactions")
+    )
+    def catches_up_when_idle(self) -> bool:
+        """Once faults stop, every server that is up delivers the leader's history, without a new transaction."""
+        leader = max((each for each in self.servers if each.leads()), key=lambda each: each.epoch(), default=None)
+        return (
+            leader is not None
+            and leader.phase is Phase.BROADCAST
+            and all(server.commit >= len(leader.log) or is_down(server) for server in self.servers)
+        )
+
     def holders(self, committed: Committed) -> int:
         """Return the number of servers that store the transaction at its committed index."""
         at = committed.index

@@ -38,7 +38,7 @@ EXHAUSTIVE_WORK = 30_000
 """Recovery steps after which automatic bounds stop enumerating start states. A count makes the result reproducible."""
 
 SAMPLING_WORK = 10_000
-"""Recovery and walk steps that a pass requires at wider bounds."""
+"""Recovery and walk steps that a pass requires at wider bounds. An idle goal, whose searches are short, gets half."""
 
 _SHORT_WARNING = "the time budget cut the recovery check short, so it covers less than in a default check"
 
@@ -112,7 +112,7 @@ class StuckSearch:
         return None if goes_on else Sample(stop=Stop(enumeration.reason, enumeration.stop_reason))
 
     def _start_sampling(self, pool: WorkerPool[Sample]) -> None:
-        wider, effort = self._budget.wider, self._plan_effort(SAMPLING_WORK, 1.0)
+        wider, effort = self._budget.wider, self._plan_effort(SAMPLING_WORK // (1 + self._goal.idle), 1.0)
         if wider and pool.idle:
             sampler = Sampler(wider, self._goal, self._given.scope, effort, self._options.limits, self._budget.seed)
             pool.submit(0, sampler.run, _LOST)

@@ -56,6 +56,7 @@ def _classify(cls: type, steps: Iterable[Step], goal: RecoveryGoal) -> Iterator[
     for step in steps:
         role = roles.get(step.name)
         is_fault = role is None and has_cost_role(cls, step.name, CostRole.FAILURE)
-        if role is not RecoveryRole.OPERATOR and not is_fault:
-            is_probe = goal.probe and has_cost_role(cls, step.name, CostRole.REQUEST)
+        is_request = has_cost_role(cls, step.name, CostRole.REQUEST)
+        if role is not RecoveryRole.OPERATOR and not is_fault and not (goal.idle and is_request):
+            is_probe = goal.probe and is_request
             yield RecoveryStep(step, role is RecoveryRole.TIMER, is_probe, role is RecoveryRole.RETRANSMISSION)
