@@ -12,6 +12,7 @@ from quorate.checker.runtime.deadline import Deadline
 from quorate.checker.strategies import shrinking
 from quorate.checker.strategies.auto_bounds import driver, minimum
 from quorate.checker.strategies.auto_bounds.search import AutoBoundsSearch
+from quorate.checker.strategies.pursuit import Pursuit
 
 AMPLE = 600.0
 """Seconds that no passing test uses up."""
@@ -74,6 +75,7 @@ def stop_after(until_decided, monkeypatch):
     """Return a function that ends automatic bounds after a number of exhaustive searches and some simulation."""
     handle = AutoBoundsSearch._handle_result
     monkeypatch.setattr(minimum, "WALKS", 4096)
+    monkeypatch.setattr(Pursuit, "extend", lambda self, result, *_, **__: result)
 
     def set_limit(searches):
         def handle_and_count(self, outcome):

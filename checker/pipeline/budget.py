@@ -22,8 +22,9 @@ RECOVERY_SHARE = 0.25
 RECOVERY_SECONDS = 60.0
 """Time in which the recovery check must finish its fixed amount of work."""
 
-MIN_GUARANTEE_SECONDS = 5.0
-"""Time to look for a broken guarantee in a default check, however long the broken rule took."""
+PURSUIT_SHARE = 0.2
+MAX_PURSUIT_SECONDS = 40.0
+"""The part of an explicit budget that is kept for the walks which follow the minimum, and its limit."""
 
 REPORT_SECONDS = 20.0
 """Time after its budget in which an automatic search must shrink and report its counterexample."""
@@ -50,10 +51,19 @@ def check_deadline(request: CheckRequest, clock: Clock = time.monotonic) -> Dead
     return Deadline.after(explicit_seconds(request) or driver.DEFAULT_BUDGET_SECONDS, request.since, clock)
 
 
-def guarantee_seconds(request: CheckRequest, clock: Clock = time.monotonic) -> float:
-    """Return the time left to look for a broken guarantee after a broken design rule."""
-    left = check_deadline(request, clock).remaining
-    return left if explicit_seconds(request) else max(left, MIN_GUARANTEE_SECONDS)
+def guarantee_seconds(request: CheckRequest, clock: Clock = time.monotonic) -> float | None:
+    """Return the time left for the guarantees after a broken design rule, or None for the whole minimum."""
+    return check_deadline(request, clock).remaining if explicit_seconds(request) else None
+
+
+def before_pursuit(seconds: float | None) -> float | None:
+    """Return the part of a search's budget that is not kept for the walks which follow its minimum."""
+    return seconds and seconds - min(PURSUIT_SHARE * seconds, MAX_PURSUIT_SECONDS)
+
+
+def pursuit_deadline(seconds: float | None, since: float | None) -> Deadline:
+    """Return the end of those walks, in a search that began at `since` with a budget of `seconds` or the default."""
+    return Deadline.after(seconds or driver.DEFAULT_BUDGET_SECONDS + driver.OVERTIME_SECONDS, since)
 
 
 def enumeration_seconds(seconds: float | None) -> float:

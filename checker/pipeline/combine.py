@@ -74,6 +74,7 @@ class Ranking:
         """The phase that gives the result its parameters, its statistics and its first violation."""
         failed = list(filter(self.has_failed, self._contenders))
         return [
+            *filter(self.has_failed, self.of_kind(PhaseKind.GUARANTEES)),
             *(each for each in failed if each.phase.kind is PhaseKind.RECOVERY),  # worse than a broken design rule
             *failed,
             *filter(self.is_open, [self.main]),
@@ -87,9 +88,10 @@ class Ranking:
         phases, is_after_failure = [], False
         for each in self._contenders:
             is_hidden = is_after_failure or self.has_failed(each)
-            if each is self.lead or each.phase.kind is PhaseKind.TEMPORAL or not is_hidden:
+            is_lead = each is self.lead or (each is self.main and self.lead.phase.kind is PhaseKind.GUARANTEES)
+            if is_lead or each.phase.kind is PhaseKind.TEMPORAL or not is_hidden:
                 phases.append(self._worst_search(self._current) if each is self.main else each)
-            is_after_failure |= each is self.lead and self.has_failed(each)
+            is_after_failure |= is_lead and self.has_failed(each)
         return phases
 
 
@@ -100,6 +102,7 @@ def combine(ranking: Ranking, goals: Sequence[str]) -> Result:
     recovery = tuple(report for each in ran for report in each.result.recovery)
     guarantees = next((each.result for each in ranking.of_kind(PhaseKind.GUARANTEES)), None)
     warnings = [text for each in ranking.reported for text in each.result.warnings]
+    warnings += guarantees.warnings if guarantees is not None else ()
     result = replace(
         lead.result,
         violations=violations,
@@ -122,7 +125,7 @@ def _as_failure(result: Result, ranking: Ranking) -> Result:
     """Add what the other phases say about the reason and the extent of an unexpected violation."""
     lead = ranking.lead
     if result.guarantees is not None and result.guarantees.violation:
-        reason = f"the guarantee {result.guarantees.violation.name} is violated, and {result.reason}"
+        reason = f"the guarantee {result.guarantees.violation.name} is violated, and {ranking.main.result.reason}"
         result = replace(result, reason=reason)
     if lead.phase.kind is PhaseKind.TEMPORAL:
         earlier = [ranking.main, *filter(ranking.is_open, ranking.of_kind(PhaseKind.RECOVERY))]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import time
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
@@ -11,13 +12,14 @@ from ...models.language import Protocol
 from ...models.language.external import is_external
 from ...models.language.recovery import RecoveryGoal, recovery_goals
 from ...models.semantics.recovery import RecoveryScope
-from ..core import Limits, Options, Progress, Result, TracePrefix
+from ..core import Limits, ModelFailed, Options, Progress, Result, TracePrefix
 from ..core.dead_candidates import require_progress
 from ..frontend import caching_on_disk, compile_model
 from ..strategies.auto_bounds.driver import search_with_automatic_bounds
 from ..strategies.exhaustive import explore
 from ..strategies.problem import CompiledProblem, build_problem, compile_problem
 from ..strategies.pruned_steps import explain_pruned_steps
+from ..strategies.pursuit import Pursuit
 from ..strategies.query import SearchQuery
 from ..strategies.recovery.bounds import recovery_bounds
 from ..strategies.recovery.search import StuckSearch, describe_stuck
@@ -25,6 +27,8 @@ from ..strategies.shrinking import shrink_result
 from ..strategies.simulation import run_simulation
 from ..strategies.unbounded_network import check_unbounded_with_fallback
 from ..strategies.witnesses import confirm_precondition
+from .assumptions import require_fair_assumptions
+from .budget import before_pursuit, pursuit_deadline
 from .caveats import list_caveats
 from .combine import Ranking, combine
 from .commands import follow_up_arguments
@@ -34,6 +38,7 @@ from .phases import Phase, PhaseKind, PhaseResult, is_due, narrow, plan
 from .plan import Plan, SearchPlan, plan_searches
 from .recovery import plan_budget, plan_enumeration
 from .request import BoundsMode, CheckRequest
+from .rules import as_undecided, describe_later_error, find_earlier_violation, note_earlier_violation
 from .temporal import check_temporal_properties
 
 
@@ -77,10 +82,22 @@ def _check_safety(phase: Phase, plan: Plan, earlier: Sequence[PhaseResult], prog
     search, compiled, is_second = phase.search, _compile(plan), phase.kind is PhaseKind.DEADLOCK
     if is_second and search.bounds is BoundsMode.AUTOMATIC:  # each search has its own budget
         search = replace(search, limits=replace(search.limits, since=None))
-    result = explain_pruned_steps(_search(plan, search, compiled, progress), compiled)
+    started = time.monotonic()
+    broken = earlier[0].result if phase.kind is PhaseKind.GUARANTEES else None
+    try:
+        result = explain_pruned_steps(_search(plan, search, compiled, progress, broken), compiled)
+    except ModelFailed as error:
+        if broken is None:
+            note_earlier_violation(error)
+            raise
+        result = as_undecided(plan.properties or (), broken, error)
+    if broken is not None:  # its budget counts from the start of the check
+        result = replace(result, elapsed_seconds=time.monotonic() - started)
     widest = earlier[-1].result if is_second else result
     if plan.request.never is None and phase.search is plan.main:
         result = require_progress(result, plan.protocol, partial(_probe, plan, result.any_messages))
+    if phase.search is plan.main:
+        result = require_fair_assumptions(plan, compiled, result)
     warnings = (*result.warnings, *list_caveats(plan, compiled.program, result, widest))
     return PhaseResult(phase, replace(result, warnings=warnings, follow_up=follow_up_arguments(plan, result)), compiled)
 
@@ -137,20 +154,45 @@ def _options(plan: Plan, search: SearchPlan, progress: Progress) -> Options:
     )
 
 
-def _search(plan: Plan, search: SearchPlan, compiled: CompiledProblem, progress: Progress) -> Result:
+def _search(
+    plan: Plan, search: SearchPlan, compiled: CompiledProblem, progress: Progress, broken: Result | None
+) -> Result:
+    """Run one search. `broken` is the result with a violated design rule that led to it, if any."""
     request, begin, options = plan.request, TracePrefix.of(plan.request.begin), _options(plan, search, progress)
     query = SearchQuery(compiled.program, plan.protocol, plan.properties, request.without, False, options, begin=begin)
+    if search.bounds is BoundsMode.AUTOMATIC:
+        query = replace(query, options=replace(options, focus=Pursuit(query, request.seed).focus()))
     if request.walks:
         result = run_simulation(query, search.engine, request.walks, wider=search.bounds is BoundsMode.AUTOMATIC)
     elif search.bounds is BoundsMode.AUTOMATIC:
         query = replace(query, symmetry=True, any_messages=search.unbounded_network, cluster=request.cluster)
         query = replace(query, ignored=plan.ignored)
-        result = search_with_automatic_bounds(compiled, query, search.seconds, request.seed)
+        lead = next((each.found for each in broken.violations), None) if broken is not None else None
+        result = _search_automatically(plan, search, compiled, Pursuit(query, request.seed, lead))
     else:
         result = _explore(_resume_if_started(search, request), compiled, options)
         if not (search.shrink and result.any_messages):  # on a bounded network the trace is already a shortest one
             return result
     return shrink_result(result, plan.protocol.parameters, replace(options, limits=Limits()), begin)
+
+
+def _search_automatically(plan: Plan, search: SearchPlan, compiled: CompiledProblem, pursuit: Pursuit) -> Result:
+    """Search with automatic bounds and then, for a pass, wherever a broken rule or the user's own code leads."""
+    query, request, seconds = pursuit.query, plan.request, search.seconds
+    is_repeated = plan.safety is not None and search is not plan.safety
+    # A start state or a reachability query asks about other behaviours, and an assertion cannot be deselected.
+    if request.begin or request.never or plan.ignored == "assertion" or is_repeated or not pursuit.may_search:
+        return search_with_automatic_bounds(compiled, query, seconds, request.seed)
+    deadline = pursuit_deadline(seconds, query.options.limits.since)
+    try:
+        result = search_with_automatic_bounds(compiled, query, before_pursuit(seconds), request.seed)
+        return pursuit.extend(result, deadline, is_required=seconds is None)
+    except ModelFailed as error:
+        lead = find_earlier_violation(error)
+        found = replace(pursuit, lead=lead).find_despite_errors(deadline) if lead else None
+        if found is None:
+            raise
+        return replace(found, warnings=(*found.warnings, describe_later_error(error)))
 
 
 def _resume_if_started(search: SearchPlan, request: CheckRequest) -> SearchPlan:

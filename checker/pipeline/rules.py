@@ -1,15 +1,21 @@
-"""Design rules: waiving them, and looking for a broken guarantee after one is broken."""
+"""Design rules: waiving them, and what follows a broken one: a broken guarantee, or an error."""
 
 from __future__ import annotations
 
 import time
+from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import replace
 
 from ...models.language import ModelError, Protocol
 from ...models.language.errors import suggest_names
-from ...models.semantics import System
+from ...models.semantics import PropertyEvaluator, PropertyFailed, System
+from ...models.semantics.evaluator import violated_properties
 from ...models.semantics.properties import properties
-from ..core import Result
+from ...traces import Trace
+from ...traces.moments import Kind
+from ...traces.show import format_source_path
+from ..core import ModelFailed, Result, Verdict
 from .budget import guarantee_seconds
 from .request import CheckRequest
 
@@ -44,4 +50,48 @@ def request_guarantees(request: CheckRequest, result: Result) -> CheckRequest | 
         return None
     seconds = guarantee_seconds(request)
     rest = replace(request, properties=guarantees, waive=(), expected="", deadlock=False)
+    if seconds is None:  # the budget keeps running, so little is left beyond the minimum
+        return rest
     return replace(rest, seconds=round(seconds, 1), time_limit=None, since=time.monotonic()) if seconds >= 1 else None
+
+
+def find_earlier_violation(error: ModelFailed) -> Trace | None:
+    """Return the part of the trace to an error that violates a property, whether or not that one was checked."""
+    trace = error.found
+    if trace is None or trace.from_anywhere:
+        return None
+    evaluator, before = PropertyEvaluator(trace.system), None
+    for number, moment in enumerate(trace.moments):
+        if moment.state is None:
+            break
+        with suppress(PropertyFailed):
+            for each in violated_properties(trace.system, evaluator, before, moment.step, moment.state):
+                kind: Kind = "step invariant" if each.on_step else "invariant"
+                return replace(trace, moments=trace.moments[: number + 1], kind=kind, violated=each.name, why=())
+        before = moment.state
+    return None
+
+
+def note_earlier_violation(error: ModelFailed) -> None:
+    """Add to an error that a property was violated on the way to it, which is the likelier cause."""
+    if earlier := find_earlier_violation(error):
+        error.what += f", after {earlier.violated} was violated at step {earlier.length}"
+
+
+def describe_later_error(error: ModelFailed) -> str:
+    """Return the warning for an error that does not end the check, because it has found a violation."""
+    where = f", at {format_source_path(error.place.file)}:{error.place.line}" if error.place else ""
+    return f"the model also raises an error: {error.what}{where}"
+
+
+def as_undecided(guarantees: Sequence[str], broken: Result, error: ModelFailed) -> Result:
+    """Return the result of a search for a broken guarantee that an error ended, given that of the broken rule."""
+    return replace(
+        broken,
+        verdict=Verdict.INCONCLUSIVE,
+        reason=f"an error ended the search: {error.what}",
+        properties=dict.fromkeys(guarantees, Verdict.INCONCLUSIVE),
+        violations=(),
+        warnings=(describe_later_error(error),),
+        elapsed_seconds=0.0,
+    )

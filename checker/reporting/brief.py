@@ -53,14 +53,14 @@ def _violation_rows(result: Result, violation: Violation) -> Rows:
         yield "because", cause
         yield from (("", f"  {binding}") for binding in bindings)
     if violation.name in result.design_rules:
-        yield "rule", f"a safe design may differ here; if yours does, add --waive {violation.name}"
+        yield "rule", text.advise_on_rule(result, violation.name)
     if guarantees := text.describe_guarantees(result.guarantees):
         yield "guarantees", guarantees
     bounds = trace.system.protocol.parameters if trace and violation.follow_up else result.parameters
     yield "model", f"{text.model_label(result)}  {format_bounds(bounds)}".rstrip()
     if trace and (result.coverage or result.any_messages) and (needed := needs(trace)):
         yield "needs", needed
-    if result.coverage and (raised := text.format_raised(result, result.coverage)):
+    if result.coverage and (raised := text.format_raised(replace(result, parameters=bounds), result.coverage)):
         yield coverage_text.label_raised(result.coverage), raised
 
 
@@ -89,7 +89,8 @@ def _coverage_rows(result: Result) -> Rows:
 
 def _search_row(result: Result) -> tuple[str, str]:
     label = "exhaustive" if result.exhaustive else "partial"
-    bounds = format_bounds({name: value for name, value in result.parameters.items() if value is not ANY})
+    shown = result.coverage.unlimited if result.coverage else ()
+    bounds = format_bounds({name: each for name, each in result.parameters.items() if each is not ANY or name in shown})
     scope = ", ".join(filter(None, [bounds, "any number of messages" * result.any_messages]))
     if result.engine == "symbolic":
         searched = f"every run of at most {pluralise(result.depth - 1, 'step')}" if result.depth else "no runs"

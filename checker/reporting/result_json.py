@@ -78,7 +78,8 @@ def _temporal(checked: TemporalCoverage) -> dict[str, Any]:
 
 
 def _guarantees(result: Result) -> dict[str, Any]:
-    return {"verdict": result.verdict.value, "reason": result.reason, "parameters": _plain(result.parameters)}
+    verdict = {"verdict": result.verdict.value, "reason": result.reason, "parameters": _plain(result.parameters)}
+    return verdict | {"coverage": result.coverage and _coverage(result.coverage)}
 
 
 def _violation(violation: Violation) -> dict[str, Any]:

@@ -18,7 +18,7 @@ from ...models.semantics.properties import properties
 from ...traces import EXPORTERS, Trace, needs
 from ...traces.lasso import describe_loop
 from ...traces.show import format_bounds, pluralise
-from ..core import ANY, Coverage, Result, StartState, Verdict, Violation
+from ..core import ANY, Coverage, Result, StartState, StopReason, Verdict, Violation
 from . import coverage_text, shards
 from .fallbacks import fallback_rows
 from .verdicts import VERDICT_WIDTH, headline_label, verdict_label
@@ -65,8 +65,29 @@ def describe_guarantees(guarantees: Result | None) -> str:
     """Describe a search for a broken guarantee that found none. Return an empty string for any other."""
     if guarantees is None or guarantees.violations:
         return ""
-    scope = f"they hold at {format_bounds(guarantees.parameters)}" if guarantees else guarantees.reason
-    return f"no safety violation in {guarantees.elapsed_seconds:.0f} s; {scope}"
+    if not guarantees:
+        return f"undecided: {guarantees.reason}"
+    coverage = guarantees.coverage
+    parts = [f"they hold at {format_bounds(guarantees.parameters)}".removesuffix(" at ")]
+    if coverage and coverage.also_explored:
+        parts.append(f"also {coverage_text.summarise_others(coverage)}")
+    if coverage and coverage.walked:
+        parts.append(f"no violation in {coverage.walked:,} random steps up to {format_bounds(coverage.widest)}")
+    return "; ".join(parts)
+
+
+def advise_on_rule(result: Result, name: str) -> str:
+    """Return the advice for a broken design rule. It suggests a waiver only if the guarantees passed the minimum."""
+    guarantees = result.guarantees
+    if harmed := [
+        each.name for each in result.violations if each.kind != "stuck" and each.name not in result.design_rules
+    ]:
+        return f"the guarantee {harmed[0]} is violated too"
+    if guarantees and not guarantees.interrupted and guarantees.coverage and guarantees.coverage.minimum_met:
+        return f"a safe design may differ here; if yours does, add --waive {name}"
+    if guarantees is not None and guarantees.stop_reason is not StopReason.TIME and not guarantees:
+        return "a safe design may differ here, but the guarantees are undecided"
+    return "a safe design may differ here; the default check, with no bounds or time limit, tests the guarantees"
 
 
 def _violation_lines(violation: Violation, result: Result) -> Iterator[str]:
@@ -75,8 +96,7 @@ def _violation_lines(violation: Violation, result: Result) -> Iterator[str]:
     if violation.found and (meaning := property_summaries(violation.found.system).get(violation.name)):
         yield f"  {'expected':{VERDICT_WIDTH}}  {meaning}"
     if violation.name in result.design_rules:
-        advice = f"if the change breaks it on purpose, add --waive {violation.name}"
-        yield f"  {'design rule':{VERDICT_WIDTH}}  a safe design may differ here; {advice}"
+        yield f"  {'design rule':{VERDICT_WIDTH}}  {advise_on_rule(result, violation.name)}"
     elif result.design_rules:
         yield f"  {'guarantee':{VERDICT_WIDTH}}  the protocol promises this to its users"
 

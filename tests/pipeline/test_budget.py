@@ -9,7 +9,6 @@ from quorate.checker.pipeline.phases import plan
 from quorate.checker.pipeline.plan import hard_limits
 from quorate.checker.pipeline.request import CheckRequest
 from quorate.checker.runtime.deadline import Deadline
-from quorate.checker.strategies.auto_bounds import driver
 
 from .staged import Staged
 
@@ -45,10 +44,9 @@ def test_temporal_properties_keep_their_share_after_an_overrun():
     assert budget.temporal_limit(request, budget.TEMPORAL_SHARE, lambda: 170.0).seconds == 90.0
 
 
-def test_only_a_default_check_is_extended_for_guarantees():
+def test_a_default_check_does_the_whole_minimum_for_the_guarantees():
     request = CheckRequest(since=100.0)
-    assert budget.guarantee_seconds(request, lambda: 101.0) == driver.DEFAULT_BUDGET_SECONDS - 1
-    assert budget.guarantee_seconds(request, lambda: 159.0) == budget.MIN_GUARANTEE_SECONDS
+    assert budget.guarantee_seconds(request, lambda: 159.0) is None
     assert budget.guarantee_seconds(replace(request, seconds=60.0), lambda: 159.0) == 1.0
 
 

@@ -1,0 +1,36 @@
+"""The effect on a verdict of an inherited assumption that may hide a bug."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ...models.language import ModelError
+from ..core import Result, Verdict
+from ..strategies.assumptions import find_masking, has_inherited_assumptions
+from ..strategies.bounds import Bounds
+from ..strategies.problem import CompiledProblem
+from .plan import Plan, is_exact
+from .request import BoundsMode
+
+
+def require_fair_assumptions(plan: Plan, compiled: CompiledProblem, result: Result) -> Result:
+    """Make a pass inconclusive if an assumption disables more kinds of step than in the unchanged protocol.
+
+    With fixed bounds it gets a warning instead, unless they are exact.
+    """
+    protocol, request = plan.protocol, plan.request
+    if result.verdict is not Verdict.HOLDS or result.interrupted or is_exact(protocol, request):
+        return result
+    if not has_inherited_assumptions(compiled.problem.system):
+        return result
+    bounds, is_automatic = Bounds.of(compiled.program, protocol), plan.main.bounds is BoundsMode.AUTOMATIC
+    parameters = bounds.widen() if is_automatic else bounds.add_capacity(bounds.given)
+    try:
+        found = [str(each) for each in find_masking(type(protocol)(**parameters), request.without)]
+    except ModelError:  # an argument may have too many values at these bounds
+        return result
+    except KeyboardInterrupt:
+        return replace(result, interrupted=True)
+    if found and is_automatic:
+        return replace(result, verdict=Verdict.INCONCLUSIVE, reason=found[0], warnings=(*result.warnings, *found[1:]))
+    return replace(result, warnings=(*result.warnings, *found))

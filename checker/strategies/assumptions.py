@@ -1,0 +1,108 @@
+"""Detect an inherited assumption that disables other steps in a candidate change than its author meant it to.
+
+An assumption is written for the unchanged protocol. If a change makes it forbid a crash, say, the search silently loses
+the behaviours in which the change is wrong.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+from contextlib import suppress
+from random import Random
+from typing import NamedTuple
+
+from ...models.language import ModelError, Protocol
+from ...models.language.errors import place_of
+from ...models.semantics import Outcome, State, Step, System
+from ...models.semantics.walks import advance, candidate_steps
+from ...traces import Moment
+from ...traces.show import format_source_path
+from ..ir.changes import unchanged_protocols
+from .recovery.walks import take_walk
+
+WALKS = 60
+"""The number of walks in the changed protocol. The unchanged one gets more, since a miss there is a false alarm."""
+
+BASELINE_WALKS = 4 * WALKS
+
+
+class Masking(NamedTuple):
+    """An assumption that disables the steps with this title only in the changed protocol."""
+
+    assumption: str
+    title: str
+    baseline: type[Protocol]
+
+    def __str__(self) -> str:
+        place = place_of(getattr(self.baseline, self.assumption))
+        where = f" ({format_source_path(place.file)}:{place.line})" if place else ""
+        return (
+            f"the inherited assumption {self.assumption}{where} disables {self.title}, which it allows in "
+            f"{self.baseline.__name__}, so it may hide a bug; override it to state what the change assumes"
+        )
+
+
+def has_inherited_assumptions(system: System) -> bool:
+    """Return whether a model is a candidate change that keeps an assumption of a protocol which it extends."""
+    return any(_inherited(system, base) for base in unchanged_protocols(type(system.protocol)))
+
+
+def _inherited(system: System, base: type[Protocol]) -> list[str]:
+    model = type(system.protocol)
+    return [name for name in system.shape.assumptions if getattr(base, name, None) is getattr(model, name)]
+
+
+def find_masking(protocol: Protocol, without: Collection[str] = ()) -> list[Masking]:
+    """Return the kinds of step that seeded walks find disabled by an assumption in the changed protocol alone."""
+    changed, found = System(protocol, without), list[Masking]()
+    for base in unchanged_protocols(type(protocol)):
+        if not (names := _inherited(changed, base)):
+            continue
+        known = {*base._clusters, *base._defaults}
+        with suppress(ModelError):  # the unchanged protocol need not accept the parameters
+            unchanged = System(base(**{name: value for name, value in protocol.parameters.items() if name in known}))
+            found += (Masking(*each, base) for each in _only_in(changed, unchanged, names))
+    return found
+
+
+def _only_in(changed: System, unchanged: System, names: Collection[str]) -> list[tuple[str, str]]:
+    titles, suspects, cleared = set(unchanged.titles()), dict[tuple[str, str], None](), set[tuple[str, str]]()
+    for kind, run, step in _disabled_on_walks(changed, WALKS):
+        if kind[0] in names and kind[1] in titles and kind not in cleared and kind not in suspects:
+            if _is_disabled_after(unchanged, run, step):
+                cleared.add(kind)
+            else:
+                suspects[kind] = None
+    for kind, _, _ in _disabled_on_walks(unchanged, BASELINE_WALKS) if suspects else ():
+        suspects.pop(kind, None)
+        if not suspects:
+            break
+    return list(suspects)
+
+
+def _disabled_on_walks(system: System, walks: int) -> Iterator[tuple[tuple[str, str], Sequence[Moment], Step]]:
+    """Yield an assumption with the title of a step that it disables, the run to that step, and the step."""
+    random, seen = Random(0), set[State]()
+    initial = [Moment(step, (), tried.state) for step, tried in system.attempts(None) if isinstance(tried, Outcome)]
+    for _ in range(walks if initial else 0):
+        walk = take_walk(system, random.choice(initial), random)
+        for length, moment in enumerate(walk, 1):
+            if moment.state is not None and moment.state not in seen:
+                seen.add(moment.state)
+                deliveries = (
+                    system.moves.delivery_step(system.number(each.target), each)
+                    for each in system.network_semantics.deliverable(moment.state.network)
+                )
+                for step in candidate_steps(system, moment.state, deliveries):
+                    for name in system.ruled_out(moment.state, step) if system.takes(step.title) else ():
+                        yield (name, step.title), walk[:length], step
+
+
+def _is_disabled_after(system: System, run: Sequence[Moment], step: Step) -> bool:
+    """Return whether another system can take the same steps, and then has `step` disabled by an assumption too."""
+    state: State | None = None
+    for moment in run:
+        if (outcome := advance(system, state, moment.step)) is None:
+            return False
+        state = outcome.state
+    return any(system.ruled_out(state, step))

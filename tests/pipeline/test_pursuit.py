@@ -1,0 +1,272 @@
+"""A broken rule is followed to its harm, and a pass has to reach the code that a candidate change adds."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import partial
+from typing import Annotated
+
+import pytest
+
+from quorate.checker import check, check_for
+from quorate.checker.core import Limits, ModelFailed, Options, WalkOptions
+from quorate.checker.core.focus import Focus
+from quorate.checker.core.warning import WarningKind, select_warnings
+from quorate.checker.engines.native.engine import NativeWalker
+from quorate.checker.frontend import compile_model
+from quorate.checker.pipeline import phases, rules
+from quorate.checker.reporting import brief, text
+from quorate.checker.strategies import pursuit
+from quorate.checker.strategies.changes import Change
+from quorate.checker.strategies.exhaustive import run_on_engine
+from quorate.checker.strategies.problem import compile_problem
+from quorate.checker.strategies.pursuit import Pursuit
+from quorate.models.language import (
+    Cluster,
+    Process,
+    Protocol,
+    Range,
+    Ref,
+    action,
+    cluster,
+    design_rule,
+    durable,
+    invariant,
+    require,
+    shared,
+)
+from quorate.models.raft import AppendReply, Raft, Server
+
+EXTEND = Pursuit.extend
+
+
+@pytest.fixture
+def with_pursuit(given_bounds, monkeypatch):
+    """Explore only the given bounds, so that whatever lies higher is left to the pursuit."""
+    monkeypatch.setattr(phases, "request_guarantees", rules.request_guarantees)
+    monkeypatch.setattr(Pursuit, "extend", EXTEND)
+    monkeypatch.setattr(pursuit, "DEEP_WALKS", 4096)
+
+
+class Ticker(Process):
+    ticks: Annotated[int, Range(0, "most")] = durable(0)
+    rings: bool = durable(False)
+
+    @action
+    def tick(self) -> None:
+        self.ticks += 1
+
+
+class Clock(Protocol):
+    tickers: Cluster[Ticker] = cluster(1)
+    most: int = 1
+
+    @invariant
+    def is_quiet(self) -> bool:
+        return not any(each.rings for each in self.tickers)
+
+
+class RingsLate(Ticker):
+    @action
+    def ring(self) -> None:
+        require(self.ticks >= 9)
+        self.rings = True
+
+
+class RestsLate(Ticker):
+    @action
+    def rest(self) -> None:
+        require(self.ticks >= 9)
+        self.ticks = 0
+
+
+class NeverRests(Ticker):
+    @action
+    def rest(self) -> None:
+        require(self.rings)
+        self.ticks = 0
+
+
+class Branches(Ticker):
+    def tick(self) -> None:
+        if self.rings:
+            self.ticks = 0
+        if self.ticks == 9:
+            self.ticks = 1
+        if self.ticks < 0:
+            require(False)
+        super().tick()
+
+
+def idle_steps(result):
+    return [each.subject for each in select_warnings(result.warnings, WarningKind.IDLE_STEP)]
+
+
+def change_of(protocol):
+    return Change(compile_model(protocol), protocol)
+
+
+def test_a_change_is_what_the_unchanged_protocol_lacks():
+    assert change_of(Clock.with_process(RingsLate)()).added_steps == ["tickers.ring"]
+    overriding = change_of(Clock.with_process(Branches)())
+    arms = {(each.condition, each.holds) for each in overriding.branches}
+    assert (overriding.added_steps, len(arms), ("self.ticks < 0", True) in arms) == ([], 5, False)
+    assert change_of(Clock()).focus() == Focus()
+
+
+def test_walks_favour_changed_steps_and_those_that_enable_a_missing_one():
+    change = change_of(Clock.with_process(RingsLate)())
+    assert change.focus().titles == {"tickers.ring"}
+    assert change.focus(["tickers.ring"]).titles == {"tickers.ring", "tickers.tick"}
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(
+    ("changed", "verdict"), [(RingsLate, "violated"), (RestsLate, "holds"), (NeverRests, "inconclusive")]
+)
+def test_a_pass_takes_each_added_action(with_pursuit, changed, verdict):
+    result = check_for(Clock.with_process(changed)())
+    assert result.verdict == verdict
+    assert ("tickers.rest" in result.reason) == (changed is NeverRests)
+    assert changed is NeverRests or not idle_steps(result)
+
+
+def test_fixed_bounds_only_warn_about_an_added_action():
+    result = check(Clock.with_process(RestsLate)(most=2), engine="reference")
+    assert (result.verdict, idle_steps(result)) == ("holds", ["tickers.rest"])
+
+
+@pytest.mark.exhaustive
+def test_only_an_unreachable_branch_gets_a_warning_with_its_line(with_pursuit):
+    result = check_for(Clock.with_process(Branches)())
+    [warning] = [each for each in result.warnings if "branch" in each]
+    assert result.verdict == "holds"
+    assert warning.endswith(f"test_pursuit.py:{Branches.tick.__code__.co_firstlineno + 1}")
+
+
+class Drifts(Protocol):
+    most: int = 2
+    count: Annotated[int, Range(0, "most")] = shared(0)
+
+    @action
+    def add(self) -> None:
+        self.count += 1
+
+    @design_rule
+    @invariant
+    def stays_low(self) -> bool:
+        return self.count < 2
+
+    @invariant
+    def is_safe(self) -> bool:
+        return self.count >= 0
+
+
+class Harms(Drifts):
+    """The harm lies far above the bounds that the minimum for a pass reaches."""
+
+    def is_safe(self) -> bool:
+        return self.count < 11
+
+
+class Raises(Drifts):
+    @action
+    def look_up(self) -> None:
+        require((True, True)[self.count])
+
+
+class RaisesAndHarms(Raises):
+    def is_safe(self) -> bool:
+        return self.count < 5
+
+
+def reports(result):
+    return brief.report(result, str), text.report(result)
+
+
+@pytest.mark.exhaustive
+def test_the_harm_is_reported_before_the_rule_and_no_waiver_is_suggested(with_pursuit):
+    result = check_for(Harms())
+    assert [each.name for each in result.violations] == ["is_safe", "stays_low"]
+    assert (result.parameters["most"], result.violation.length) == (11, 11)
+    assert not any("--waive" in each for each in reports(result))
+
+
+@pytest.mark.long
+def test_a_waived_rule_still_leads_to_its_harm(with_pursuit):
+    assert [each.name for each in check_for(Harms(), waive=["stays_low"]).violations] == ["is_safe"]
+
+
+@pytest.mark.exhaustive
+def test_a_waiver_is_suggested_only_after_the_minimum(with_pursuit):
+    result = check_for(Drifts())
+    assert all("--waive stays_low" in each and "most=" in each for each in reports(result))
+    short = replace(result.guarantees, coverage=replace(result.guarantees.coverage, minimum_met=False))
+    assert not any("--waive" in each for each in reports(replace(result, guarantees=short)))
+
+
+def test_fixed_bounds_suggest_no_waiver():
+    assert not any("--waive" in each for each in reports(check(Drifts(), engine="reference")))
+
+
+@pytest.mark.long_except("RaisesAndHarms-*")
+@pytest.mark.parametrize(("model", "names"), [(Raises, ["stays_low"]), (RaisesAndHarms, ["is_safe", "stays_low"])])
+def test_an_error_after_a_broken_rule_hides_no_violation(with_pursuit, model, names):
+    result = check_for(model())
+    assert [each.name for each in result.violations] == names
+    assert any("IndexError" in each for each in result.warnings)
+    assert not any("--waive" in each for each in reports(result))
+
+
+def test_an_error_names_the_unchecked_rule_that_broke_before_it():
+    with pytest.raises(ModelFailed, match="IndexError.*stays_low was violated at step 2"):
+        check(Raises(), waive=["stays_low"], engine="reference")
+
+
+class FailingRule(Harms):
+    def stays_low(self) -> bool:
+        return (True, True)[self.count]
+
+
+def walk(protocol, names, focus, walks=64, steps=60):
+    walker = partial(NativeWalker, walks=WalkOptions(walks, steps))
+    options = Options(threads=1, brief=True, focus=focus)
+    return run_on_engine("native", compile_problem(protocol, names), options, None, walker, walks=True).result()
+
+
+@pytest.mark.exhaustive
+def test_a_guide_is_noted_and_never_reported():
+    guided = Focus(guides=("stays_low",))
+    result = walk(Drifts(), ["is_safe"], guided)
+    assert (result.violations, result.reached, list(result.properties)) == ((), {"stays_low"}, ["is_safe"])
+    assert walk(Harms(most=11), ["is_safe"], guided).violation.name == "is_safe"
+    assert walk(FailingRule(most=11), ["is_safe"], guided).violation.name == "is_safe"
+
+
+class KeepsMatchIndex(Server):
+    """Keeps the match indices of an earlier leadership, which loses an entry only with five servers."""
+
+    def follow(self) -> None:
+        kept = self.match_index
+        super().follow()
+        self.match_index = kept
+
+
+class CountsLateReply(Server):
+    """Counts a reply of an earlier term if a current one agrees, which with three servers changes nothing."""
+
+    def on_append_reply(self, m: AppendReply, sender: Ref[Server]) -> None:
+        is_seconded = any(self.match_index[peer] >= m.match for peer in self.peers)
+        if self.leads() and m.term < self.term and m.success and is_seconded:
+            self.acknowledge(m, sender)
+            self.advance_commit()
+        else:
+            super().on_append_reply(m, sender)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("changed", [KeepsMatchIndex, CountsLateReply])
+def test_a_bug_that_needs_five_servers_is_found_with_every_rule_waived(changed):
+    protocol = Raft.with_process(changed)()
+    result = check_for(protocol, waive=check(protocol, limits=Limits(states=1)).design_rules, recovery=False)
+    assert (result.verdict, result.parameters["servers"]) == ("violated", 5)
