@@ -41,6 +41,9 @@ from .workers import DecisionEvent, ProgressEvent, decide_all
 
 ENCODING_TIMEOUT = "the time limit was reached while encoding the model"
 
+LARGE_PROOF = 100
+"""The number of obligations from which finishing a failed induction may cost more than searching for a violation."""
+
 Progress = Callable[[int, int, Obligation], None]
 """Callback that receives the number of finished obligations, their total and a pending one."""
 
@@ -56,6 +59,8 @@ class ProofOptions:
     seed: int = 0
     jobs: int = 1
     progress: Progress = lambda done, total, obligation: None
+    gives_up: Callable[[str], bool] = lambda name: False
+    """Called with the property of each failed obligation of a large proof. If it returns true, the induction ends."""
 
 
 @dataclass(frozen=True)
@@ -132,8 +137,13 @@ class Prover:
         collector = _ProofCollector(self)
         interrupted = False
         try:
-            for event in run_forked(lambda: self._events(context, invariants, lemmas), collector.heartbeat):
-                collector.record(event)
+            with closing(run_forked(lambda: self._events(context, invariants, lemmas), collector.heartbeat)) as events:
+                for event in events:
+                    collector.record(event)
+                    has_failed = isinstance(event, DecisionEvent) and event.decision.answer is not Answer.PROVED
+                    is_large = len(collector.plan.work) >= LARGE_PROOF
+                    if has_failed and is_large and self.options.gives_up(collector.outcomes[-1].obligation.property):
+                        break
         except KeyboardInterrupt:
             interrupted = True
         return Proof(

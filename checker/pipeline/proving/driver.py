@@ -26,6 +26,9 @@ from .search import ViolationSearch
 INFERENCE_SECONDS = 300.0
 """The time for lemma inference unless the user sets a limit."""
 
+SEARCH_SECONDS = 240.0
+"""The time for the search for a violation unless the user sets a limit. Its fixed work ends far sooner."""
+
 ENCODING_ERRORS = ("no-symbolic-meaning", "too-many-values", "no-quorum-system")
 """The codes of errors that another scope may avoid."""
 
@@ -58,7 +61,8 @@ class ProofDriver:
         self._options = ProofOptions((), request.any, request.k, request.seconds, request.seed, jobs, progress)
         searching = partial(stage, "searching for a violation")
         free = (*self._scopes.widest, *request.any)
-        self._search = ViolationSearch(self._goal, free, request.seconds, request.seed, request.jobs, searching)
+        seconds = request.time_limit or SEARCH_SECONDS
+        self._search = ViolationSearch(self._goal, free, seconds, request.seed, request.jobs, searching)
 
     def run(self) -> Proof:
         """Return the proof. Raises: as `quorate.checker.prove`."""
@@ -122,17 +126,14 @@ class ProofDriver:
 
     def _repair(self, failed: _Result) -> _Result | None:
         """Look for other lemmas if the induction failed and the invariants seem true. Return only a decided proof."""
-        if failed.proof or _is_inductive(failed.proof) or self._search.quick:
+        if failed.proof or _is_inductive(failed.proof) or self._search.thorough:
             return None
         # Inherited proof classes must not break a proof for which a subclass has its own lemmas.
         if failed.model is not self._goal.plain and has_own_lemmas(self._goal):
             alone = self._attempt_again(failed, self._goal.plain, None, self._request.houdini)
             if alone is not None:
                 return alone._replace(notes=(*alone.notes, "the inherited proof classes are not used"))
-        # A user who asks for inference expects the invariants to hold, so the long search can wait.
-        if self._request.infer or (self._infers_by_default() and not self._search.thorough):
-            return self._infer(failed)
-        return None
+        return self._infer(failed) if self._request.infer or self._infers_by_default() else None
 
     def _infers_by_default(self) -> bool:
         """Return whether to infer lemmas unasked. A named invariant of a model without lemmas gets plain induction."""

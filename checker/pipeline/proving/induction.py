@@ -11,7 +11,7 @@ from ....models.language import ModelError, Protocol
 from ....models.language.aliases import is_bundled
 from ....models.language.proofs import proof_ghosts
 from ....traces import Trace
-from ...core import Limits, ModelFailed, SelfCheckFailed, reconstruct_trace
+from ...core import Limits, ModelFailed, SelfCheckFailed, Violation, reconstruct_trace
 from ...core.proof import Answer, Obligation, ObligationResult, Proof
 from ...engines.reference.sampling import survey
 from ...engines.symbolic.houdini import drop_reasons, prove_with_candidates
@@ -46,7 +46,13 @@ class ProofAttempt:
         """Prove the goal with these lemmas, by default all, and conjectures. Raises: as `quorate.checker.prove`."""
         fixed = [name for name in self.model.lemmas if name not in houdini] if lemmas is None else lemmas
         refuted = _refute_by_search(self.model.protocol, houdini)
-        proof = prove_with_candidates(self._prover, self.goal.invariants, fixed, houdini, refuted)
+        dispensable = {*houdini, *(OPTIONAL_LEMMAS if lemmas is None else ())}
+
+        def is_refuted(name: str) -> bool:
+            return name not in dispensable and isinstance(self.search.thorough, Violation)
+
+        prover = replace(self._prover, options=replace(self.options, gives_up=is_refuted))
+        proof = prove_with_candidates(prover, self.goal.invariants, fixed, houdini, refuted)
         try:
             if lemmas is None:
                 proof = self._drop_optional_lemmas(proof)

@@ -25,7 +25,7 @@ class ProofRequest:
 
     @property
     def seconds(self) -> float:
-        """The time limit of each obligation, and of the search for a violation."""
+        """The time limit of each obligation."""
         return OBLIGATION_SECONDS if self.time_limit is None else self.time_limit
 
     @property

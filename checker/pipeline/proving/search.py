@@ -33,6 +33,7 @@ from ...strategies.auto_bounds.search import AutoBoundsSearch
 from ...strategies.bounds import Bounds
 from ...strategies.exhaustive import explore
 from ...strategies.problem import CompiledProblem
+from ...strategies.pursuit import Pursuit
 from ...strategies.query import SearchQuery
 from ...strategies.shrinking import shrink_result
 from .goal import ProofGoal
@@ -236,7 +237,7 @@ class ViolationSearch:
     def _explore_automatically(self) -> Result | None:
         """Run the fixed minimum of work of a check with automatic bounds, until the time limit at most."""
         options, deadline = Options(threads=self.threads), time.monotonic() + self.seconds
-        worker = worker_options(options)
+        worker = worker_options(replace(options, focus=Pursuit(self._query, self.seed).focus()))
         any_messages = set(self._bounds.on_messages) <= set(self.free)
 
         def run(symmetry: bool) -> Result | None:
