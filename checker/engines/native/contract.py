@@ -14,11 +14,12 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, fields
+from dataclasses import dataclass, field, fields
 from typing import Protocol
 
 from ....models.semantics import State
 from .dialect.intrinsics import Word, Words
+from .isolation import Isolation
 
 # Bits of an entry's tag.
 KIND = 3
@@ -206,7 +207,8 @@ class CodeText(Protocol):
     A state has `words` words. Those from index `messages_at` hold the message set of an unbounded network, which
     properties read if `observes`. A state has at most `out` entries, and the code needs `scratch` cells.
 
-    Tags index `titles` and `bounds`. Mask bits index `properties`, `step_properties` and `witnesses`.
+    Tags index `titles` and `bounds`. Mask bits index `properties`, `step_properties` and `witnesses`. Code with
+    an `isolation` can also be searched on interned states.
     """
 
     @property
@@ -235,6 +237,8 @@ class CodeText(Protocol):
     def constants(self) -> Mapping[str, int]: ...
     @property
     def tables(self) -> Mapping[str, tuple[int, ...]]: ...
+    @property
+    def isolation(self) -> Isolation | None: ...
 
 
 @dataclass(frozen=True)
@@ -254,11 +258,12 @@ class PortableCode:
     text: str
     constants: Mapping[str, int]
     tables: Mapping[str, tuple[int, ...]]
+    isolation: Isolation | None = field(default=None, kw_only=True)
 
     @classmethod
     def of(cls, code: CodeText) -> PortableCode:
         """Copy the picklable fields of `code`."""
-        return cls(*(getattr(code, each.name) for each in fields(cls)))
+        return cls(**{each.name: getattr(code, each.name) for each in fields(cls)})
 
 
 class ModelCode(CodeText, Protocol):

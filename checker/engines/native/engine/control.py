@@ -114,6 +114,8 @@ FREE_SETS = 42
 NEW_SEND_CELLS = 43
 """Number of cells in NEW_SENDS. NEW_TRANSITION_CELLS is the same for NEW_TRANSITIONS."""
 NEW_TRANSITION_CELLS = 44
+IS_PLAIN = 47
+"""Nonzero if no step of the batch is an event, and its states cannot reach STATE_LIMIT."""
 HEAD = 48
 
 # Sizes and cells of the archive that steers a family of walks.
@@ -272,5 +274,7 @@ TAGS = HEAD
 """Tag per entry."""
 FINGERPRINTS = HEAD
 """Fingerprint per entry, or 0 if it cannot be new."""
+HASHED = HEAD
+"""The numbers of the entries that have a fingerprint, and then -1."""
 STATES = HEAD
 """State per entry."""

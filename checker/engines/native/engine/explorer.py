@@ -10,10 +10,11 @@ from ....core import Finding, Findings, Options, SelfCheckFailed, Statistics, St
 from ....runtime.stop import Stop, StopReason
 from .collisions import collision_probability
 from .covering import CoveringSearch
+from .interned.choice import EncodingChoice
 from .memory import SIZES, AllocationSizes, RegionAllocator
 from .model import NativeModel
 from .program import is_unbounded
-from .search import BreadthFirstSearch
+from .search import Restart
 from .watch import run_cancellable
 
 
@@ -32,6 +33,7 @@ class NativeExplorer:
         self._seen = Findings(go_on=False)
         self._found = Findings(go_on=options.go_on)
         self._memory: Counter[str] = Counter()
+        self._encoding = EncodingChoice(model, options)
         self.statistics = Statistics()
 
     @property
@@ -50,6 +52,10 @@ class NativeExplorer:
 
         Raises: `FallbackRequired` if the run needs the reference engine; `SelfCheckFailed`.
         """
+        with self._encoding:
+            return self._run_passes()
+
+    def _run_passes(self) -> Stop:
         if self._options.limits.states is None:
             ended = run_until_stopped(lambda: self._search(self._seen, logged=False))
             if not self._seen.found or ended.reason is StopReason.INTERRUPTED:
@@ -63,13 +69,17 @@ class NativeExplorer:
         return ended
 
     def _search(self, findings: Findings, *, logged: bool) -> None:
-        memory = RegionAllocator(self._options.limits.memory, self._sizes)
-        try:
-            kind = CoveringSearch if is_unbounded(self._model.code) else BreadthFirstSearch
-            search = kind(self._model, self._options, memory, self.statistics, findings, logged=logged)
-            with suppress(StopSearch):
-                run_cancellable(search, self._options, self.statistics)
-                self.statistics.complete = True
-        finally:
-            self._memory |= memory.peak
-            memory.close()
+        while True:
+            memory = RegionAllocator(self._options.limits.memory, self._sizes)
+            try:
+                kind = CoveringSearch if is_unbounded(self._model.code) else self._encoding.search
+                search = kind(self._model, self._options, memory, self.statistics, findings, logged=logged)
+                with suppress(StopSearch):
+                    run_cancellable(search, self._options, self.statistics)
+                    self.statistics.complete = True
+                return
+            except Restart:
+                self.statistics = Statistics(started=self.statistics.started)
+            finally:
+                self._memory = max(self._memory, memory.peak, key=Counter.total)
+                memory.close()

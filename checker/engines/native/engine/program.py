@@ -8,7 +8,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import NamedTuple, cast
 
-from .. import contract
+from .. import contract, isolation
 from ..contract import CodeText, canon, state_verdict, step
 from ..dialect import MachineCode, compile_module, interpret, source_of
 from ..dialect.intrinsics import Words
@@ -21,9 +21,7 @@ Kernel = Callable[..., int]
 
 _KERNELS: tuple[Kernel, ...] = (
     *(table.mix, table.fingerprint, table.insert, table.contains, table.rehash, table.reserve),
-    *(search.expand, search.generate, search.admit, search.hash_entries, search.differ),
-    *(search.process_batch, search.process_parent, search.process_entry, search.add_state, search.append),
-    *(search.record_witnesses, search.probe, search.probe_batch, search.insert_initial),
+    *search.KERNELS,
 )
 _WALKING: tuple[Kernel, ...] = (
     *(table.mix, table.fingerprint, table.insert, table.rehash, table.reserve, search.differ),
@@ -163,6 +161,7 @@ class NativeProgram:
     absorb: Kernel = _missing
     filter_maximal: Kernel = _missing
     mark_duplicates: Kernel = _missing
+    machine: MachineCode | None = None
 
     def swap_code(self, other: NativeProgram) -> None:
         """Switch to another build of the same source, effective from each function's next call.
@@ -236,7 +235,7 @@ def load_program(machine: MachineCode, code: CodeText, sharded: bool = False) ->
     """Bind the entry points of machine code compiled from `program_source`."""
     called = _entry_points(code, sharded).items()
     functions = {name: _on_addresses(machine.function(label, count)) for name, (label, count) in called}
-    return NativeProgram(_offsets(code), **functions)
+    return NativeProgram(_offsets(code), machine=machine, **functions)
 
 
 def interpret_program(code: CodeText) -> NativeProgram:
@@ -255,6 +254,7 @@ def program_source(code: CodeText, sharded: bool = False) -> ProgramSource:
     ours = {**_CONSTANTS, **_offsets(code), **sizes(code), **keys, "RECYCLES": not sharded}
     constants = {**code.constants, **{_PREFIX + name: value for name, value in ours.items()}}
     exports = tuple(label for label, _ in _entry_points(code, sharded).values())
+    exports = tuple(dict.fromkeys((*exports, *(isolation.EXPORTS if code.isolation else ()))))
     return ProgramSource(
         "\n".join((_add_prefix(source_of(*kernels)), *absent, code.text)), constants, code.tables, exports
     )
@@ -315,6 +315,7 @@ def _offsets(code: CodeText) -> dict[str, int]:
         "ENDS": control.BATCH + 1,
         "TAGS": entries,
         "FINGERPRINTS": entries,
+        "HASHED": entries + 1,
         "STATES": entries * code.words,
     }
     offsets, free = {}, control.HEAD

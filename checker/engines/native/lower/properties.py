@@ -124,7 +124,8 @@ def _recall(predicates: Sequence[_Predicate], stale: str, memo: int, words: int)
 
 
 def _ready(context: Context, recall: Sequence[str]) -> Iterator[str]:
-    """Generate `ready(s, m)`, which prepares scratch memory for the steps from `s`."""
+    """Generate `ready(s, m)`, which prepares scratch memory for the steps from `s`, and `recall_laws`."""
+    yield from ("def recall_laws(s: Words, m: Words) -> Word:", *recall, "    return 0", "", "")
     yield "def ready(s: Words, m: Words) -> Word:"
     yield "    unpack(s, m)"
     if context.compact:
@@ -133,7 +134,7 @@ def _ready(context: Context, recall: Sequence[str]) -> Iterator[str]:
         yield f"    unpack(s, at(m, {context.after}))"
     yield f"    m[{context.outbox}] = 0"
     yield f"    m[{context.probes.spot}] = 0"
-    yield from (*recall, "    return 0", "", "")
+    yield from ("    return recall_laws(s, m)", "", "")
 
 
 def _state_verdict(
