@@ -7,6 +7,7 @@ from types import FunctionType
 
 from ...models.language import Protocol
 from ...models.language.errors import place_of
+from ...models.language.memo import once_per_check
 from ...models.language.protocol import cluster_classes
 from ...models.language.recovery import goal_functions, recovery_goals
 from ...models.semantics.lineage import baselines, is_bundled_class
@@ -14,6 +15,7 @@ from .. import ir
 from ..ir.callgraph import direct_callees, reachable_functions
 
 
+@once_per_check
 def specification_warnings(program: ir.Program) -> tuple[str, ...]:
     """Return a warning for dropped properties, and for each override of a property or of a helper of one."""
     bases = baselines(program.cls)

@@ -15,6 +15,7 @@ from ...models.language import ModelError, Process, Protocol
 from ...models.language.arithmetic import names_in
 from ...models.language.decorators import CostRole, find_cost_method
 from ...models.language.fields import FieldDeclaration, ParameterDescriptor
+from ...models.language.memo import once_per_check
 from ...models.language.protocol import cluster_classes, source_class
 from ...models.language.recovery import recovery_functions
 from ...models.semantics.properties import interface
@@ -35,6 +36,7 @@ _TYPO_SIMILARITY = 0.8
 """The minimum similarity at which a name counts as a misspelling of another."""
 
 
+@once_per_check
 def check_unused(program: ir.Program) -> tuple[str, ...]:
     """Return warnings for unused process classes and methods that may be used elsewhere.
 

@@ -10,6 +10,7 @@ from typing import Any
 
 from .errors import ModelError
 from .literals import expand_literal
+from .memo import once_per_check
 
 
 def annotated_names(cls: type) -> tuple[str, ...]:
@@ -36,6 +37,11 @@ def is_class_variable(cls: type, name: str) -> bool:
 
 def type_hints(owner: Any, *, include_extras: bool = False) -> dict[str, Any]:
     """Return `typing.get_type_hints(owner)` with the aliases of `type` statements expanded."""
+    return dict(_type_hints(owner, include_extras))
+
+
+@once_per_check
+def _type_hints(owner: Any, include_extras: bool) -> dict[str, Any]:
     hints = typing.get_type_hints(owner, include_extras=include_extras)
     return {name: expand_aliases(hint, include_extras=include_extras) for name, hint in hints.items()}
 
