@@ -117,6 +117,11 @@ def load_code(
         return LoadedCode(build, best or build.load_cached("quick") or compile_baseline(build, options), bool(best))
 
 
+def preload() -> None:
+    """Load LLVM and hash the engine's source, so that the workers which are forked later need not."""
+    key_of()
+
+
 def compile_baseline(build: Build, options: Options) -> MachineCode:
     """Compile quickly, within the run's limits.
 

@@ -5,8 +5,10 @@ from __future__ import annotations
 import itertools
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
+from functools import lru_cache
 
-from .....models.semantics import Outcome, State, Step, StepFailed
+from .....models.semantics import Outcome, State, Step, StepFailed, System
+from .....models.semantics.steps import DUPLICATE
 from ....core import SelfCheckFailed
 from ..contract import (
     CUT,
@@ -32,6 +34,7 @@ from .worker import CoverageSample, Entry
 _FIRST = 8
 _EVERY = 2
 _RESERVE = 256
+_REMEMBERED = 128
 _MAX_IMAGES = 120
 """Number of tied orders of an orbit above which the reference engine canonicalises a state too slowly."""
 
@@ -70,9 +73,10 @@ class SelfCheck:
         """Try the steps that the machine code never took: no probe fires behind a guard that is wrongly false."""
         model = self._model
         missing = set(model.code.titles).difference(title for title, *_ in self._compared)
+        missing -= _exhausted_titles(model.system)
         for words in self._reserve if missing and self._probes else ():
             state = model.code.decode(words)
-            for title in missing.intersection(step.title for step, _ in model.system.attempts(state)):
+            for title in missing.intersection(_candidate_titles(model.system, state, missing)):
                 self._checker.compare_steps(state, words, title)
 
     def sample_level(self, level: list[WorkItem], words_of: Callable[[WorkItem, int], list[int]]) -> None:
@@ -101,6 +105,26 @@ def is_sampled(number: int) -> bool:
     return number % max(1, (1 << number.bit_length() - 1) // _EVERY) == 0
 
 
+def _exhausted_titles(system: System) -> set[str]:
+    """Return the titles of the duplications and faults whose budget is zero, which shared code still has."""
+    possible = {step.title for fault in system.fault_semantics for step, _ in fault.steps(fault.fresh())}
+    faults = {"heal", *(fault.title for fault in type(system.protocol).faults)} if not possible else set()
+    return faults | ({f"{name}{DUPLICATE}" for name in system.step_names()} - set(system.titles()))
+
+
+def _candidate_titles(system: System, state: State, wanted: set[str]) -> Iterator[str]:
+    """Yield at least the `wanted` titles of the steps from a state. For processes, that needs no successor."""
+    if not all(title.partition(".")[0] in system.shape.classes for title in wanted):
+        yield from (step.title for step, _ in system.attempts(state))
+        return
+    for number, fields in enumerate(state.processes):
+        yield from (step.title for step, _ in system.moves.actions(number, fields))
+    for envelope in system.network_semantics.deliverable(state.network):
+        number = system.number(envelope.target)
+        if move := system.moves.receipt(number, state.processes[number], envelope):
+            yield from (move[0].title, f"{move[0].title}{DUPLICATE}")
+
+
 class _Comparison:
     def __init__(self, model: NativeModel, memory: RegionAllocator) -> None:
         self._model = model
@@ -109,6 +133,9 @@ class _Comparison:
         self._scratch = memory.take(self._code.scratch + 1, "desks")
         self._entries = memory.take(self._code.out * self._code.words + 1, "desks")
         self._tags = memory.take(self._code.out + 1, "desks")
+        # Samples share many states. The machine code still runs for each, because its scratch memory has a history.
+        self._attempts = lru_cache(_REMEMBERED)(lambda state: list(model.system.attempts(state)))
+        self._expected_verdict = lru_cache(_REMEMBERED)(model.verdict)
 
     def compare(self, words: list[int]) -> None:
         """Compare a state's encoding, verdict, reductions and steps."""
@@ -125,7 +152,7 @@ class _Comparison:
 
     def compare_steps(self, before: State, words: list[int], title: str | None = None) -> None:
         """Compare the number of steps from a state, and the results of those with this title (by default all)."""
-        attempts = list(self._model.system.attempts(before))
+        attempts = self._attempts(before)
         self._tags.write(0, [-1] * min(len(attempts), self._code.out + 1))
         count = self._on(words, self._model.program.step, self._entries, self._tags)
         if count >= 0:
@@ -164,7 +191,7 @@ class _Comparison:
 
     def _compare_verdict(self, before: State, state: State, words: list[int]) -> None:
         verdict = self._on(words, self._model.program.state_verdict)
-        if not verdict & UNSURE and (wanted := self._model.verdict(state)) != verdict:
+        if not verdict & UNSURE and (wanted := self._expected_verdict(state)) != verdict:
             _require_equal(f"the verdict for {state}", self._verdict(wanted), self._verdict(verdict), before)
 
     def _name(self, tag: int) -> str:

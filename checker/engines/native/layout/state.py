@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
+from functools import lru_cache
 from itertools import accumulate
 from typing import Any
 
@@ -38,6 +39,7 @@ class RecordLayout:
         }
         self.cells = offsets[-1]
         self._decoded: dict[tuple[int, ...], tuple[Any, ...]] = {}
+        self._encode = lru_cache(MAX_DECODED)(self._flatten)
 
     def cell_ranges(self) -> list[CellRange]:
         """Return the range of each cell."""
@@ -45,8 +47,11 @@ class RecordLayout:
 
     def flatten(self, values: Sequence[Any]) -> list[int]:
         """Convert field values to cells."""
+        return list(self._encode(tuple(values)))
+
+    def _flatten(self, values: tuple[Any, ...]) -> tuple[int, ...]:
         pairs = zip(self.fields.values(), values, strict=True)
-        return [cell for (_, rep), value in pairs for cell in rep.flatten(value)]
+        return tuple([cell for (_, rep), value in pairs for cell in rep.flatten(value)])
 
     def unflatten(self, cells: Sequence[int]) -> tuple[Any, ...]:
         """Rebuild field values from cells."""
