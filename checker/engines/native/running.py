@@ -99,9 +99,10 @@ def _model_code(program: ir.Program, problem: Problem, options: Options, slots: 
     def lower(system: System) -> Code:
         from .lower.code import lower_model  # slow to import, and not needed for cached code
 
-        return lower_model(program, system, evaluator, symmetry, slots, reduction, options.hash_seed, walks=walks)
+        given = evaluator, symmetry, slots, reduction, options.hash_seed
+        return lower_model(program, system, *given, walks=walks, isolated=not options.sharded)
 
     if reduction and reduction.envelopes:  # The code lists the messages of these bounds.
         return lower(problem.system)
     recipe = "model", [each.name for each in evaluator.properties], symmetry.names, slots, options.hash_seed, walks
-    return shared_code(program, problem.system, options, recipe, slots, lower)
+    return shared_code(program, problem.system, options, (recipe, options.sharded), slots, lower)

@@ -16,6 +16,7 @@ from .kernel.context import Context
 from .kernel.sites import SITE
 from .packed_code import Code
 from .properties import collect_properties, property_kernels
+from .steps.isolated import isolate
 from .steps.moves import MoveBuilder
 from .steps.network import network_kernels
 from .steps.step import StepBuilder
@@ -36,10 +37,12 @@ def lower_model(
     graph_kernels: Callable[[Context], Iterable[str]] | None = None,
     *,
     walks: bool = False,
+    isolated: bool = False,
 ) -> Code:
     """Lower a model to kernel source, for a search or only for random `walks`.
 
     `graph_kernels` generates the additional kernels of a search that stores its edges, for which steps are labelled.
+    `isolated` adds those of a search on interned states, if the model allows one.
     Raises: the model error `NotNative` or `NoLayout` if the model is unsupported.
     """
     if reduction is not None and not reduction.envelopes:
@@ -64,6 +67,8 @@ def lower_model(
     if reduction:
         lines += unbounded_kernels(context, packing, reduction, steps.history, bool(asked.on_steps), keys["HASH_START"])
     lines += symmetry_kernels(context, symmetry) if symmetry is not None and symmetry.names else ()
+    isolation, more = isolate(context, packing, steps, asked, symmetry) if isolated and not walks else (None, [])
+    lines += more
     moves = {FIXED_MOVES: len(steps.fixed)} if isinstance(steps, MoveBuilder) else {}
     return Code(
         packing.words,
@@ -81,4 +86,5 @@ def lower_model(
         context.tables,
         packing,
         tuple(context.sites),
+        isolation=isolation,
     )
