@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 from hypothesis import HealthCheck, settings
 
+from . import tiers
 from .budgets import a_few_bounds, ample_time, given_bounds, no_watchdog, stop_after, until_decided, with_recovery  # noqa: F401
 from .caching import monkeypatch  # noqa: F401
 
@@ -23,7 +24,14 @@ UNMATCHED_PATTERNS = pytest.StashKey[set[str]]()
 """Marker patterns that match no case of their test, as far as whole files were collected."""
 
 
+def pytest_addoption(parser):
+    parser.addoption("--record-durations", action="store_true", help="update tests/durations.json")
+
+
 def pytest_configure(config):
+    config.addinivalue_line("markers", "pinned: stays in its tier, whatever the time budget")
+    if config.getoption("record_durations"):
+        config.pluginmanager.register(tiers.Recorder())
     os.environ["QUORATE_CACHE_DIR"] = str(config.rootpath / ".pytest_cache" / "compiled")
     selection = config.getoption("markexpr")
     profile = "quick" if selection == QUICK else "ci" if "not long" in selection else "exhaustive"
@@ -58,6 +66,7 @@ def pytest_collection_modifyitems(config, items):
             item.add_marker("long")
         if quick is False or item.get_closest_marker("long") or item.path.parent == BROWSER:
             item.add_marker("exhaustive")
+    tiers.apply_budgets(items)
     config.stash[UNMATCHED_PATTERNS] = set() if any("::" in argument for argument in config.args) else named - matched
 
 
