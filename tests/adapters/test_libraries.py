@@ -1,0 +1,61 @@
+"""etcd's raft library and the `raft` crate, checked through their adapters with the real command."""
+
+import json
+import subprocess
+import sys
+
+import pytest
+
+pytestmark = pytest.mark.exhaustive
+
+BUGS = [
+    "changes-at-once",
+    "commits-old-terms",
+    "discards-after-snapshot",
+    "heartbeat-commits-all",
+    "truncates-always",
+    "votes-for-any-log",
+    "votes-twice",
+]
+
+
+@pytest.fixture
+def quorate(tmp_path):
+    """Return a function that runs a command, and returns its exit status and its JSON report."""
+
+    def run(*arguments):
+        command = [sys.executable, "-m", "quorate.checker", *map(str, arguments), "--format", "json"]
+        done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
+        assert done.stdout, done.stderr
+        return done.returncode, json.loads(done.stdout)
+
+    return run
+
+
+@pytest.mark.pinned
+@pytest.mark.long_except("votes-twice")
+@pytest.mark.parametrize("bug", BUGS)
+def test_planted_bug_is_found_and_its_trace_guards_the_library(bug, etcd_node, quorate):
+    status, result = quorate("check", "raft.external", "--node", etcd_node(bug), "--trace", "bug.json")
+    assert (status, result["verdict"]) == (1, "violated")
+    for node, expected in ((etcd_node(bug), (1, "reproduced")), (etcd_node(), (0, "fixed"))):
+        status, report = quorate("replay", "bug.json", "--node", node)
+        assert (status, report["traces"][0]["outcome"]) == expected
+
+
+@pytest.mark.pinned
+def test_etcd_holds_at_the_smallest_bounds(etcd_node, quorate):
+    status, result = quorate("check", "raft.external", "--node", etcd_node(), "--exactly")
+    assert (status, result["verdict"]) == (0, "holds")
+
+
+@pytest.mark.long
+def test_etcd_holds(etcd_node, quorate):
+    status, result = quorate("check", "raft.external", "--node", etcd_node())
+    assert (status, result["verdict"]) == (0, "holds")
+
+
+@pytest.mark.long
+def test_raft_crate_holds(rust_node, quorate):
+    status, result = quorate("check", "raft.external", "--node", rust_node)
+    assert (status, result["verdict"]) == (0, "holds")
