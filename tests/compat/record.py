@@ -27,6 +27,8 @@ TRACES = {
     "lock": "check lock.py -p crashes=1 --engine reference",
     "induction": "prove lock.py --invariant exclusive -p crashes=0 --jobs 1",
     "renamed-field": "check mutant:raft-steps-down-with-free-vote --engine reference",
+    "lasso": "check door.py --exactly --engine reference",
+    "stuck": "check mutant:two-phase-commit-blocks --engine reference",
 }
 OUTPUTS = {
     "result-holds": "check lock.py --engine reference --format json",

@@ -3,8 +3,10 @@
 import json
 import re
 import shutil
+import tomllib
 
 import pytest
+from packaging.version import Version
 
 from quorate.models.mutants import MUTANTS
 from quorate.models.semantics import System
@@ -25,7 +27,7 @@ def stored(pattern):
 def test_a_stored_trace_replays_and_exports(file, work):
     shutil.copy(file, "old.json")
     recorded = json.loads(file.read_text())
-    model = "--model lock.py" if recorded["model"]["class"] == "Lock" else ""
+    model = {"Lock": "--model lock.py", "Door": "--model door.py"}.get(recorded["model"]["class"], "")
     [replayed] = json.loads(run(f"replay old.json {model} --format json").stdout)["traces"]
     assert replayed["outcome"] == "reproduced"
     assert len(json.loads(run(f"export old.json {model} --format itf").stdout)["states"]) == recorded["length"] + 1
@@ -108,6 +110,13 @@ def test_json_output_keeps_its_keys_and_types(file, work):
 def test_a_stored_configuration_and_log_are_accepted(work):
     assert run("config").exit_code == 0
     assert run("follow lock.jsonl --model lock.py").exit_code == 0
+
+
+def test_the_version_is_later_than_every_recorded_release():
+    """pip keeps the installed code if an upgrade has the same version. See "Releasing" in CONTRIBUTING.md."""
+    tools = {json.loads(file.read_text())["tool"] for file in RELEASES.glob("*/trace-*.json")}
+    current = tomllib.loads((HERE.parents[1] / "pyproject.toml").read_text())["project"]["version"]
+    assert Version(current) > max(Version(tool.removeprefix("quorate ")) for tool in tools)
 
 
 def test_every_format_version_has_a_stored_file():
