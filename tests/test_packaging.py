@@ -1,7 +1,11 @@
-"""Check the package list, the root module and the version."""
+"""Check the package list, the wheel, the root module and the version."""
 
 import ast
+import shutil
+import subprocess
+import sys
 import tomllib
+import zipfile
 from importlib.metadata import version
 from pathlib import Path
 
@@ -25,6 +29,23 @@ def test_every_package_is_shipped() -> None:
     folders = [p.parent.relative_to(ROOT) for p in ROOT.glob("[a-z]*/**/__init__.py")]
     found = {".".join(("quorate", *f.parts)) for f in folders if f.parts[0] not in NOT_SHIPPED}
     assert settings()["packages"] == sorted(found | {"quorate"})
+
+
+@pytest.mark.exhaustive
+def test_a_wheel_has_nothing_from_an_earlier_build(tmp_path: Path) -> None:
+    pytest.importorskip("setuptools", minversion="77")
+    for name in ("pyproject.toml", "setup.cfg", "README.md", "LICENSE", "__init__.py"):
+        shutil.copy(ROOT / name, tmp_path)
+    for package in settings()["packages"]:
+        tmp_path.joinpath(*package.split(".")[1:]).mkdir(exist_ok=True)
+    (tmp_path / "build/lib/quorate").mkdir(parents=True)
+    for name in ("removed.py", "__init__.py"):  # The second is newer than its source.
+        (tmp_path / "build/lib/quorate" / name).write_text("old = True\n")
+    build = "from setuptools.build_meta import build_wheel; build_wheel('dist')"
+    subprocess.run([sys.executable, "-P", "-c", build], cwd=tmp_path, check=True, capture_output=True)
+    with zipfile.ZipFile(next(tmp_path.glob("dist/*.whl"))) as wheel:
+        files = {name: wheel.read(name) for name in wheel.namelist() if name.endswith(".py")}
+    assert files == {"quorate/__init__.py": (ROOT / "__init__.py").read_bytes()}
 
 
 def test_root_module_has_no_runtime_imports() -> None:
