@@ -14,3 +14,17 @@ jobs:
         with:
           python-version: "3.12"
       - run: .ci/run
+  macos: # Apple silicon, which is the only Mac for which llvmlite has wheels
+    runs-on: macos-latest
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.12"
+      - run: python -m pip install --only-binary llvmlite,z3-solver '.[test]'
+      - run: pytest -n auto
+      - name: Forked workers run the native engine and Z3, which CPython calls unsafe on macOS
+        working-directory: ${{ runner.temp }}
+        run: |
+          quorate check raft
+          quorate prove paxos
