@@ -12,8 +12,6 @@ from ...runtime.resources import divide_memory
 from ..bounds import Bounds
 from ..problem import CompiledProblem
 from ..query import SearchQuery
-from .search import AutoBoundsSearch
-from .swarm import validate_swarm
 
 DEFAULT_BUDGET_SECONDS = 10.0
 """The default time budget."""
@@ -26,6 +24,9 @@ def search_with_automatic_bounds(
     compiled: CompiledProblem, query: SearchQuery, seconds: float | None, seed: int
 ) -> Result:
     """Explore increasing bounds and simulate wider ones for `seconds`, or for the default budget."""
+    from .search import AutoBoundsSearch  # slow to import, and every check needs this module's constants
+    from .swarm import validate_swarm
+
     if query.cluster is not None:
         validate_swarm(query.cluster, query.protocol)
     progress, since = query.options.progress, query.options.limits.since or time.monotonic()

@@ -27,6 +27,7 @@ from ...core import (
     Verdict,
 )
 from ...core.warning import TaggedWarning, WarningKind, select_warnings
+from ...engines.native.reuse import preload
 from ...runtime.deadline import Deadline
 from ...runtime.pool import WorkerPool
 from ..bounds import Bounds
@@ -139,6 +140,7 @@ class AutoBoundsSearch:
         Raises: `ModelError` if the model is invalid at the initial bounds or a step fails; `SelfCheckFailed`;
         exceptions of `heartbeat`.
         """
+        preload()
         with WorkerPool[JobResult](self._spare_slot + 1) as pool:
             if self._query.cluster:
                 remote = Job(self._bounds.given, 0.0, walks=True, on_cluster=True)
