@@ -4,15 +4,20 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import cached_property
+from typing import Any, Protocol
 
+from ...models.language import Ref
 from ...models.semantics import Envelope, Kind, Outcome, PropertyEvaluator, State, Step, System, Tried
 from ...models.semantics.state import Locals
 from .failures import SelfCheckFailed
 
 STUTTER = Step(Kind.RECEIVE, "")
 """Any step that changes nothing."""
+
+MAX_SILENT_DELIVERIES = 20_000
+"""The budget for a process that never sends, whose analysis only identifies dead messages."""
 
 
 class NotReducible(Exception):
@@ -25,6 +30,25 @@ class NotReducible(Exception):
 
 class UnsoundReduction(SelfCheckFailed):
     """A pruned or unexpected message affects the behaviour. A search without the reduction is still valid."""
+
+
+class LocalStateLimit(Exception):
+    """A process has too many local states to enumerate."""
+
+    def __init__(self, process: Ref[Any]) -> None:
+        super().__init__(f"{process} has too many local states")
+        self.process = process
+
+
+class LocalAnalysis(Protocol):
+    """The result of exploring each process in isolation."""
+
+    @property
+    def envelopes(self) -> Iterable[Envelope]:
+        """Every message that can be sent."""
+
+    def dead_messages(self, masks: Mapping[Envelope, int]) -> tuple[Mapping[Locals, int], ...]:
+        """Return `Reduction.dead`, given the mask of each message."""
 
 
 @dataclass(frozen=True)
@@ -41,6 +65,12 @@ class Reduction:
     """Dead messages by process number and local state. An absent state was not analysed and has none."""
     observed: int = 0
     """Messages that properties observe for as long as they are present."""
+    kept: int = 0
+    """Messages that are not pruned although they are dead."""
+    uncounted: Mapping[int, int] = field(default_factory=dict)
+    """The crash faults, by number, whose budget is restored to the given value after each step."""
+    analysis: LocalAnalysis | None = field(default=None, compare=False, repr=False)
+    """The source of `dead`, which the engine that made it can use again."""
 
     @cached_property
     def _bits(self) -> dict[Envelope, int]:
@@ -68,10 +98,18 @@ class Reduction:
         bits = 0
         for dead, fields in zip(self.dead, processes, strict=True):
             bits |= dead.get(fields, 0)
-        return bits
+        return bits & ~self.kept
+
+    def without_crash_counts(self, state: State) -> State:
+        """Return the state with the budget of each uncounted fault restored."""
+        if not self.uncounted:
+            return state
+        faults = ((self.uncounted.get(number, left), affected) for number, (left, affected) in enumerate(state.faults))
+        return state._replace(faults=tuple(faults))
 
     def without_dead_messages(self, state: State) -> State:
-        """Return the state without its dead messages."""
+        """Return the state without its dead messages, and without the crashes that are not counted."""
+        state = self.without_crash_counts(state)
         dead = set(self.messages(self.ignored(state.processes)))
         return state._replace(network=tuple([envelope for envelope in state.network if envelope not in dead]))
 

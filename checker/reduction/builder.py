@@ -2,19 +2,28 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
-from functools import cache
+from collections.abc import Callable
+from contextlib import suppress
 
 from ...models.language import MessageSet
-from ...models.semantics import Envelope, PropertyEvaluator, System
-from ...models.semantics.state import Locals
+from ...models.semantics import PropertyEvaluator, System
 from .. import ir
 from ..core import NotReducible, Reduction, symmetry_of
+from ..core.reduction import LocalAnalysis, LocalStateLimit
 from ..ir.instance import Instance
 from ..ir.routes import find_routes
 from .local_state_limit import too_many_local_states
-from .local_states import Accelerator, LocalReachability, LocalStateLimit
+from .local_states import LocalReachability
 from .network_reads import find_network_reads
+
+MAX_DELIVERIES = 400_000
+"""The budget of message deliveries, which amounts to a few seconds in CPython."""
+
+QUICK_DELIVERIES = 15_000
+"""The number of deliveries that CPython completes in the time it takes to compile the process."""
+
+Accelerator = Callable[[], LocalAnalysis | None]
+"""A per-process analysis in machine code, which returns None if it cannot run the model."""
 
 
 def build_reduction(
@@ -22,11 +31,14 @@ def build_reduction(
     system: System,
     evaluator: PropertyEvaluator,
     look: Callable[[], None] = lambda: None,
-    accelerator: Accelerator | None = None,
+    accelerator: Accelerator = lambda: None,
+    *,
+    accelerates_first: bool = False,
 ) -> Reduction:
     """Compute the possible messages of a system on a `MessageSet`, and those that are dead in each local state.
 
-    A message that a property reads is never dead. `look` is polled for cancellation.
+    A message that a property reads is never dead. `look` is polled for cancellation. The `accelerator` is used if the
+    processes have many local states, or at once if `accelerates_first`.
 
     Raises: `NotReducible` with the reason, or any exception from `look`.
     """
@@ -35,36 +47,22 @@ def build_reduction(
     seen = find_network_reads(program, [p.name for p in evaluator.properties])
     if seen.why_not:
         raise NotReducible(seen.why_not)
+    senders = {route.source for route in find_routes(Instance(program, system.protocol.parameters))}
+
+    def in_python(budget: int) -> LocalAnalysis:
+        return LocalReachability(
+            system, symmetry_of(system, program.asymmetric), set(system.refs) - senders, look, budget
+        )
+
+    analysis = None
+    with suppress(LocalStateLimit):
+        analysis = None if accelerates_first and senders else in_python(min(QUICK_DELIVERIES, MAX_DELIVERIES))
     try:
-        return _reduction(program, system, seen.classes, look, accelerator)
+        analysis = analysis or accelerator() or in_python(MAX_DELIVERIES)
     except LocalStateLimit as limit:
         raise too_many_local_states(program, system, limit.process) from limit
-
-
-def _reduction(
-    program: ir.Program,
-    system: System,
-    classes: frozenset[type],
-    look: Callable[[], None],
-    accelerator: Accelerator | None,
-) -> Reduction:
-    sources = {route.source for route in find_routes(Instance(program, system.protocol.parameters))}
-    silent = set(system.refs) - sources
-    closure = LocalReachability(system, symmetry_of(system, program.asymmetric), silent, look, accelerator)
-    envelopes = sorted(closure.envelopes, key=system.key)
+    envelopes = sorted(analysis.envelopes, key=system.key)
     bits = {envelope: 1 << number for number, envelope in enumerate(envelopes)}
-    judged = sum(bit for envelope, bit in bits.items() if type(envelope.message) in classes)
-    mask = cache(lambda ignored: sum(bits[envelope] for envelope in ignored) & ~judged)
-    dead = tuple({fields: mask(ignored) for fields, ignored in of.items()} for of in _dead_messages(system, closure))
-    return Reduction(tuple(envelopes), dead, judged)
-
-
-def _dead_messages(system: System, closure: LocalReachability) -> list[Mapping[Locals, frozenset[Envelope]]]:
-    """Return the dead messages of every process, deriving those of unexplored processes by symmetry."""
-    dead = closure.dead()
-    for (one, other), swap in closure.swaps.items():
-        if (known := dead.get(system.number(one))) is not None:
-            number = system.number(other)
-            image = cache(lambda ignored, swap=swap: frozenset(map(swap.envelope, ignored)))
-            dead[number] = {swap.process(number, fields): image(ignored) for fields, ignored in known.items()}
-    return [dead.get(number, {}) for number in range(len(system.refs))]
+    observed = sum(bit for envelope, bit in bits.items() if type(envelope.message) in seen.classes)
+    dead = analysis.dead_messages({envelope: bit & ~observed for envelope, bit in bits.items()})
+    return Reduction(tuple(envelopes), dead, observed, analysis=analysis)

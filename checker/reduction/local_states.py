@@ -7,9 +7,10 @@ of states.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
+from functools import cache
 from itertools import pairwise
 from typing import Any
 
@@ -19,32 +20,7 @@ from ...models.semantics.local_transitions import Effect
 from ...models.semantics.state import Locals
 from ..core import Symmetry
 from ..core.permutations import StatePermutation
-
-MAX_DELIVERIES = 400_000
-"""The budget of message deliveries, which amounts to a few seconds in CPython."""
-
-QUICK_DELIVERIES = 15_000
-"""The number of deliveries that CPython completes in the time it takes to compile the process."""
-
-MAX_SILENT_DELIVERIES = 20_000
-"""The budget for a process that never sends, whose analysis only identifies dead messages."""
-
-
-DeadMessages = Mapping[Locals, frozenset[Envelope]]
-Route = Callable[[Iterable[Envelope]], Iterable[Envelope]]
-Accelerator = Callable[[Collection[int], Route], Mapping[int, DeadMessages] | None]
-"""A faster way to find the dead messages of some processes, which returns None if it cannot.
-
-It passes the messages that they send to the `Route`, which returns those that they must be offered.
-"""
-
-
-class LocalStateLimit(Exception):
-    """A process has too many local states to enumerate."""
-
-    def __init__(self, process: Ref[Any]) -> None:
-        super().__init__(f"{process} has too many local states")
-        self.process = process
+from ..core.reduction import MAX_SILENT_DELIVERIES, LocalStateLimit
 
 
 @dataclass
@@ -88,7 +64,7 @@ class LocalReachability:
 
     `processes` holds the explored graphs by process index, `envelopes` every message that might be sent, and `swaps`
     the transpositions of interchangeable processes. A `silent` process never sends, so it is skipped if it exceeds its
-    budget. `look` is polled for cancellation. `accelerator` takes over from CPython if the graphs are large.
+    budget. `look` is polled for cancellation. `budget` limits the deliveries to the others.
 
     Raises: `LocalStateLimit`, or any exception from `look`.
     """
@@ -99,7 +75,7 @@ class LocalReachability:
         symmetry: Symmetry,
         silent: Collection[Ref[Any]],
         look: Callable[[], None],
-        accelerator: Accelerator | None = None,
+        budget: int,
     ) -> None:
         self._system = system
         self._poll = look
@@ -113,9 +89,8 @@ class LocalReachability:
         self._tries = 0
         self._states: list[tuple[int, Locals]] = []
         self._pending: list[Envelope] = []
-        self._accelerated: Mapping[int, DeadMessages] = {}
         senders = [number for number, graph in self.processes.items() if graph.ref not in silent]
-        self._explore(senders, MAX_DELIVERIES, accelerator)
+        self._explore(senders, budget)
         for number in [number for number, graph in self.processes.items() if graph.ref in silent]:
             with suppress(LocalStateLimit):
                 self._explore([number], MAX_SILENT_DELIVERIES)
@@ -124,42 +99,28 @@ class LocalReachability:
             self._pending = [each for each in self._pending if system.number(each.target) != number]
             del self.processes[number]
 
-    def dead(self) -> dict[int, DeadMessages]:
-        """Return the dead messages of each explored process."""
-        return {number: self._accelerated.get(number) or graph.dead() for number, graph in self.processes.items()}
+    def dead_messages(self, masks: Mapping[Envelope, int]) -> tuple[Mapping[Locals, int], ...]:
+        """Return `Reduction.dead`, deriving the dead messages of unexplored processes by symmetry."""
+        system, dead = self._system, {number: graph.dead() for number, graph in self.processes.items()}
+        for (one, other), swap in self.swaps.items():
+            if (known := dead.get(system.number(one))) is not None:
+                number = system.number(other)
+                image = cache(lambda ignored, swap=swap: frozenset(map(swap.envelope, ignored)))
+                dead[number] = {swap.process(number, fields): image(ignored) for fields, ignored in known.items()}
+        mask = cache(lambda ignored: sum(masks[envelope] for envelope in ignored))
+        return tuple({fields: mask(each) for fields, each in dead.get(n, {}).items()} for n in range(len(system.refs)))
 
-    def _explore(self, numbers: Collection[int], budget: int, accelerator: Accelerator | None = None) -> None:
+    def _explore(self, numbers: Collection[int], budget: int) -> None:
         self._tries = budget
         for number in numbers:
             cluster = self._system.refs[number].cluster
             self._reach(number, self._system.same(cluster, self._system.shape.shapes[cluster].initial))
         while self._states or self._pending:
             self._poll()
-            if accelerator and sum(len(g.states) * len(g.incoming) for g in self.processes.values()) > QUICK_DELIVERIES:
-                if self._accelerate(numbers, accelerator):
-                    return
-                accelerator = None
             if self._states:
                 self._expand(*self._states.pop())
             else:
                 self._deliver(self._pending.pop())
-
-    def _accelerate(self, numbers: Collection[int], accelerator: Accelerator) -> bool:
-        """Hand the processes over to the accelerator, and return whether it succeeded."""
-        offered: set[Envelope] = set()
-
-        def route(sent: Iterable[Envelope]) -> list[Envelope]:
-            for envelope in sent:
-                self._add_message(envelope)
-            new = [each for each in self.envelopes if each not in offered]
-            offered.update(new)
-            return [each for each in new if self._system.number(each.target) in numbers]
-
-        self._accelerated = accelerator(numbers, route) or {}
-        if self._accelerated:
-            self._states.clear()
-            self._pending = [each for each in self._pending if self._system.number(each.target) not in numbers]
-        return bool(self._accelerated)
 
     def _reach(self, number: int, fields: Locals) -> int:
         """Return the index of a local state, queueing the state if it is new."""

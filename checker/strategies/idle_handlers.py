@@ -31,9 +31,8 @@ def count_idle_handlers(result: Result, unbounded: CompiledProblem, options: Opt
         if (title := system.moves.delivery_step(system.number(envelope.target), envelope).title) in masks:
             masks[title] |= reduction.mask([envelope])
     masks = {name: mask for name, mask in masks.items() if _may_accept_dead(system, reduction, mask)}
-    kept, targets = sum(masks.values()), Targets(list(masks), [])
-    dead = tuple({fields: mask & ~kept for fields, mask in each.items()} for each in reduction.dead) if masks else ()
-    problem = replace(unbounded.problem, reduction=replace(reduction, dead=dead))
+    targets = Targets(list(masks), [])
+    problem = replace(unbounded.problem, reduction=replace(reduction, kept=sum(masks.values())))
     stop = pursue(targets, unbounded._replace(problem=problem), exhaustive_probes(result.engine), options, ())
     taken = {name: targets.taken[name] for name in masks if targets.taken[name]}
     unknown = [] if targets.is_exhausted else targets.steps

@@ -7,7 +7,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from ...models.language import Bag, Protocol
+from ...models.language import Bag, ModelError, Protocol
 from ...models.language.domains import Bound
 from ...models.semantics import PropertyEvaluator, System
 from ...traces import Trace
@@ -28,7 +28,10 @@ from ..core import (
     state_graph,
     symmetry_of,
 )
-from ..engines.native.local_analysis import find_dead_messages
+from ..core.reduction import LocalAnalysis
+from ..engines.native.contract import FallbackRequired
+from ..engines.native.running import FALLBACK_CODES
+from ..engines.native.tabulation import tabulate
 from ..ir import Program
 from ..ir.roles import message_only_bounds
 from ..reduction.abstraction import abstract_network, concretise_trace
@@ -65,7 +68,12 @@ def describe_fallback(protocol: Protocol, cause: str) -> str:
 
 
 def check_unbounded_with_fallback(
-    compiled: CompiledProblem, run: Callable[[CompiledProblem, str], Result], options: Options, known_reason: str = ""
+    compiled: CompiledProblem,
+    run: Callable[[CompiledProblem, str], Result],
+    options: Options,
+    known_reason: str = "",
+    *,
+    native: bool = True,
 ) -> Result:
     """Run `check_unbounded`, falling back to bounded messages if it does not apply.
 
@@ -73,7 +81,7 @@ def check_unbounded_with_fallback(
     """
     if has_messages(compiled.program) and not known_reason:
         try:
-            return check_unbounded(compiled, lambda unbounded: run(unbounded, ""), options)
+            return check_unbounded(compiled, lambda unbounded: run(unbounded, ""), options, native=native)
         except UnconfirmedTrace as stopped:
             return stopped.result  # respect the limit or interrupt: a bounded search might even pass
         except NotReducible as cause:
@@ -81,11 +89,20 @@ def check_unbounded_with_fallback(
     return replace(run(compiled, known_reason), bounded=known_reason)
 
 
-def check_unbounded(compiled: CompiledProblem, run: Callable[[CompiledProblem], Result], options: Options) -> Result:
+def check_unbounded(
+    compiled: CompiledProblem,
+    run: Callable[[CompiledProblem], Result],
+    options: Options,
+    *,
+    native: bool = True,
+    moves: int | None = None,
+) -> Result:
     """Call `run` on a network that delivers each message any number of times, or never.
 
     Message bounds are `ANY` in a passing result, and have the required values in a counterexample. Steps and
     vacuity witnesses count as reached only if the protocol's own network allows that. Symmetry reduction is always on.
+
+    `native` says whether `run` tries the native engine. `moves` lowers the budget of the per-process analysis.
 
     Raises: `NotReducible` if messages must be bounded or a counterexample is spurious; exceptions of `run`.
     """
@@ -93,7 +110,7 @@ def check_unbounded(compiled: CompiledProblem, run: Callable[[CompiledProblem], 
         raise NotReducible("deadlock detection depends on the exact messages in flight")
     protocol = compiled.problem.system.protocol
     try:
-        result = _run_unbounded(compiled, run, options)
+        result = _run_unbounded(compiled, run, options, partial(_abstract_problem, compiled, options, native, moves))
     except ModelFailed as error:
         if error.found is None and not _has_raisable_bounds(protocol):
             stop = Stop(error.what, StopReason.VIOLATION)
@@ -120,9 +137,14 @@ def with_any(parameters: Mapping[str, Any], names: Sequence[str]) -> dict[str, A
     return {name: ANY if name in names else value for name, value in parameters.items()}
 
 
-def _run_unbounded(compiled: CompiledProblem, run: Callable[[CompiledProblem], Result], options: Options) -> Result:
+def _run_unbounded(
+    compiled: CompiledProblem,
+    run: Callable[[CompiledProblem], Result],
+    options: Options,
+    abstract: Callable[[], CompiledProblem],
+) -> Result:
     try:
-        unbounded = _abstract_problem(compiled, options)
+        unbounded = abstract()
     except (LimitExceeded, KeyboardInterrupt) as end:
         return aborted_run("auto", compiled, end).result()
     try:
@@ -135,7 +157,7 @@ def _run_unbounded(compiled: CompiledProblem, run: Callable[[CompiledProblem], R
         raise NotReducible(str(difference)) from difference
 
 
-def _abstract_problem(compiled: CompiledProblem, options: Options) -> CompiledProblem:
+def _abstract_problem(compiled: CompiledProblem, options: Options, native: bool, moves: int | None) -> CompiledProblem:
     """Return the same problem on an unbounded network. Raises: `NotReducible`; `LimitExceeded`."""
     given = compiled.problem
     if given.beginning:
@@ -150,15 +172,28 @@ def _abstract_problem(compiled: CompiledProblem, options: Options) -> CompiledPr
     for step in set(system.without) - set(system.titles()):
         raise NotReducible(f"{step} is disabled, and it acts on individual messages")
     evaluator = PropertyEvaluator(system, [p.name for p in given.evaluator.properties])
+    problem = Problem(system, evaluator, symmetry_of(system, program.asymmetric))
     poll, accelerator = (
         partial(options.limits.time.check, Statistics()),
-        partial(find_dead_messages, program, system, options),
+        partial(_tabulate, program, problem, options, moves),
     )
-    symmetry, reduction = (
-        symmetry_of(system, program.asymmetric),
-        build_reduction(program, system, evaluator, poll, accelerator),
-    )
-    return CompiledProblem(program, Problem(system, evaluator, symmetry, reduction), compiled.warnings)
+    reduction = build_reduction(program, system, evaluator, poll, accelerator, accelerates_first=native)
+    return CompiledProblem(program, replace(problem, reduction=reduction), compiled.warnings)
+
+
+def _tabulate(program: Program, problem: Problem, options: Options, moves: int | None) -> LocalAnalysis | None:
+    """Analyse the processes in machine code, without the properties if those cannot be compiled."""
+    for each in (problem, replace(problem, evaluator=PropertyEvaluator(problem.system, ()))):
+        try:
+            return tabulate(program, each, options, moves)
+        except FallbackRequired:
+            break
+        except ModelError as error:
+            if error.code not in FALLBACK_CODES:
+                raise
+            if error.code != "not-native":
+                break
+    return None
 
 
 def _on_network(program: Program, model: type[Protocol]) -> Program:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import random
 import tempfile
-from dataclasses import replace
+from collections.abc import Callable
 from pathlib import Path
 from typing import Annotated, Any
 
@@ -16,36 +16,30 @@ from quorate.checker.core import (
     Limits,
     Options,
     Problem,
-    SelfCheckFailed,
     Stop,
     StopReason,
-    UnsoundReduction,
     reconstruct_trace,
     without_messages,
 )
 from quorate.checker.core.limits import memory_used
 from quorate.checker.core.permutations import StatePermutation
 from quorate.checker.engines.native.contract import FallbackRequired
-from quorate.checker.engines.native.dialect import interpret, source_of
+from quorate.checker.engines.native.dialect import interpret
 from quorate.checker.engines.native.dialect.intrinsics import Words, wrap
 from quorate.checker.engines.native.engine import (
     NativeExplorer,
-    NativeModel,
-    compile_program,
-    interpret_program,
-    program,
 )
-from quorate.checker.engines.native.engine.kernels.control_states import rehash_ctrl
+from quorate.checker.engines.native.engine.kernels.message_sets import rehash_ctrl
 from quorate.checker.engines.native.engine.memory import (
-    SIZES,
-    AllocationSizes,
     MemoryLimitExceeded,
     Region,
     RegionAllocator,
 )
+from quorate.checker.engines.native.engine.tables.model import TableModel
 from quorate.checker.engines.native.lower.code import lower_model
 from quorate.checker.engines.native.lower.errors import NotNative
 from quorate.checker.engines.native.lower.unbounded import process_lookup_key
+from quorate.checker.engines.native.running import compile_native
 from quorate.checker.engines.reference.subsumption import SubsumptionExplorer
 from quorate.checker.frontend import compile_model
 from quorate.checker.loading.model import load
@@ -78,38 +72,39 @@ from ..examples import examples
 from ..reduction.searching import problem_of, run_search
 from ..reduction.tables import tables
 from ..reduction.test_subsumption import SMALL as BUNDLED
-from .engine_toys import Link
+from .table_links import compiled_model, interpreted_model
 
-SMALL = AllocationSizes(slots=2, block=1)
+Link = Callable[[Problem], TableModel]
 
 
-def explorer_of(
-    problem: Problem, link: Link = interpret_program, sizes: AllocationSizes = SIZES, **options: Any
-) -> NativeExplorer:
-    source, given = compile_model(problem.system.protocol), (problem.system, problem.evaluator, problem.symmetry)
-    code = lower_model(source, *given, reduction=problem.reduction)
-    model = NativeModel(*given, problem.reduction, code=code, program=link(code))
-    return NativeExplorer(model, Options(**{"threads": 1, "go_on": True, **options}), sizes)
+def explorer_of(problem: Problem, link: Link = interpreted_model, **options: Any) -> NativeExplorer:
+    assert problem.reduction is not None
+    program, given = compile_model(problem.system.protocol), Options(**{"threads": 1, "go_on": True, **options})
+    return NativeExplorer(
+        link(problem) if problem.reduction.envelopes else compile_native(program, problem, given)[0], given
+    )
 
 
 def kernels_of(problem: Problem) -> tuple[Any, dict[str, Any]]:
-    """Return a model's generated code and its interpreted kernels."""
-    code = explorer_of(problem)._model.code
+    """Return the generated code of a model's shards, and its interpreted kernels."""
+    given = problem.system, problem.evaluator, problem.symmetry
+    code = lower_model(compile_model(problem.system.protocol), *given, reduction=problem.reduction)
     return code, interpret(code.text, code.constants, code.tables)
 
 
-def require_agreement(
-    problem: Problem, link: Link = interpret_program, sizes: AllocationSizes = SIZES, **options: Any
-) -> int:
+def require_agreement(problem: Problem, link: Link = interpreted_model, **options: Any) -> int:
     """Assert that both engines agree and that every finding replays. Return the generated count."""
     again = problem.fresh_copy()
-    explorer, reference = explorer_of(problem, link, sizes, **options), run_search(again)
+    explorer, reference = explorer_of(problem, link, **options), run_search(again)
     assert explorer.run() == ""
     assert {f.name for f in explorer.findings} == {f.name for f in reference.findings}
     if reference.statistics.complete:
         assert problem.evaluator.vacuous() == again.evaluator.vacuous()
         assert explorer.statistics.distinct == reference.statistics.distinct
-        assert explorer.statistics.cut == reference.statistics.cut
+        # A pruned step counts once for a class of messages, and a pruned state once.
+        assert explorer.statistics.cut.keys() == reference.statistics.cut.keys()
+        for name in problem.system.shape.constraints:
+            assert explorer.statistics.cut[name] == reference.statistics.cut[name]
         assert explorer.statistics.actions.keys() == reference.statistics.actions.keys()
     for finding in explorer.findings:
         assert reconstruct_trace(finding, problem).violated == finding.name
@@ -123,7 +118,7 @@ def test_engines_agree_on_generated_protocols(seed: int) -> None:
     with tempfile.TemporaryDirectory() as folder:
         problem = problem_of(tables(seed).protocol(Path(folder)), symmetry=seed % 2 == 0)
         assume(run_search(problem, states=100).statistics.complete)
-        require_agreement(problem, sizes=SMALL if seed % 3 == 0 else SIZES)
+        require_agreement(problem, threads=1 + seed % 3)
 
 
 @pytest.mark.long_except("raft-crash", "paxos-ballots")
@@ -131,19 +126,8 @@ def test_engines_agree_on_generated_protocols(seed: int) -> None:
 @pytest.mark.parametrize("name", BUNDLED)
 def test_engines_agree_on_bundled_protocols(name: str) -> None:
     problem = problem_of(load(name.partition("-")[0]).model(**BUNDLED[name]), symmetry=True)
-    link = compiled_once()
-    assert len({require_agreement(problem, link, SMALL, threads=threads) for threads in (1, 3)}) == 1
-
-
-def compiled_once() -> Link:
-    """Return a linker that compiles only on its first call."""
-    made: list[Any] = []
-
-    def link(code: Any) -> Any:
-        made[:] = made or [compile_program(code)]
-        return made[0]
-
-    return link
+    generated = {require_agreement(problem.fresh_copy(), compiled_model, threads=threads) for threads in (1, 3)}
+    assert len(generated) == 1
 
 
 @message
@@ -332,18 +316,18 @@ def test_engines_agree_on_edge_cases(protocol: type[Protocol], symmetry: bool) -
 @pytest.mark.represented_by("Restarted")
 @pytest.mark.parametrize("protocol", [Restarted, Gone])
 def test_engines_agree_on_faults_with_multiword_fields(protocol: type[Protocol]) -> None:
-    require_agreement(problem_of(protocol(), symmetry=True), compile_program, threads=2)
+    require_agreement(problem_of(protocol(), symmetry=True), compiled_model, threads=2)
 
 
 def test_unsupported_step_requests_fallback() -> None:
-    with pytest.raises(FallbackRequired, match="step"):
+    with pytest.raises(FallbackRequired, match="sends more than 64"):
         explorer_of(problem_of(Crowd())).run()
 
 
-def test_too_many_permutations_request_fallback(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_too_many_permutations_for_a_shard_request_fallback(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("quorate.checker.engines.native.lower.symmetry.MAX_RANK", 719)
     with pytest.raises(NotNative, match=r"6.*scribes|scribes.*6"):
-        explorer_of(problem_of(Busy(), symmetry=True))
+        kernels_of(problem_of(Busy(), symmetry=True))
 
 
 def test_excluding_all_initial_states_is_an_error() -> None:
@@ -363,18 +347,19 @@ def test_limits_match_reference_engine() -> None:
 
 
 def test_memory_limit_stops_search() -> None:
-    limit = memory_used() + 2**20
-    explorer = explorer_of(problem_of(Archive()), sizes=SMALL, limits=Limits(memory=limit))
+    model = interpreted_model(problem_of(Archive()))
+    limit = memory_used() + len(model.tables.content) * 8 + 2**12
+    explorer = NativeExplorer(model, Options(Limits(memory=limit), threads=1))
     assert explorer.run() == Stop.at_memory(limit)
     assert sum(explorer.usage.memory.values()) <= 2**20
 
 
 def test_usage_stays_within_reservation_without_overcommit(monkeypatch: pytest.MonkeyPatch) -> None:
     class Poor(Region):
-        def __init__(self, size: int) -> None:
+        def __init__(self, size: int, **options: bool) -> None:
             if size > 1000:
                 raise OSError
-            super().__init__(size)
+            super().__init__(size, **options)
 
     monkeypatch.setattr("quorate.checker.engines.native.engine.memory.Region", Poor)
     memory = RegionAllocator(None)
@@ -398,15 +383,6 @@ def test_kernel_drops_dead_messages(protocol: type[Protocol]) -> None:
             words = Words(list(map(wrap, code.encode(state))))
             kernels["spare"](words)
             assert code.decode(words.cells) == reduction.without_dead_messages(state)
-
-
-def test_wrongly_dropped_messages_are_detected() -> None:
-    problem = problem_of(Archive())
-    assert problem.reduction is not None
-    every = problem.reduction.mask(problem.reduction.envelopes)
-    dead = tuple(dict.fromkeys(of, every) for of in problem.reduction.dead)
-    with pytest.raises(UnsoundReduction):
-        explorer_of(replace(problem, reduction=replace(problem.reduction, dead=dead))).run()
 
 
 def test_top_bit_differences_do_not_collide() -> None:
@@ -451,45 +427,6 @@ def test_rehash_preserves_control_states() -> None:
             assert new[2 * slot] != 0
             slot = slot + 1 & mask
         assert new[2 * slot + 1] == place
-
-
-BROKEN: dict[str, tuple[type[Protocol] | int, str, str]] = {
-    "evaluates-pruned-state-once": (
-        Outside,
-        "if code == DONE and OBSERVES and",
-        "if code == DONE and OBSERVES and not arena[ctrl + FLAGS] & OUTSIDE and",
-    ),
-    "compares-one-word": (Archive, "found = found | (messages[i] & ~others[i])", "found = messages[i] & ~others[i]"),
-    "covers-more": (Alone, "while node != 0 and has_more(messages, at(arena, node + 1)):", "while 0:"),
-    "drops-all": (Archive, "if has_more(at(arena, node + 1), messages):", "if 0:"),
-    "drops-sent-set": (Archive, "required | intern_messages(worker, arena, sent)", "required"),
-    "interns-without-comparing": (
-        Archive,
-        "or has_more(messages, at(arena, known[0])) or has_more(at(arena, known[0]), messages)",
-        "",
-    ),
-    "renames-nothing": (Archive, "    if r:", "    if 0:"),
-    "skips-send-only-steps": (Alone, "more = apply_sends(arena, ctrl, messages)", "more = 0"),
-    "needs-nothing": (1, "return 1 if spot < 0 else", "return 1 if spot < 64 else"),
-    "ignores-fingerprint": (1, "while stored != f:", "while stored == 0:"),
-}
-
-
-@pytest.mark.represented_by("evaluates-pruned-state-once")
-@pytest.mark.parametrize("rule", BROKEN)
-def test_kernel_mutation_is_detected(rule: str, monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    model, right, wrong = BROKEN[rule]
-    problem = problem_of(tables(model).protocol(tmp_path) if isinstance(model, int) else model(), symmetry=model != 1)
-
-    def broken(*kernels: Any) -> str:
-        text = source_of(*kernels).replace("INTERNED + (lshr(h, 40) & (INTERN_SLOTS - 1))", "INTERNED")
-        if right not in text:
-            pytest.fail(f"stale mutation: {right}")  # an AssertionError would count as detection
-        return text.replace(right, wrong)
-
-    monkeypatch.setattr(program, "source_of", broken)
-    with pytest.raises((AssertionError, SelfCheckFailed)):
-        require_agreement(problem, sizes=SMALL)
 
 
 @pytest.mark.exhaustive

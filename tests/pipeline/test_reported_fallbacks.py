@@ -9,7 +9,7 @@ import pytest
 
 from quorate.checker import check, check_for
 from quorate.checker.engines.native.lower.errors import NotNative
-from quorate.checker.reduction import local_states
+from quorate.checker.reduction import builder
 from quorate.checker.reporting import brief, text
 from quorate.checker.reporting.result_json import as_data
 from quorate.checker.strategies import exhaustive
@@ -118,7 +118,8 @@ def test_automatic_bounds_report_a_lost_reduction(model, name, source):
 
 @pytest.mark.parametrize("model", [Greeting, Limited])
 def test_too_many_local_states_names_the_widest_field(model, monkeypatch):
-    monkeypatch.setattr(local_states, "MAX_DELIVERIES", 1)
+    monkeypatch.setattr(builder, "MAX_DELIVERIES", 1)
+    monkeypatch.setattr("quorate.checker.strategies.unbounded_network._tabulate", lambda *_: None)
     result = check(model(greeters=2), any_messages=True, engine="reference")
     assert (result.any_messages, bool(result.bounded)) == (False, model is Limited)
     assert_reported(result, "network_reduction", "heard: frozenset")

@@ -8,10 +8,11 @@ from typing import Annotated
 
 import pytest
 
-from quorate.checker.core import NotReducible, Options, Reduction, SelfCheckFailed
-from quorate.checker.engines.native import local_analysis
+from quorate.checker.core import NotReducible, Options, Problem, Reduction, SelfCheckFailed, symmetry_of
+from quorate.checker.engines.native.contract import LOCAL_DISABLED
+from quorate.checker.engines.native.engine.tables import analysis, local_tables
+from quorate.checker.engines.native.tabulation import tabulate
 from quorate.checker.loading.model import load
-from quorate.checker.reduction import local_states
 from quorate.checker.reduction.builder import build_reduction
 from quorate.models.language import (
     AtMost,
@@ -36,21 +37,16 @@ from .test_subsumption import tables
 
 
 @pytest.fixture(autouse=True)
-def _accelerate_at_once(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(local_states, "QUICK_DELIVERIES", -1)
-    monkeypatch.setattr(local_analysis, "MOVES_PER_POLL", 7)  # pause often
+def _pause_often(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(analysis, "MOVES_PER_CALL", 7)
 
 
 def reduction_of(protocol: Protocol, *, natively: bool) -> Reduction:
     protocol = type(protocol).with_network(MessageSet())(**protocol.parameters)
     program, system = compile_once(protocol), System(protocol)
-
-    def accelerate(numbers, route):
-        found = local_analysis.find_dead_messages(program, system, Options(), numbers, route)
-        assert found is not None
-        return found
-
-    return build_reduction(program, system, PropertyEvaluator(system), accelerator=accelerate if natively else None)
+    problem = Problem(system, PropertyEvaluator(system), symmetry_of(system, program.asymmetric))
+    accelerator = partial(tabulate, program, problem, Options()) if natively else lambda: None
+    return build_reduction(program, system, problem.evaluator, accelerator=accelerator, accelerates_first=True)
 
 
 @message
@@ -93,8 +89,8 @@ class Hoarders(Protocol):
 
 
 def test_overflowing_moves_and_crashes_give_the_same_reduction(monkeypatch: pytest.MonkeyPatch) -> None:
-    decided, decide = [], local_analysis._Graph._decide
-    monkeypatch.setattr(local_analysis._Graph, "_decide", lambda graph: decided.append(graph) or decide(graph))
+    decided, decide = [], local_tables.LocalTables.decide
+    monkeypatch.setattr(local_tables.LocalTables, "decide", lambda *event: decided.append(event[3:]) or decide(*event))
     native = reduction_of(Hoarders(), natively=True)
     assert native == reduction_of(Hoarders(), natively=False)
     assert decided
@@ -119,12 +115,12 @@ def test_random_protocols_give_the_same_reduction(seed: int, tmp_path: Path) -> 
 
 
 def test_too_many_moves_rule_out_the_reduction(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(local_analysis, "MAX_MOVES", 10)
+    monkeypatch.setattr(analysis, "MAX_MOVES", 10)
     with pytest.raises(NotReducible):
         reduction_of(Hoarders(), natively=True)
 
 
 def test_a_wrong_result_fails_the_self_check(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(local_analysis, "LOCAL_DONE", local_analysis.LOCAL_DISABLED)
+    monkeypatch.setattr(local_tables.LocalTables, "decide", lambda *event: LOCAL_DISABLED)
     with pytest.raises(SelfCheckFailed):
         reduction_of(Hoarders(), natively=True)

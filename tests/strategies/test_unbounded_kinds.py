@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from typing import Annotated
 
 import pytest
@@ -27,7 +28,7 @@ from quorate.models.language import (
     require,
     step_invariant,
 )
-from quorate.models.semantics import Envelope, System
+from quorate.models.semantics import System
 
 Hour = Annotated[int, Range(0, 3)]
 
@@ -94,15 +95,8 @@ def test_step_invariant_beside_a_property_that_calls_sent(model, verdict, engine
 
 def test_silent_process_that_exceeds_its_budget_leaves_no_messages_for_the_next(monkeypatch):
     system = System(Town.with_network(MessageSet())())
-    clock, diarist, sleeper = system.refs
+    _, diarist, sleeper = system.refs
     arguments = system, symmetry_of(system, frozenset()), {diarist, sleeper}, lambda: None
-    whole = LocalReachability(*arguments).dead()
-
-    def accelerate(numbers, route):
-        """Send everything at once, as the native analysis does, which leaves the messages undelivered."""
-        route(Envelope(clock, to, Chime(hour)) for to in (sleeper, diarist) for hour in (1, 2, 3))
-        return {0: whole[0]}
-
-    monkeypatch.setattr(local_states, "QUICK_DELIVERIES", -1)
-    monkeypatch.setattr(local_states, "MAX_SILENT_DELIVERIES", 2)
-    assert 1 not in LocalReachability(*arguments, accelerate).dead()
+    assert all(LocalReachability(*arguments, 1000).dead_messages(defaultdict(int)))
+    monkeypatch.setattr(local_states, "MAX_SILENT_DELIVERIES", 4)
+    assert not LocalReachability(*arguments, 1000).dead_messages(defaultdict(int))[1]

@@ -15,7 +15,7 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, fields
-from typing import Protocol
+from typing import Any, Protocol
 
 from ....models.semantics import State
 from .dialect.intrinsics import Word, Words
@@ -85,6 +85,14 @@ LOCAL_DISABLED = 1
 LOCAL_DISABLED_LATE = 2
 LOCAL_FAILED = 3
 LOCAL_UNSURE = 4
+LOCAL_CUT = 8
+"""`LOCAL_CUT + n` means that bound number `n` pruned the step."""
+
+# The kinds of step for `after_step`, and the properties for `in_state`.
+AFTER_CRASH = 1
+AFTER_STUTTER = 2
+ON_CONTROL = 1
+ON_MESSAGES = 2
 
 HASH_START = 0x9E3779B97F4A7C15 - 2**64
 HASH_ONE = 0xBF58476D1CE4E5B9 - 2**64
@@ -266,6 +274,25 @@ class PortableCode:
         return cls(**{each.name: getattr(code, each.name) for each in fields(cls)})
 
 
+@dataclass(frozen=True)
+class TableCode:
+    """The generated code of a search over tables of local transitions, which `lower.tabulated` describes.
+
+    `addresses` locates parts of scratch memory. `viewed` has the fields that are read after a step.
+    """
+
+    text: str
+    tables: Mapping[str, tuple[int, ...]]
+    addresses: Mapping[str, int]
+    bounds: tuple[str, ...]
+    properties: tuple[str, ...]
+    step_properties: tuple[str, ...]
+    witnesses: tuple[str, ...]
+    viewed: frozenset[str]
+    sites: tuple[Any, ...]
+    """The points at which the code defers to the reference engine."""
+
+
 class ModelCode(CodeText, Protocol):
     """Generated code together with its state encoding."""
 
@@ -278,7 +305,7 @@ class ModelCode(CodeText, Protocol):
         ...
 
 
-def undecided_error(code: CodeText, verdict: int) -> FallbackRequired:
+def undecided_error(code: CodeText | TableCode, verdict: int) -> FallbackRequired:
     """Build the error for a verdict that the machine code could not decide.
 
     An `UNSURE` verdict indexes invariants, then witnesses, then bounds. Any other verdict means that a step was the

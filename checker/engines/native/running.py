@@ -7,6 +7,7 @@ from contextlib import AbstractContextManager, nullcontext
 from ctypes import c_int64
 from dataclasses import replace
 from functools import partial
+from typing import Any
 
 from ....models.language import Place
 from ....models.language.garbage import gc_disabled
@@ -24,6 +25,7 @@ from .lower.kernel.sites import SITE
 from .lower.packed_code import Code
 from .reuse import compile_baseline as compile_baseline
 from .reuse import load_code, shared_code
+from .tabulation import compile_tables
 from .tiering import BackgroundOptimiser
 
 
@@ -31,19 +33,26 @@ def run_natively(
     program: ir.Program,
     problem: Problem,
     options: Options,
-    make: Callable[[NativeModel, Options], Runner],
+    make: Callable[[Any, Options], Runner],
     walks: bool = False,
 ) -> tuple[Runner, Stop, tuple[str, ...]]:
     """Create a runner with `make` and run it. Return it, its stop reason, and warnings about steps taken in Python.
+
+    `make` receives a `TableModel` for a search of an unbounded network in memory, and otherwise a `NativeModel`.
 
     Raises: the errors of `compile_native`; `ModelError` if the machine code cannot evaluate a state.
     """
 
     def run(attempt: Attempt) -> tuple[Runner, Stop, tuple[str, ...]]:
-        model, optimiser = compile_native(program, problem, attempt.options, attempt.slots, walks)
-        assert isinstance(model.code, Code)
-        log = FallbackLog(model.code.sites, attempt)
-        runner = make(replace(model, on_fallback=partial(_record_fallback, model, log)), attempt.options)
+        if problem.reduction and problem.reduction.envelopes and not options.sharded and not walks:
+            tables, optimiser = compile_tables(program, problem, attempt.options)
+            log = FallbackLog(tables.linked.code.sites, attempt)
+            runner = make(replace(tables, on_fallback=log.record), attempt.options)
+        else:
+            model, optimiser = compile_native(program, problem, attempt.options, attempt.slots, walks)
+            assert isinstance(model.code, Code)
+            log = FallbackLog(model.code.sites, attempt)
+            runner = make(replace(model, on_fallback=partial(_record_fallback, model, log)), attempt.options)
         if not walks:  # Their course depends on the code, so it must not depend on when they restart.
             log.generated = lambda: runner.statistics.generated
         with optimiser:

@@ -31,7 +31,6 @@ TABLE_FULL = 3
 ASK = 4
 """The reference engine must expand the next parent."""
 GAVE_UP = 5
-ARENA_FULL = 7
 LIMIT = 6
 """The state limit was reached."""
 FAILED = 8
@@ -39,8 +38,6 @@ FAILED = 8
 BAD_STEP = 9
 BAD_STATE = 10
 DEADLOCK = 11
-VISIBLE_STUTTER = 12
-"""A stuttering step is observable, so the unbounded network reduction does not apply."""
 
 # Header cells of a worker's region.
 POSITION = 0
@@ -89,31 +86,15 @@ STARTS = 28
 """Number of initial states."""
 STALE = 29
 """Mask of the sections in which a disabled move may have become enabled."""
-EVENT_CTRL = 30
-"""Control state of the last step event. EVENT_MESSAGE is the message that the step received."""
-EVENT_MESSAGE = 31
 FREE = 32
 """Next free cell in the worker's arena chunk, which ends before FREE_END."""
 FREE_END = 33
-BAND_MIN = 34
-"""Only states with BAND_MIN to BAND_MAX messages are expanded."""
-BAND_MAX = 35
-LEAST_FOUND = 36
-"""Smallest message count among the new states. MOST_FOUND is the largest."""
-MOST_FOUND = 37
-EVALUATE_ONLY = 38
-"""Nonzero to evaluate properties without expanding states."""
 SUSPECT_KIND = 39
 """In a shard: BAD_STATE for a violation in the SUSPECT state, BAD_STEP for one in its steps."""
 KEEP_GOING = 40
 """Nonzero to continue after a violation. The reference engine must then separate failed assertions from errors."""
 SECTIONS = 41
 """Number of sections of actions."""
-FREE_SETS = 42
-"""Head of the list of antichain nodes that can be reused."""
-NEW_SEND_CELLS = 43
-"""Number of cells in NEW_SENDS. NEW_TRANSITION_CELLS is the same for NEW_TRANSITIONS."""
-NEW_TRANSITION_CELLS = 44
 IS_PLAIN = 47
 """Nonzero if no step of the batch is an event, and its states cannot reach STATE_LIMIT."""
 HEAD = 48
@@ -146,36 +127,10 @@ SHORTEST = (1 << HITS_AT) - 1
 GOALS = HITS + FEATURES
 """The last node and the feature of each saved walk."""
 
-# Cells of a control state (CTRL): a state without its messages, on an unbounded network.
+# A control state in a shard: a state without its messages, on an unbounded network.
 ANTICHAIN = 0
 """Head of the linked list of message sets, or LOCKED. A node is a next pointer followed by the set."""
-TRANSITION_LOCK = 1
-"""Nonzero while a thread computes the transitions."""
-FLAGS = 2
-"""OPENED once evaluated, OUTSIDE if a constraint fails, ACTED once the steps that need no message have run."""
-TRANSITIONS = 3
-"""Head of the list of blocks of cached transitions. SENDS lists the send-only ones."""
-SENDS = 4
-ALIVE = 5
-"""Address of the set of messages that are not dead."""
-EVALUATED = 6
-"""Address of the set of observed messages that were present at the last property evaluation."""
-CTRL_WORDS = 7
-"""Start of the packed state. It is followed by TRIED, the set of delivered messages."""
-OPENED = 1
-OUTSIDE = 2
-ACTED = 4
 LOCKED = -1
-
-# Cached transitions. Each cell holds an address and, from bit EXTRA_AT, a number:
-# - a block starts with the next block and its own size;
-# - a transition has the set of sent messages, already permuted, and the bit index of the required message plus one;
-#   then the target control state and the permutation;
-# - a send-only transition has only the first cell, once for each message, whose bit index replaces the set.
-EXTRA_AT = 38
-ADDRESS = (1 << EXTRA_AT) - 1
-PERMUTED_SETS = 8
-"""Slots in the cache of permuted copies of the message set that is being expanded."""
 
 # Cells of a candidate: a state that is new to a shard's table, but may be on disk.
 KEY = 0
@@ -189,10 +144,6 @@ NEW_MESSAGES = 1
 NEW_CTRL = 2
 
 # Tuning constants.
-INTERN_SLOTS = 2**15
-"""Slots in each thread's cache of shared message sets."""
-MIN_CHUNK = 2**20
-"""Minimum number of arena cells that a thread takes at once."""
 BATCH = 16
 """Number of parents expanded together, to overlap their cache misses."""
 PREFETCH = 32
@@ -218,19 +169,8 @@ MAX_ENTRIES = 1
 """Maximum number of entries per state."""
 OBSERVES = 0
 """Whether properties read messages."""
-RECYCLES = 0
-"""Whether antichain nodes are reused. A shard instead discards its whole arena."""
-ITEM = 1
-"""Cells per frontier item: a control state's address and a message set."""
 SET = 1
 """Cells per message set node."""
-CTRL = 1
-"""Cells per control state."""
-VISIT_CELLS = 1
-"""Maximum number of arena cells that one visit allocates."""
-CHUNK = 1
-"""Number of arena cells that a thread takes at once."""
-TRIED = 1
 HAS_MOVES = 0
 """Whether the model's code can attempt single moves. ACTIONS counts the fixed ones."""
 ACTIONS = 0
@@ -253,11 +193,6 @@ SUSPECT = HEAD
 SCRATCH = HEAD
 """Scratch memory for the model's code. SCRATCH_2 is for calls made while it is in use."""
 SCRATCH_2 = HEAD
-INTERNED = HEAD
-"""Addresses of shared message sets."""
-NEW_SENDS = HEAD
-"""Transitions that are not yet in a block."""
-NEW_TRANSITIONS = HEAD
 TITLE_WEIGHTS = HEAD
 """The current walk's weight per title. FULL_WEIGHTS has it per action, and FULL_TOTALS per section."""
 FULL_WEIGHTS = HEAD

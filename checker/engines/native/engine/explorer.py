@@ -3,29 +3,29 @@
 from __future__ import annotations
 
 from collections import Counter
-from contextlib import suppress
+from collections.abc import Iterator
+from contextlib import contextmanager, nullcontext, suppress
 from dataclasses import replace
 
 from ....core import Finding, Findings, Options, SelfCheckFailed, Statistics, StopSearch, Usage, run_until_stopped
 from ....runtime.stop import Stop, StopReason
 from .collisions import collision_probability
-from .covering import CoveringSearch
 from .interned.choice import EncodingChoice
 from .memory import SIZES, AllocationSizes, RegionAllocator
 from .model import NativeModel
-from .program import is_unbounded
 from .search import Restart
+from .tables.model import TableModel
 from .watch import run_cancellable
 
 
 class NativeExplorer:
-    """Multithreaded search over 64-bit fingerprints, with the same results as the reference engine.
+    """Multithreaded search with the same results as the reference engine, over fingerprints or else over tables.
 
     After a violation, a second pass runs in the reference engine's order and records parents. The reference engine
     confirms every finding.
     """
 
-    def __init__(self, model: NativeModel, options: Options, sizes: AllocationSizes = SIZES) -> None:
+    def __init__(self, model: NativeModel | TableModel, options: Options, sizes: AllocationSizes = SIZES) -> None:
         self._model = model
         self._options = options
         self._sizes = sizes
@@ -33,7 +33,7 @@ class NativeExplorer:
         self._seen = Findings(go_on=False)
         self._found = Findings(go_on=options.go_on)
         self._memory: Counter[str] = Counter()
-        self._encoding = EncodingChoice(model, options)
+        self._encoding = None if isinstance(model, TableModel) else EncodingChoice(model, options)
         self.statistics = Statistics()
 
     @property
@@ -45,18 +45,22 @@ class NativeExplorer:
     @property
     def usage(self) -> Usage:
         """Threads, memory and fingerprint collision probability."""
-        return Usage(self._options.workers, dict(self._memory), collision_probability(self._model, self.statistics))
+        collisions = 0.0 if isinstance(self._model, TableModel) else collision_probability(self._model, self.statistics)
+        return Usage(self._options.workers, dict(self._memory), collisions)
 
     def run(self) -> Stop:
         """Explore and return the stop reason, or `COMPLETED`.
 
         Raises: `FallbackRequired` if the run needs the reference engine; `SelfCheckFailed`.
         """
-        with self._encoding:
+        with self._encoding or nullcontext():
             return self._run_passes()
 
     def _run_passes(self) -> Stop:
-        if self._options.limits.states is None:
+        limits, is_target = self._options.limits, self._options.is_target
+        # The first pass over tables is not breadth-first.
+        needs_levels = isinstance(self._model, TableModel) and (limits.depth is not None or is_target is not None)
+        if limits.states is None and not needs_levels:
             ended = run_until_stopped(lambda: self._search(self._seen, logged=False))
             if not self._seen.found or ended.reason is StopReason.INTERRUPTED:
                 return ended
@@ -69,17 +73,30 @@ class NativeExplorer:
         return ended
 
     def _search(self, findings: Findings, *, logged: bool) -> None:
+        with suppress(StopSearch):
+            if isinstance(self._model, TableModel):
+                from .tables.passes import search_tables  # Other searches need not import its kernels.
+
+                search_tables(self._model, self._options, self._allocator, self.statistics, findings, ordered=logged)
+            else:
+                self._search_levels(findings, logged=logged)
+            self.statistics.complete = True
+
+    def _search_levels(self, findings: Findings, *, logged: bool) -> None:
+        assert self._encoding is not None
+        assert isinstance(self._model, NativeModel)
         while True:
-            memory = RegionAllocator(self._options.limits.memory, self._sizes)
-            try:
-                kind = CoveringSearch if is_unbounded(self._model.code) else self._encoding.search
-                search = kind(self._model, self._options, memory, self.statistics, findings, logged=logged)
-                with suppress(StopSearch):
-                    run_cancellable(search, self._options, self.statistics)
-                    self.statistics.complete = True
-                return
-            except Restart:
-                self.statistics = Statistics(started=self.statistics.started)
-            finally:
-                self._memory = max(self._memory, memory.peak, key=Counter.total)
-                memory.close()
+            with self._allocator() as memory, suppress(Restart):
+                given = self._model, self._options, memory, self.statistics, findings
+                return run_cancellable(self._encoding.search(*given, logged=logged), self._options, self.statistics)
+            self.statistics = Statistics(started=self.statistics.started)
+
+    @contextmanager
+    def _allocator(self) -> Iterator[RegionAllocator]:
+        """Provide the memory of one pass."""
+        memory = RegionAllocator(self._options.limits.memory, self._sizes)
+        try:
+            yield memory
+        finally:
+            self._memory = max(self._memory, memory.peak, key=Counter.total)
+            memory.close()

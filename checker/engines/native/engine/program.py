@@ -13,7 +13,7 @@ from ..contract import CodeText, canon, state_verdict, step
 from ..dialect import MachineCode, compile_module, interpret, source_of
 from ..dialect.intrinsics import Words
 from . import control, walk_layout
-from .kernels import control_states, covering, message_sets, search, sharding, table, visited, walks
+from .kernels import message_sets, search, sharding, table, visited, walks
 from .memory import Region
 
 Kernel = Callable[..., int]
@@ -27,58 +27,15 @@ _WALKING: tuple[Kernel, ...] = (
     *(table.mix, table.fingerprint, table.insert, table.rehash, table.reserve, search.differ),
     *walks.KERNELS,
 )
-_COVERING = (
-    *(table.mix, table.fingerprint, table.reserve, search.record_witnesses),
-    *(covering.cover, covering.is_in_band, message_sets.count, covering.visit, control_states.update_ctrl),
-    *(
-        control_states.assemble_state,
-        control_states.evaluate_ctrl,
-        control_states.has_new_observed,
-        control_states.reevaluate,
-        control_states.compute_transitions,
-    ),
-    *(
-        control_states.cache_entries,
-        control_states.cache_transition,
-        control_states.publish_block,
-        control_states.note_evaluated,
-        control_states.has_same_ctrl,
-        control_states.intern_messages,
-        control_states.fill_live_messages,
-    ),
-    *(
-        message_sets.allocate,
-        control_states.reserve_arena,
-        control_states.intern_ctrl,
-        message_sets.has,
-        message_sets.has_more,
-    ),
-    *(
-        control_states.apply_sends,
-        message_sets.lock,
-        message_sets.is_maximal,
-        message_sets.add_to_antichain,
-        message_sets.replace_subsets,
-    ),
-    *(
-        covering.take_transitions,
-        covering.prefetch_targets,
-        covering.permute_messages,
-        covering.append_item,
-        covering.insert_initial_item,
-        control_states.rehash_ctrl,
-    ),
-)
-"""Kernels of the antichain search."""
 _SHARDED = (
-    *(table.mix, table.fingerprint, table.insert, table.rehash, control_states.rehash_ctrl, search.record_witnesses),
+    *(table.mix, table.fingerprint, table.insert, table.rehash, message_sets.rehash_ctrl, search.record_witnesses),
     *(
         message_sets.has_more,
         message_sets.lock,
         message_sets.replace_subsets,
         message_sets.allocate,
-        control_states.has_same_ctrl,
-        covering.permute_messages,
+        message_sets.has_same_ctrl,
+        message_sets.permute_messages,
     ),
     *(
         sharding.expand_to_outbox,
@@ -135,8 +92,7 @@ def _missing(*given: object) -> int:
 class NativeProgram:
     """Kernel entry points, and the offsets of the arrays in a worker's region.
 
-    A bounded search has `expand` through `insert_initial`, a simulation has `walk`, an antichain search has `cover` and
-    `insert_initial_item`, and a shard has the rest.
+    A bounded search has `expand` through `insert_initial`, a simulation has `walk`, and a shard has the rest.
     """
 
     offsets: dict[str, int]
@@ -150,8 +106,6 @@ class NativeProgram:
     probe_batch: Kernel = _missing
     insert_initial: Kernel = _missing
     walk: Kernel = _missing
-    cover: Kernel = _missing
-    insert_initial_item: Kernel = _missing
     expand_to_outbox: Kernel = _missing
     fingerprint: Kernel = _missing
     normalise: Kernel = _missing
@@ -177,11 +131,6 @@ _PLAIN: dict[str, Kernel] = {
     **{"insert_initial": search.insert_initial, "rehash": table.rehash},
 }
 _OF_WALKS: dict[str, Kernel] = {"walk": walks.walk, "rehash": table.rehash}
-_UNBOUNDED: dict[str, Kernel] = {
-    "cover": covering.cover,
-    "insert_initial_item": covering.insert_initial_item,
-    "rehash": control_states.rehash_ctrl,
-}
 _OF_SHARDS: dict[str, Kernel] = {
     **{
         "expand_to_outbox": sharding.expand_to_outbox,
@@ -199,9 +148,9 @@ _OF_SHARDS: dict[str, Kernel] = {
 
 def _entry_points(code: CodeText, sharded: bool = False) -> dict[str, tuple[str, int]]:
     """Return the symbol and argument count of each entry point."""
-    kernels = _OF_WALKS if is_for_walks(code) else _UNBOUNDED if is_unbounded(code) else _PLAIN
+    kernels = _OF_WALKS if is_for_walks(code) else _PLAIN
     if sharded:
-        kernels = {**_OF_SHARDS, "rehash": kernels["rehash"]}
+        kernels = {**_OF_SHARDS, "rehash": message_sets.rehash_ctrl if is_unbounded(code) else table.rehash}
     ours = {name: (_PREFIX + kernel.__name__, kernel) for name, kernel in kernels.items()}
     entry_points = {**ours, **{name: (name, function) for name, function in _FROM_MODEL.items()}}
     return {name: (label, len(inspect.signature(each).parameters)) for name, (label, each) in entry_points.items()}
@@ -249,9 +198,9 @@ def interpret_program(code: CodeText) -> NativeProgram:
 def program_source(code: CodeText, sharded: bool = False) -> ProgramSource:
     """Combine the engine's kernels, prefixed to avoid name clashes, with the model's code."""
     absent = [text for name, text in _STUBS.items() if f"def {name}(" not in code.text]
-    kernels = _SHARDED if sharded else _COVERING if is_unbounded(code) else _WALKING if is_for_walks(code) else _KERNELS
+    kernels = _SHARDED if sharded else _WALKING if is_for_walks(code) else _KERNELS
     keys = {name: code.constants.get(name, default) for name, default in contract.hash_keys(0).items()}
-    ours = {**_CONSTANTS, **_offsets(code), **sizes(code), **keys, "RECYCLES": not sharded}
+    ours = {**_CONSTANTS, **_offsets(code), **sizes(code), **keys}
     constants = {**code.constants, **{_PREFIX + name: value for name, value in ours.items()}}
     exports = tuple(label for label, _ in _entry_points(code, sharded).values())
     exports = tuple(dict.fromkeys((*exports, *(isolation.EXPORTS if code.isolation else ()))))
@@ -263,9 +212,6 @@ def program_source(code: CodeText, sharded: bool = False) -> ProgramSource:
 def sizes(code: CodeText) -> dict[str, int]:
     """Return the model-dependent sizes declared in `control`."""
     messages_at, messages = code.messages_at, code.words - code.messages_at
-    head = control.CTRL_WORDS + messages_at
-    ctrl, item = head + messages, 1 + messages
-    wanted = (code.out + 1) * (4 * item + 4 + contract.MAX_SENT + ctrl)
     nodes = min(_MAX_NODES, _MAX_NODE_CELLS // (control.NODE_HEAD + code.words)) if "def attempt(" in code.text else 0
     return {
         **{
@@ -276,8 +222,7 @@ def sizes(code: CodeText) -> dict[str, int]:
         },
         **{"NODES": control.GOALS + 2 * nodes, "MARKS": control.GOALS + nodes * (2 + control.NODE_HEAD + code.words)},
         **{"WORDS": code.words, "MESSAGES_AT": messages_at, "MESSAGE_WORDS": messages, "MAX_ENTRIES": code.out},
-        **{"ITEM": item, "SET": item, "CTRL": ctrl, "VISIT_CELLS": wanted, "CHUNK": max(control.MIN_CHUNK, 8 * wanted)},
-        "TRIED": head,
+        "SET": 1 + messages,
         "OBSERVES": code.observes,
     }
 
@@ -292,8 +237,8 @@ def worker_size(program: NativeProgram, code: CodeText) -> int:
 
 
 def _add_prefix(text: str) -> str:
-    names = [*_CONSTANTS, *(kernel.__name__ for kernel in (*_KERNELS, *_WALKING, *_COVERING, *_SHARDED))]
-    return re.sub(rf"\b({'|'.join(names)})\b", rf"{_PREFIX}\1", text)
+    names = {*_CONSTANTS, *(kernel.__name__ for kernel in (*_KERNELS, *_WALKING, *_SHARDED))}
+    return "".join(_PREFIX + part if part in names else part for part in re.split(r"(\w+)", text))
 
 
 def _offsets(code: CodeText) -> dict[str, int]:
@@ -306,9 +251,6 @@ def _offsets(code: CodeText) -> dict[str, int]:
         "SUSPECT": code.words,
         "SCRATCH": code.scratch,
         "SCRATCH_2": code.scratch if is_unbounded(code) else 0,
-        "NEW_SENDS": contract.MAX_SENT * code.out if is_unbounded(code) else 0,
-        "NEW_TRANSITIONS": 2 * code.out if is_unbounded(code) else 0,
-        "INTERNED": control.INTERN_SLOTS if is_unbounded(code) else 0,
         **{"TITLE_WEIGHTS": len(code.titles), "FULL_WEIGHTS": _actions(code), "WEIGHTS": _actions(code) + code.out},
         **dict.fromkeys(("FULL_TOTALS", "TOTALS", "SECTION_STARTS"), contract.MAX_SECTION + 2),
         "MOVES": code.out,

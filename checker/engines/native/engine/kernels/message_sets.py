@@ -1,18 +1,13 @@
-"""Kernels for message sets: bit sets of `MESSAGE_WORDS` words.
+"""Kernels for the message sets of a shard: bit sets of `MESSAGE_WORDS` words.
 
 Each control state stores an antichain of them. Readers and writers lock it, so that no update is lost.
 """
 
 from __future__ import annotations
 
-from ...dialect.intrinsics import Word, Words, at, cas, copy, kernel, load, lshr, popcount, store
-from ..control import ANTICHAIN, FREE, FREE_SETS, LOCKED, MESSAGE_WORDS, RECYCLES, SET
-
-
-@kernel
-def has(messages: Words, spot: Word) -> Word:
-    """Return whether message `spot` is in the set. Always true for -1."""
-    return 1 if spot < 0 else lshr(messages[spot >> 6], spot & 63) & 1
+from ...contract import rename_message_set
+from ...dialect.intrinsics import Word, Words, at, cas, copy, kernel, load
+from ..control import ANTICHAIN, FREE, LOCKED, MESSAGE_WORDS, MESSAGES_AT, SET
 
 
 @kernel
@@ -25,45 +20,12 @@ def has_more(messages: Words, others: Words) -> Word:
 
 
 @kernel
-def count(messages: Words) -> Word:
-    """Count the messages."""
-    held = 0
-    for i in range(MESSAGE_WORDS):
-        held += popcount(messages[i])
-    return held
-
-
-@kernel
 def lock(arena: Words, ctrl: Word) -> Word:
     """Lock a control state's antichain and return its head."""
     first = load(arena, ctrl + ANTICHAIN)
     while first == LOCKED or cas(arena, ctrl + ANTICHAIN, first, LOCKED) != first:
         first = load(arena, ctrl + ANTICHAIN)
     return first
-
-
-@kernel
-def is_maximal(arena: Words, ctrl: Word, messages: Words) -> Word:
-    """Return whether the message set is still in the antichain."""
-    first = lock(arena, ctrl)
-    node = first
-    while node != 0 and (has_more(messages, at(arena, node + 1)) or has_more(at(arena, node + 1), messages)):
-        node = arena[node]
-    store(arena, ctrl + ANTICHAIN, first)
-    return node != 0
-
-
-@kernel
-def add_to_antichain(worker: Words, arena: Words, ctrl: Word, messages: Words) -> Word:
-    """Add a message set to the antichain. Return 0 if it is subsumed."""
-    first = lock(arena, ctrl)
-    node = first
-    while node != 0 and has_more(messages, at(arena, node + 1)):
-        node = arena[node]
-    if node == 0:
-        first = replace_subsets(worker, arena, first, messages)
-    store(arena, ctrl + ANTICHAIN, first)
-    return node == 0
 
 
 @kernel
@@ -77,18 +39,12 @@ def replace_subsets(worker: Words, arena: Words, first: Word, messages: Words) -
         if has_more(at(arena, node + 1), messages):
             previous = node
         else:
-            if RECYCLES and free != 0:
-                arena[free] = worker[FREE_SETS]
-                worker[FREE_SETS] = free
             free = node
             if previous == 0:
                 first = following
             else:
                 arena[previous] = following
         node = following
-    if RECYCLES and free == 0 and worker[FREE_SETS] != 0:
-        free = worker[FREE_SETS]
-        worker[FREE_SETS] = arena[free]
     if free == 0:
         free = allocate(worker, SET)
     arena[free] = first
@@ -102,3 +58,34 @@ def allocate(worker: Words, size: Word) -> Word:
     address = worker[FREE]
     worker[FREE] = address + size
     return address
+
+
+@kernel
+def permute_messages(messages: Words, renamed: Words, r: Word) -> Word:
+    """Apply permutation `r` to a message set."""
+    if r:
+        rename_message_set(messages, renamed, r)
+    else:
+        copy(renamed, messages, MESSAGE_WORDS)
+    return 0
+
+
+@kernel
+def has_same_ctrl(s: Words, words: Words) -> Word:
+    """Return whether two states are equal apart from messages."""
+    difference = 0
+    for i in range(MESSAGES_AT):
+        difference = difference | (s[i] ^ words[i])
+    return difference == 0
+
+
+@kernel
+def rehash_ctrl(old: Words, first: Word, last: Word, table: Words, mask: Word) -> Word:
+    """Rehash a range of slots into a new table."""
+    for i in range(first, last):
+        if old[2 * i] != 0:
+            j = old[2 * i] & mask
+            while cas(table, 2 * j, 0, old[2 * i]) != 0:
+                j = (j + 1) & mask
+            table[2 * j + 1] = old[2 * i + 1]
+    return 0

@@ -66,9 +66,7 @@ from ..control import (
     VERDICT,
     WORDS,
 )
-from .control_states import has_same_ctrl
-from .covering import permute_messages
-from .message_sets import has_more
+from .message_sets import has_more, has_same_ctrl, permute_messages
 from .search import record_witnesses
 from .table import fingerprint
 from .visited import binary_search

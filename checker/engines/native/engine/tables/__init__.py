@@ -1,0 +1,1 @@
+"""The search of an unbounded network, over tables of local transitions."""

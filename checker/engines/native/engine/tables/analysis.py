@@ -1,0 +1,220 @@
+"""Explore each process in isolation in machine code, to find its local states and the classes of its messages."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterator
+from contextlib import closing
+from dataclasses import replace
+from functools import partial
+from itertools import chain
+from typing import Any
+
+from ......models.language import Ref
+from ......models.semantics import System
+from .....core import Options, Statistics, Symmetry
+from .....core.reduction import MAX_SILENT_DELIVERIES, LocalStateLimit
+from ...layout.faults import CrashLayout, PartitionLayout
+from ..memory import RegionAllocator
+from ..watch import run_cancellable
+from . import cells
+from .arena import Arena, Caller, linked_list, process_row
+from .crosscheck import check_move, check_random_moves
+from .group import Group
+from .linking import Linked
+from .local_tables import LocalTables
+from .moves import own_moves
+
+MAX_MOVES = 30_000_000
+"""The budget for all processes, which amounts to a few seconds."""
+
+MAX_STATES = 2**16
+"""The number of local states of one process."""
+
+MOVES_PER_CALL = 200_000
+CPYTHON_COST = 200
+"""The number of moves in the budget that one move in CPython counts for."""
+
+_CAPACITY = 2**27
+"""Cells in each of the two arenas. Both are sparse, and do not count towards the memory limit of the search."""
+_MARGIN = 2**25
+
+
+def analyse_processes(
+    system: System,
+    symmetry: Symmetry,
+    silent: Collection[Ref[Any]],
+    linked: Linked,
+    options: Options,
+    budget: int | None = None,
+) -> LocalTables:
+    """Analyse the processes within a `budget` of moves. One that is `silent` is skipped if it has many local states.
+
+    Raises: `LocalStateLimit`; `FallbackRequired`; `LimitExceeded`; `SelfCheckFailed`.
+    """
+    with closing(RegionAllocator(2**62, whole=False)) as memory:
+        analysis = _Analysis(
+            system, Group(system, symmetry), silent, linked, memory, min(budget or MAX_MOVES, MAX_MOVES)
+        )
+        run_cancellable(analysis, replace(options, progress=lambda statistics: None), Statistics())
+        return analysis.result()
+
+
+class _Analysis:
+    def __init__(
+        self,
+        system: System,
+        group: Group,
+        silent: Collection[Ref[Any]],
+        linked: Linked,
+        memory: RegionAllocator,
+        budget: int,
+    ) -> None:
+        self._system = system
+        self._budget = budget
+        self._arena, self._graphs = (
+            Arena(region, region.size - _MARGIN)
+            for region in (memory.reserve(name, _MARGIN, _CAPACITY) for name in "as")
+        )
+        moves = [own_moves(system, linked.layout.system, process) for process in range(len(system.refs))]
+        bounds = list(dict.fromkeys((*linked.code.bounds, *system.protocol.parameters)))
+        self._tables = tables = LocalTables(system, linked, group, moves, bounds, self._arena.cells)
+        _describe_model(self._arena, tables)
+        representatives = sorted({first for first, _ in group.spans})
+        self._silent = [each for each in representatives if system.refs[each] in silent]
+        self._senders = [each for each in representatives if each not in self._silent]
+        for process in representatives:
+            self._arena.cells[self._row(process) + cells.INBOX] = self._arena.allocate(cells.MAX_COLUMNS)
+        width = cells.MAX_COLUMNS + max(map(len, moves))
+        sizes = dict.fromkeys((cells.EFFECTS, cells.CURRENT, cells.OTHER, cells.LABELS), width)
+        sizes |= {cells.MARKS: 2 * cells.MAX_COLUMNS, cells.ORDER: MAX_STATES * len(representatives)}
+        self._graphs.set({cell: self._graphs.allocate(size) for cell, size in sizes.items()})
+        self._worker = memory.take(self._arena.lay_out_workers(linked), "desks")
+        handlers = {cells.DECIDE: self._decide, cells.CHECK_MOVE: partial(check_move, tables, self._arena.cells)}
+        self._caller = Caller(linked, self._arena, [self._worker], handlers)
+        self.stop = self._caller.stop
+
+    def _row(self, process: int) -> int:
+        return process_row(self._arena.cells, process)
+
+    def _decide(self, *event: Any) -> int:
+        self._graphs.cells[cells.MOVES] += CPYTHON_COST
+        return self._tables.decide(self._arena.cells, *event)
+
+    def _call(self, kernel: str, *arguments: int) -> None:
+        self._caller.call(kernel, self._graphs.address, self._worker.address, *arguments)
+
+    def begin(self, poll: Callable[[], None]) -> None:
+        """Do nothing: events must not be handled in the main thread, where a signal could get lost in them."""
+
+    def count(self) -> None:
+        """Do nothing: the analysis has no statistics."""
+
+    def run(self) -> None:
+        """Analyse the processes that send, and then each of the others, whose messages are then known."""
+        header = self._arena.cells
+        if not self._explore(dict.fromkeys(self._senders, MAX_STATES), self._budget):
+            largest = max(self._senders, key=lambda process: header[self._row(process) + cells.NODES])
+            raise LocalStateLimit(self._system.refs[largest])
+        for process in self._silent:
+            columns = header[self._row(process) + cells.COLUMNS]
+            self._explore({process: (MAX_SILENT_DELIVERIES - 1) // columns if columns else MAX_STATES}, MAX_MOVES)
+        for process, (first, _) in enumerate(self._tables.group.spans):
+            inbox = self._tables.inboxes[process]
+            row = {cells.COLUMNS: len(inbox), cells.INBOX: self._arena.add(inbox)}
+            self._arena.set(row | {cells.IS_ANALYSED: first in self._tables.analysed}, self._row(process))
+        check_random_moves(self._tables, self._caller, self._worker)
+
+    def _explore(self, limits: dict[int, int], budget: int) -> bool:
+        """Analyse some processes together. Return False if one exceeds its limit of local states, or all the budget."""
+        header, graphs, layout = self._arena.cells, self._graphs.cells, self._tables.linked.layout
+        self._graphs.set(dict.fromkeys((cells.FIRST_NODE, cells.LAST_NODE, cells.NODE_COUNT, cells.MOVES), 0))
+        for process, limit in limits.items():
+            cluster = self._system.refs[process].cluster
+            header[self._row(process) + cells.MAX_NODES] = limit
+            initial = layout.records[cluster].flatten(self._system.shape.shapes[cluster].initial)
+            self._worker.write(header[cells.LOCAL_SCRATCH_AT] + header[cells.AFTER], initial)
+            self._call("start_locally", process)
+        before = -1
+        while before != graphs[cells.MOVES] and not header[cells.STOP]:
+            before, graphs[cells.CURSOR] = graphs[cells.MOVES], graphs[cells.FIRST_NODE]
+            while graphs[cells.CURSOR] and not header[cells.STOP]:
+                self._call("explore_locally", min(budget + 1, graphs[cells.MOVES] + MOVES_PER_CALL))
+                if graphs[cells.MOVES] > budget:
+                    return False
+        if not header[cells.STOP]:
+            self._call("analyse_graphs")
+        if header[cells.STOP]:
+            header[cells.STOP] = 0
+            return False
+        nodes = list(linked_list(graphs, graphs[cells.FIRST_NODE], cells.NEXT_NODE))
+        for process in limits:
+            row = self._row(process)
+            self._tables.analysed[process] = [
+                graphs[n + cells.LOCAL] for n in nodes if graphs[n + cells.PROCESS] == row
+            ]
+        return True
+
+    def result(self) -> LocalTables:
+        """Return the tables, with a copy of the arena."""
+        header = self._arena.cells
+        self._tables.content = memoryview(header[: header[cells.USED]].tobytes()).cast("q")
+        return self._tables
+
+
+def _describe_model(arena: Arena, tables: LocalTables) -> None:
+    """Fill in all of the header that does not depend on the search."""
+    layout, group, addresses = tables.linked.layout, tables.group, tables.linked.code.addresses
+    permutations = list(group.rows())
+    arena.set(
+        {
+            cells.PROCESSES: len(tables.system.refs),
+            cells.PROCESS_TABLE: arena.add(chain(*_process_rows(arena, tables))),
+            cells.SHARED_CELLS: layout.cells - layout.shared,
+            cells.SHARED_BASE: layout.shared,
+            cells.FAULTS: len(layout.faults),
+            cells.FAULT_TABLE: arena.add(chain(*_fault_rows(tables))),
+            cells.HAS_PARTITIONS: any(row[cells.IS_PARTITION] and row[cells.TIMES] for row in _fault_rows(tables)),
+            cells.KINDS: layout.envelopes.kinds,
+            cells.PAYLOAD_BITS: layout.envelopes.payload_bits,
+            cells.GROUP: len(group),
+            cells.GROUP_TABLE: arena.add(chain(*permutations)),
+            cells.GROUP_CELLS: len(permutations[0]),
+            cells.GENERATORS: arena.add([len(group.generators), *group.generators]),
+            cells.IMAGE_SLOTS: min(cells.MAX_IMAGE_SLOTS, 1 << (len(group) - 1).bit_length()),
+            cells.HAS_EXACT_ORBITS: group.has_exact_orbits,
+            cells.AFTER: addresses["after"],
+            cells.OUTBOX: addresses["outbox"],
+            cells.SENT: addresses["sent"],
+            cells.PROBES: addresses["probes"],
+            cells.FIRST_PROBE: addresses["first_probe"],
+            cells.PROBES_END: addresses["probes_end"],
+            cells.NETWORK: addresses["network"],
+        }
+    )
+
+
+def _process_rows(arena: Arena, tables: LocalTables) -> Iterator[list[int]]:
+    layout, group = tables.linked.layout, tables.group
+    for process, (ref, moves) in enumerate(zip(tables.system.refs, tables.moves, strict=True)):
+        record = layout.records[ref.cluster]
+        fields = [(f, record.fields[f.name][1].cells) for f in tables.system.shape.shapes[ref.cluster].fields]
+        row = {
+            cells.FIELD_CELLS: record.cells,
+            cells.BASE: layout.base(process),
+            cells.SWAP: group.swaps[process],
+            cells.ORBIT_FIRST: group.spans[process][0],
+            cells.ORBIT_SIZE: group.spans[process][1],
+            cells.VIEW_MASK: arena.add(chain(*([-(f.name in tables.linked.code.viewed)] * size for f, size in fields))),
+            cells.OWN_MASK: arena.add(chain(*([-(not f.domain.names & group.names)] * size for f, size in fields))),
+            cells.ACTIONS: sum(move.fault < 0 for move in moves),
+            cells.OWN_MOVES: len(moves),
+            cells.OWN_TABLE: arena.add(chain(*((move.number, 0, move.fault) for move in moves))),
+        }
+        yield [row.get(cell, 0) for cell in range(cells.PROCESS_CELLS)]
+
+
+def _fault_rows(tables: LocalTables) -> Iterator[list[int]]:
+    layout = tables.linked.layout
+    for fault, semantics in zip(layout.faults, tables.system.fault_semantics, strict=True):
+        stays_down = isinstance(fault, CrashLayout) and fault.stays_down
+        yield [fault.left - layout.shared, semantics.fresh()[0], 1, stays_down, isinstance(fault, PartitionLayout)]

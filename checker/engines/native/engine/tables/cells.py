@@ -1,0 +1,167 @@
+"""The memory layout that the kernels and their Python driver share.
+
+All tables and states are in one arena, and an address is an index into it. Names that end in `_AT` are header cells
+that hold the offset of an array in a worker's region, unless they say otherwise.
+"""
+
+from __future__ import annotations
+
+from ...contract import MAX_SENT
+
+# Cells of an allocator. A worker has them, and so has the arena of the per-process analysis.
+FREE = 0
+FREE_END = 1
+CHUNK = 2048
+"""The number of cells that a worker takes from the arena at once."""
+
+# The header of an arena. Cells that change often have a cache line of their own.
+USED = 8
+INTERN_LOCK = 16
+INTERN_COUNT = 17
+STOP = 24
+"""Zero, or the reason that kernels must return."""
+PAUSE = 25
+"""Nonzero once a thread has done its share of a round."""
+CAPACITY = 26
+INTERN_TABLE = 27
+"""A table word: the address of the slots, shifted by SIZE_BITS, and the logarithm of their number."""
+SIZE_BITS = 6
+
+# Reasons to stop.
+CANCELLED = 1
+FULL = 2
+TOO_LARGE = 3
+UNFORESEEN = 4
+"""A local state, message or rank contradicts the per-process analysis."""
+
+# Header cells that describe the model.
+PROCESSES, PROCESS_TABLE, SHARED_CELLS, SHARED_BASE, FAULTS, FAULT_TABLE, HAS_PARTITIONS = range(32, 39)
+KINDS, PAYLOAD_BITS = 39, 40
+"""The number of message classes, and the width of the fields in an envelope code."""
+GROUP, GROUP_TABLE, GROUP_CELLS, GENERATORS, IMAGE_SLOTS = range(41, 46)
+"""The number of permutations, their rows and the width of one, a list of swaps, and the size of a cache of images."""
+AFTER, OUTBOX, SENT, PROBES, PROBES_END, NETWORK = range(46, 52)
+FIRST_PROBE = 69
+"""Addresses in the model's scratch memory."""
+LOCAL_MOVE, SHARED_MOVE, AFTER_STEP, IN_STATE, RENAME_LOCAL, RENAME_SHARED, RENAME_CODE, SORT_SHARED = range(52, 60)
+"""The addresses of the model's functions."""
+ASK = 60
+"""The address of the driver's callback."""
+SHARED_MOVES, SHARED_MOVE_TABLE, HAS_EXACT_ORBITS = range(61, 64)
+
+# Header cells that the per-process analysis fills.
+FIRST_LETTER, LAST_LETTER, ROUTED_LETTER, MAX_DEPTH, MAX_DROP = range(64, 69)
+"""The list of messages, the highest depth of a local state, and the most that a crash lowers it."""
+
+# Header cells of a search.
+INBOX_WORDS, SET_WORDS, SEEN_WORDS = range(72, 75)
+"""A message set is one inbox per process. While it is worked on, the set of observed messages follows it."""
+IS_APART, IS_ORDERED, RETIRES = range(75, 78)
+"""Whether observed messages are kept in a union, the search is breadth-first, and finished ranks are freed."""
+RANK, RANK_SHIFT, CRASH_RANKS, RING, SHARDS, BUCKETS = range(78, 84)
+OBSERVED, OBSERVED_COUNT, TITLES, HAS_CONSTRAINTS = range(84, 88)
+UNSEEN, KNOWN, KNOWN_STEPS, STATE_LIMIT = range(88, 92)
+"""Masks of the witnesses to look for, and of the invariants and step invariants that have been reported."""
+KEY_AT, MOVED_AT, IMAGE_AT, LEAST_AT, LOADED_AT, COUNTERS_AT, SCRATCH_AT, LOCAL_SCRATCH_AT = range(93, 101)
+TODO_AT, TRIED_AT, NEXT_AT, STACK_AT, GATHERED_AT, WAITING_AT, RENAMED_AT, SENDING_AT = range(101, 109)
+HEADER = 128
+
+# A row of PROCESS_TABLE. Interchangeable processes share the analysis of their representative.
+FIELD_CELLS, BASE, SWAP, ORBIT_FIRST, ORBIT_SIZE, VIEW_MASK, OWN_MASK = range(7)
+ACTIONS, OWN_MOVES, OWN_TABLE = range(8, 11)
+"""The number of actions, that number with the crashes added, and a move, title and fault for each."""
+COLUMNS, INBOX = 11, 12
+"""The number of messages to the process, and the array of their letters."""
+NODES, MAX_NODES, IS_ANALYSED = range(13, 16)
+PROCESS_CELLS = 16
+MAX_COLUMNS = 4096
+
+# A row of FAULT_TABLE. The budget is a cell of the shared state, and the set of affected processes follows it.
+BUDGET, TIMES, COST, STAYS_DOWN, IS_PARTITION = range(5)
+FAULT_CELLS = 5
+
+# A row of GROUP_TABLE has a frame, each process's target, each position's source, and the model's own form.
+FRAME = 0
+"""The address of, per inbox and then for the observed set, the image of each bit; 0 where no bit moves."""
+TARGETS = 1
+
+# An interned value. Its cells never change. What is known about it lies before it.
+HASH, TAG, PAYLOAD = range(3)
+SIZE_AT = 24
+"""The bit offset of the number of cells in a tag."""
+SHARED_TAG, LETTER_TAG, MOVE_TAG, VIEW_TAG, PATTERN_TAG, CLASSES_TAG, LOCAL_TAG = range(7)
+"""A local state has LOCAL_TAG plus the number of its process."""
+
+# What is known about a local state.
+ROW, IMAGES, DEPTH, SIGNATURE, VIEW, CLASSES, NODE = range(-1, -8, -1)
+LOCAL_EXTRA = 7
+# What is known about a shared state: the protocol's fields and the faults. IMAGES and DEPTH are as above.
+IS_READY, DOWN, OPEN = -1, -4, -5
+"""OPEN is the address of the set of messages that no fault blocks, or 0 if that is all of them."""
+SHARED_EXTRA = 5
+MAX_IMAGE_SLOTS, SHARED_IMAGE_SLOTS = 128, 16
+PERMUTATION_BITS = 14
+# What is known about a letter, which is an interned envelope code. COLUMN and SEEN_BIT are one more than the number.
+TARGET, SOURCE, KIND, COLUMN, NEXT_LETTER, IS_LISTED, TITLE, SEEN_BIT, IS_KEPT = range(-1, -10, -1)
+LETTER_EXTRA = 9
+NOTE = -1
+"""The only such cell of other values."""
+
+# A move, which is interned. Each letter sent is its receiver, its SEEN_BIT and its column in one cell.
+STATUS, RESULT, FAULT, LETTERS = range(PAYLOAD, PAYLOAD + 4)
+RECEIVER_SHIFT, SEEN_SHIFT = 40, 16
+MAX_SENDING = 4 + MAX_SENT
+
+# A row has the number of enabled own moves, an entry per column, and an entry and a number per own move.
+# An entry is 0 until it is needed. It then has flags, the message's class, a counter and a move.
+DEAD, LIVE, REPLIES, COUNTS, ACTS, FRESH = 1, 2, 4, 8, 16, 32
+"""A move that COUNTS changes no control state. A FRESH one may take a branch that has not been cross-checked."""
+CLASS_SHIFT, COUNTER_SHIFT, MOVE_SHIFT = 6, 18, 28
+MAX_COUNTERS = 1 << MOVE_SHIFT - COUNTER_SHIFT
+
+# A bucket holds the control states of one rank and shard, and a queue of those with work.
+LOCK, SLOTS, COUNT, HEAD, TAIL, QUEUE_LENGTH = range(6)
+BUCKET_CELLS = 8
+ADDRESS_BITS = 40
+"""A slot has an address and, above it, bits of the hash."""
+
+# A control state has these cells, its key, its union of observed messages, and the first node of its antichain.
+# A key is a local state per process and the shared state. A node is a link, with the flag EXPANDED, and a set.
+FLAGS, QUEUE_NEXT, KEY = range(3)
+QUEUED, OPENED, FLAG_BITS = 1, 2, 2
+"""Above these flags is the address of a node with the messages whose steps have been counted."""
+EXPANDED = 1
+
+# A successor waits with these cells, its key and its messages, so that the cache misses of several overlap.
+WAITING_BUCKET, WAITING_HASH, WAITING_KEY = range(3)
+MAX_WAITING = 32
+MAX_TODO = 16
+"""The number of message sets of a control state that are expanded together."""
+
+# An item of the breadth-first search.
+NEXT_ITEM, PARENT_ITEM, CONTROL, MESSAGES = range(4)
+
+# A step that was gathered: its entry, the mask of the sets that enable it, how often to count it, and its column.
+ENTRY, ENABLED, NEW, ORIGIN = range(4)
+GATHERED_CELLS = 4
+
+# Cells of a worker.
+NUMBER, DISTINCT, WAITING, TODO, STACK, SHARD, FREE_CONTROLS, FREE_NODES = range(2, 10)
+NOW_OPEN, NOW_DOWN, PERMUTATION, STEP_STATUS = range(10, 14)
+COUNTDOWN, IS_SAMPLING, IS_NEW_BRANCH = range(14, 17)
+ITEM, ITEMS_LEFT, LAST_ITEM, ITEMS_FOUND = range(17, 21)
+FREE_TABLES = 24
+"""A free list of slot arrays for each size."""
+WORKER_HEAD = 72
+
+# Cells of the arena of the per-process analysis, after the allocator's.
+FIRST_NODE, LAST_NODE, NODE_COUNT, CURSOR, MOVES, STAMP, EFFECTS, CURRENT, OTHER, LABELS, MARKS, ORDER = range(32, 44)
+# A node of a local state graph. A segment has the previous one, its first column, and an effect per column.
+NEXT_NODE, LOCAL, PROCESS, PROGRESS, SEGMENT, EDGES, STEP_EDGES, ALL_EDGES, MARK = range(9)
+VISIT, LOW, COMPONENT, EDGE, PARENT, BELOW, HEIGHT = range(9, 16)
+NODE_CELLS = 16
+IGNORED = 1
+"""The effect of a move that runs and does nothing. A disabled one has 0, and any other is interned."""
+
+# Events for the driver's callback.
+DECIDE, CHECK_MOVE, CHECK_STEP, CHECK_STATE, BAD_STATE, BAD_STEP, WITNESS, STUTTERS, UNDECIDED = range(9)

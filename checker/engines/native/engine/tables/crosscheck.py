@@ -1,0 +1,191 @@
+"""Compare samples of the tables and of the search with the reference semantics.
+
+Every function raises `SelfCheckFailed` if they differ.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from contextlib import suppress
+from itertools import islice
+from random import Random
+
+from ......models.semantics import Envelope, Outcome, PropertyFailed, State, Step, StepFailed, Tried
+from ......models.semantics.local_transitions import Effect
+from .....core import SelfCheckFailed, UnsoundReduction, is_send_only, without_messages
+from ...contract import LOCAL_DONE, LOCAL_FAILED
+from ..memory import Region
+from . import cells
+from .arena import Caller, Cells, payload, process_row
+from .local_tables import Done, LocalTables
+from .model import TableModel
+from .moves import Move
+
+RANDOM_MOVES = 100
+"""The number of moves of each analysed process that are repeated in CPython."""
+
+FIRST_STATES = 4
+"""The number of states that a thread compares in full before it leaves gaps, which then grow by this factor."""
+
+_MAX_IMAGES = 120
+"""The number of tied orders of an orbit above which the reference engine canonicalises a state too slowly."""
+
+
+def _require_equal(what: str, wanted: object, found: object, where: object) -> None:
+    if found != wanted:
+        raise SelfCheckFailed(
+            f"the machine code and the reference engine disagree on {what}: {found} instead of {wanted}, in {where}"
+        )
+
+
+def check_move(
+    tables: LocalTables, memory: Cells, worker: Region, local: int, move: int, code: int, status: int = LOCAL_DONE
+) -> None:
+    """Compare the move whose effects are in a worker's local scratch memory."""
+    process, fields = tables.local(memory, local)
+    chosen, done = tables.run(memory, local, move, code)
+    where = f"the local state {fields}"
+    _require_equal(f"the status of {chosen.step.title}", tables.status(done), status, where)
+    for offset, values in tables.results(memory, done, process) if isinstance(done, Effect) else ():
+        _require_equal(f"the effect of {chosen.step.title}", values, worker.read(offset, len(values)), where)
+
+
+def check_random_moves(tables: LocalTables, caller: Caller, worker: Region) -> None:
+    """Compare random moves of the analysed processes, and what the classes of their messages predict."""
+    random, memory = Random(0), tables.content
+    for process, analysed in tables.analysed.items():
+        own, inbox = tables.moves[process], tables.inboxes[process]
+        for turn, local in enumerate(random.choices(analysed, k=min(RANDOM_MOVES, len(analysed) * len(inbox + own)))):
+            column = random.randrange(len(inbox)) if inbox and (turn % 3 or not own) else None
+            move = (random.choice(own).number, 0) if column is None else (-1, memory[inbox[column] + cells.PAYLOAD])
+            check_move(tables, memory, worker, local, *move, caller.call("run_locally", worker.address, local, *move))
+            _check_classes(tables, local, column, *tables.run(memory, local, *move))
+
+
+def _check_classes(tables: LocalTables, local: int, column: int | None, move: Move, done: Done) -> None:
+    """Check that a message acts like the first of its class, and that the move splits no class and revives nothing."""
+    memory = tables.content
+    process, fields = tables.local(memory, local)
+    classes, title = tables.classes(memory, local, process), move.step.title
+    if column is not None and (first := classes[column]) is None and done not in (None, Effect(fields)):
+        raise UnsoundReduction(f"{title} depends on a message that was pruned as dead, in the local state {fields}")
+    if column is not None and first is not None:
+        _, other = tables.run(memory, local, -1, memory[tables.inboxes[process][first] + cells.PAYLOAD])
+        if done != other and not (isinstance(done, StepFailed) and isinstance(other, StepFailed)):
+            raise UnsoundReduction(f"{title} tells apart two messages that were merged, in the local state {fields}")
+    if isinstance(done, Effect):
+        record = tables.linked.layout.records[tables.system.refs[process].cluster]
+        target = tables.addresses[process].get(tuple(record.flatten(done.fields)))
+        later = tables.classes(memory, target, process) if target else []
+        if not target or any(
+            now != (None if own is None else later[own]) for own, now in zip(classes, later, strict=True)
+        ):
+            raise UnsoundReduction(f"{title} revives messages that were pruned or merged, in the local state {fields}")
+
+
+class SearchCheck:
+    """Compares the first step that takes each branch, and all steps of ever rarer states."""
+
+    def __init__(self, model: TableModel, memory: Cells, shared_moves: list[Move]) -> None:
+        self._model = model
+        self._memory = memory
+        self._shared_moves = shared_moves
+        self._taken: defaultdict[int, set[Step]] = defaultdict(set)
+        self._samples: defaultdict[int, int] = defaultdict(int)
+
+    def step(self, worker: Region, process: int, origin: int, number: int) -> None:
+        """Compare the step that a worker has just taken from its message set `number`."""
+        model, memory, status = self._model, self._memory, worker.cells[cells.STEP_STATUS]
+        before = model.worker_state(memory, worker.cells, number)
+        step, move = self._step_of(worker, process, origin)
+        tried: Tried | StepFailed | None
+        try:
+            tried = model.system.take(before, step)
+        except StepFailed as failed:
+            tried = failed
+        if worker.cells[cells.IS_NEW_BRANCH]:
+            model.samples.append((before, step.title))
+        if worker.cells[cells.IS_SAMPLING]:
+            self._taken[worker.address].add(step)
+        where = f"the state {before}"
+        if status == LOCAL_FAILED and isinstance(tried, Outcome):  # A step invariant may have raised.
+            with suppress(PropertyFailed):
+                list(model.evaluator.of_step(before, step, tried.state))
+                _require_equal(f"the status of {step.title}", LOCAL_DONE, status, where)
+            return
+        _require_equal(f"the status of {step.title}", model.tables.status(tried), status, where)
+        if isinstance(tried, Outcome):
+            _require_equal(f"what {step.title} sends", tried.sent, self._sent(move), where)
+            self._check_laws(before, step, tried.state)
+            self._check_successor(worker, before, step, tried.state)
+
+    def _step_of(self, worker: Region, process: int, origin: int) -> tuple[Step, int]:
+        """Return a step, and the address of its move if a process takes it."""
+        model, memory = self._model, self._memory
+        if process == len(model.system.refs):
+            return self._shared_moves[origin].step, 0
+        row = memory[worker.cells[memory[cells.KEY_AT] + process] + cells.ROW]
+        cell = row + 1 + (origin if origin >= 0 else memory[process_row(memory, process) + cells.COLUMNS] + 2 * ~origin)
+        move = memory[cell] >> cells.MOVE_SHIFT
+        if origin < 0:
+            return model.tables.moves[process][memory[cell + 1]].step, move
+        return model.system.moves.delivery_step(process, model.envelope(process, origin)), move
+
+    def _sent(self, move: int) -> tuple[Envelope, ...]:
+        letters = payload(self._memory, move)[cells.LETTERS - cells.PAYLOAD :] if move else []
+        return tuple(self._model.envelope(each >> cells.RECEIVER_SHIFT, each % cells.MAX_COLUMNS) for each in letters)
+
+    def _check_laws(self, before: State, step: Step, after: State) -> None:
+        """A violated step invariant has been reported by now."""
+        names = self._model.linked.code.step_properties
+        for broken in self._model.evaluator.of_step(before, step, after):
+            is_known = self._memory[cells.KNOWN_STEPS] >> names.index(broken.name) & 1
+            _require_equal(f"{broken.name} for {step.title}", "violated", "violated" if is_known else "holds", before)
+
+    def _check_successor(self, worker: Region, before: State, step: Step, after: State) -> None:
+        """Compare the control state that was offered last, its permutation and its messages."""
+        model, memory, size = self._model, self._memory, len(before.processes) + 1
+        where, key = f"the state {before}", worker.read(memory[cells.MOVED_AT], size)
+        after = model.reduction.without_crash_counts(after) if model.reduction else after
+        self._require_same(f"the successor of {step.title}", after, model.control_state(memory, key), where)
+        if is_send_only(before, after) or key == worker.read(memory[cells.KEY_AT], size):
+            return
+        image = model.tables.group.renaming(worker.cells[cells.PERMUTATION]).of(after)
+        words = memory[cells.SET_WORDS] + memory[cells.SEEN_WORDS]
+        last = memory[cells.WAITING_AT] + (worker.cells[cells.WAITING] - 1) * (cells.WAITING_KEY + size + words)
+        key = worker.read(last + cells.WAITING_KEY, size)
+        self._require_same(f"the image after {step.title}", image, model.control_state(memory, key), where)
+        held = set(model.columns(memory, worker.read(last + cells.WAITING_KEY + size, words)))
+        classes = [model.tables.classes(memory, local, process) for process, local in enumerate(key[:-1])]
+        for envelope in image.network:
+            process, column = model.tables.columns.get(envelope, (0, None))
+            if column is None:
+                raise UnsoundReduction(f"{envelope} was sent, which no process was expected to send")
+            if (first := classes[process][column]) is not None and held.isdisjoint(
+                {(process, column), (process, first)}
+            ):
+                _require_equal(f"{envelope} after {step.title}", "present", "absent", where)
+
+    def _require_same(self, what: str, wanted: State, found: State, where: str) -> None:
+        states = [without_messages(wanted), found]
+        if self._model.tables.group.has_exact_orbits and states[0] != states[1]:
+            states = list(map(self._model.symmetry.canonical, states))
+        _require_equal(what, *states, where)
+
+    def state(self, worker: Region, *_: int) -> int:
+        """Check that a sampled expansion missed no step or violation. Return the number of states to skip."""
+        model, memory = self._model, self._memory
+        state, taken = model.worker_state(memory, worker.cells, 0), self._taken.pop(worker.address, set())
+        for step, _tried in model.system.attempts(state):
+            _require_equal(step.title, "enabled", "enabled" if step in taken else "disabled", f"the state {state}")
+        judged = without_messages(state) if memory[cells.IS_APART] else state
+        with suppress(PropertyFailed, StepFailed):
+            _require_equal("the constraints", model.system.left_out(judged), None, f"the state {state}")
+            for broken in model.evaluator.broken(judged):
+                is_known = memory[cells.KNOWN] >> model.linked.code.properties.index(broken.name) & 1
+                _require_equal(broken.name, "violated", "violated" if is_known else "holds", f"the state {state}")
+            orders = (islice(orbit.orders(state), _MAX_IMAGES, None) for orbit in model.symmetry.orbits)
+            if all(next(each, None) is None for each in orders):
+                model.symmetry.check(state, model.evaluator)
+        self._samples[worker.address] += 1
+        return int(FIRST_STATES ** (self._samples[worker.address] - FIRST_STATES + 1)) - 1

@@ -1,0 +1,183 @@
+"""Kernels that build the message set of a successor, at NEXT_AT, for the control state at MOVED_AT."""
+
+from __future__ import annotations
+
+from ....dialect.intrinsics import Word, Words, at, copy, ctz, kernel, load, lshr, prefetch
+from ..cells import (
+    CLASS_SHIFT,
+    COLUMNS,
+    DEPTH,
+    DOWN,
+    FRAME,
+    INBOX_WORDS,
+    LEAST_AT,
+    LETTERS,
+    MAX_COLUMNS,
+    MAX_WAITING,
+    MOVE_SHIFT,
+    MOVED_AT,
+    NEXT_AT,
+    NOW_DOWN,
+    NOW_OPEN,
+    OPEN,
+    PAYLOAD,
+    PERMUTATION,
+    PROCESSES,
+    RANK,
+    RANK_SHIFT,
+    RECEIVER_SHIFT,
+    RETIRES,
+    ROW,
+    SEEN_SHIFT,
+    SEEN_WORDS,
+    SET_WORDS,
+    SIZE_AT,
+    SIZE_BITS,
+    SLOTS,
+    STACK,
+    STACK_AT,
+    TAG,
+    TARGETS,
+    UNFORESEEN,
+    WAITING,
+    WAITING_BUCKET,
+    WAITING_HASH,
+    WAITING_KEY,
+)
+from .antichains import bucket_at, flush, home_slot, waiting_at
+from .images import build_frame, permutation_at
+from .interning import clear, halt, hash_cells, process_at, slot_mask
+from .rows import entry_of, ready_shared, row_of
+
+
+@kernel
+def note_faults(a: Words, w: Words, shared: Word) -> Word:
+    """Note what the faults of a shared state block."""
+    ready_shared(a, w, shared)
+    w[NOW_OPEN] = load(a, shared + OPEN)
+    w[NOW_DOWN] = a[shared + DOWN]
+    return 0
+
+
+@kernel
+def arrive(a: Words, w: Words, p: Word, column: Word, replies: Word) -> Word:
+    """Add the class of a message to an inbox, unless it is dead. If `replies`, stack the reply that it triggers."""
+    local = w[a[MOVED_AT] + p]
+    entry = entry_of(a, w, local, a[local + ROW], column)
+    first = entry >> CLASS_SHIFT & MAX_COLUMNS - 1
+    word = p * a[INBOX_WORDS] + (first >> 6)
+    new = (entry >> 1 & 1) << (first & 63) & ~w[a[NEXT_AT] + word]
+    w[a[NEXT_AT] + word] |= new
+    if entry & replies and new and (w[NOW_OPEN] == 0 or a[w[NOW_OPEN] + word] & new):
+        w[a[STACK_AT] + w[STACK]] = lshr(entry, MOVE_SHIFT)
+        w[STACK] += 1
+    return 0
+
+
+@kernel
+def refill(a: Words, w: Words, p: Word, messages: Words, replies: Word) -> Word:
+    """Rebuild a process's inbox from `messages` for its new local state. If `replies`, stack its send-only steps."""
+    words = a[INBOX_WORDS]
+    clear(at(w, a[NEXT_AT] + p * words), words)
+    for i in range(words):
+        left = messages[p * words + i]
+        while left != 0:
+            arrive(a, w, p, i << 6 | ctz(left), replies)
+            left &= left - 1
+    if lshr(w[NOW_DOWN], p & 63) & 1 == 0:
+        row = a[w[a[MOVED_AT] + p] + ROW]
+        own = at(a, row + 1 + a[process_at(a, p) + COLUMNS])
+        for i in range(a[row]):
+            if own[2 * i] & replies:
+                w[a[STACK_AT] + w[STACK]] = lshr(own[2 * i], MOVE_SHIFT)
+                w[STACK] += 1
+    return 0
+
+
+@kernel
+def send_stacked(a: Words, w: Words, replies: Word) -> Word:
+    """Send the messages of the stacked moves, and if `replies` those of every send-only step that they enable."""
+    seen = at(w, a[NEXT_AT] + a[SET_WORDS])
+    while w[STACK] != 0:
+        w[STACK] -= 1
+        move = w[a[STACK_AT] + w[STACK]]
+        for cell in range(move + LETTERS, move + PAYLOAD + (a[move + TAG] >> SIZE_AT)):
+            letter = a[cell]
+            bit = (letter >> SEEN_SHIFT & (1 << RECEIVER_SHIFT - SEEN_SHIFT) - 1) - 1
+            if bit >= 0:
+                seen[bit >> 6] |= 1 << (bit & 63)
+            arrive(a, w, letter >> RECEIVER_SHIFT, letter & MAX_COLUMNS - 1, replies)
+    return 0
+
+
+@kernel
+def saturate(a: Words, w: Words, messages: Words, replies: Word) -> Word:
+    """Rebuild all inboxes from `messages`. If `replies`, take every send-only step."""
+    copy(at(w, a[NEXT_AT]), messages, a[SET_WORDS] + a[SEEN_WORDS])
+    for p in range(a[PROCESSES]):
+        refill(a, w, p, messages, replies)
+    return send_stacked(a, w, replies)
+
+
+@kernel
+def offer(a: Words, w: Words) -> Word:
+    """Let the successor wait to be stored, with the key at LEAST_AT and its messages permuted to match."""
+    if w[WAITING] == MAX_WAITING:
+        flush(a, w)
+    n = a[PROCESSES]
+    key = at(w, a[LEAST_AT])
+    waiting = at(w, waiting_at(a, w[WAITING]))
+    rank = a[ready_shared(a, w, key[n]) + DEPTH]
+    for p in range(n):
+        row_of(a, w, key[p])
+        rank += a[key[p] + DEPTH] >> a[RANK_SHIFT]
+    if a[RETIRES] and rank < a[RANK]:
+        halt(a, UNFORESEEN)
+    h = hash_cells(0, key, n + 1)
+    bucket = bucket_at(a, rank, lshr(h, 32))
+    table = load(a, bucket + SLOTS)
+    prefetch(a, (table >> SIZE_BITS) + home_slot(h, slot_mask(table)))
+    waiting[WAITING_BUCKET] = bucket
+    waiting[WAITING_HASH] = h
+    copy(at(waiting, WAITING_KEY), key, n + 1)
+    if w[PERMUTATION] == 0:
+        copy(at(waiting, WAITING_KEY + n + 1), at(w, a[NEXT_AT]), a[SET_WORDS] + a[SEEN_WORDS])
+    else:
+        permute_messages(a, w, at(waiting, WAITING_KEY + n + 1))
+    w[WAITING] += 1
+    return 0
+
+
+@kernel
+def permute_messages(a: Words, w: Words, image: Words) -> Word:
+    """Write the image of the successor's messages. That of a class's first message need not be a first one."""
+    n = a[PROCESSES]
+    words = a[INBOX_WORDS]
+    permutation = permutation_at(a, w[PERMUTATION])
+    frame = load(a, permutation + FRAME)
+    frame = frame if frame else build_frame(a, w, w[PERMUTATION])
+    for p in range(n):
+        target = a[permutation + TARGETS + p]
+        old = at(w, a[NEXT_AT] + p * words)
+        new = at(image, target * words)
+        columns = a[frame + p]
+        local = w[a[LEAST_AT] + target]
+        row = a[local + ROW]
+        for i in range(words):
+            new[i] = 0 if columns else old[i]
+        for i in range(words if columns else 0):
+            left = old[i]
+            while left != 0:
+                entry = entry_of(a, w, local, row, a[columns + (i << 6 | ctz(left))])
+                first = entry >> CLASS_SHIFT & MAX_COLUMNS - 1
+                new[first >> 6] |= (entry >> 1 & 1) << (first & 63)
+                left &= left - 1
+    new = at(image, a[SET_WORDS])
+    clear(new, a[SEEN_WORDS])
+    for i in range(a[SEEN_WORDS]):
+        left = w[a[NEXT_AT] + a[SET_WORDS] + i]
+        while left != 0:
+            bit = a[a[frame + n] + (i << 6 | ctz(left))]
+            new[bit >> 6] |= 1 << (bit & 63)
+            left &= left - 1
+    return 0

@@ -1,0 +1,118 @@
+"""Compile the search of an unbounded network, or load it from the cache, and analyse the model's processes for it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, ExitStack, contextmanager
+from dataclasses import dataclass, field
+
+from ....models.language.garbage import gc_disabled
+from ....models.semantics import System
+from ... import ir
+from ...core import Options, Problem
+from ...ir.instance import Instance
+from ...ir.routes import find_routes
+from .contract import TableCode
+from .dialect import Build, MachineCode
+from .engine.tables.linking import KERNEL_EXPORTS, MODEL_EXPORTS, Linked, kernel_source
+from .engine.tables.local_tables import LocalTables
+from .engine.tables.model import TableModel
+from .layout.state import StateLayout
+from .reuse import load_code, lowered
+from .tiering import BackgroundOptimiser
+
+
+@dataclass
+class _Loaded(Linked):
+    """Linked code, with what it was generated for and the builds that are not optimised yet."""
+
+    recipe: object = None
+    baseline: list[tuple[Build, Callable[[MachineCode], None]]] = field(default_factory=list)
+
+
+def tabulate(program: ir.Program, problem: Problem, options: Options, budget: int | None = None) -> LocalTables:
+    """Analyse each process of a problem on a `MessageSet`, within a `budget` of moves.
+
+    Raises: the errors of `analyse_processes`; `ModelError` if the model cannot be compiled.
+    """
+    return _analyse(program, problem, _link(program, problem, options), options, budget)
+
+
+def compile_tables(
+    program: ir.Program, problem: Problem, options: Options
+) -> tuple[TableModel, AbstractContextManager[object]]:
+    """Return a problem with its tables, and a context manager that optimises their code in the background.
+
+    The tables of the problem's reduction are used if they fit. Raises: as `tabulate`.
+    """
+    tables = problem.reduction and problem.reduction.analysis
+    known = tables.linked if isinstance(tables, LocalTables) else None
+    is_current = isinstance(known, _Loaded) and known.recipe == (_recipe(problem), options.room)
+    linked = known if isinstance(known, _Loaded) and is_current else _link(program, problem, options)
+    if not isinstance(tables, LocalTables) or not _fits(tables, linked, problem):
+        tables = _analyse(program, problem, linked, options)
+    given = problem.system, problem.evaluator, problem.symmetry, problem.reduction
+    model = TableModel(*given, samples=problem.samples, tables=tables, linked=linked)
+    return model, _optimising(linked, options)
+
+
+def _fits(tables: LocalTables, linked: Linked, problem: Problem) -> bool:
+    """Return whether tables serve code that may have been generated for other properties."""
+    ours, theirs = linked.layout, tables.linked.layout
+    return (
+        tables.group.names == {orbit.name for orbit in problem.symmetry.orbits}
+        and linked.code.viewed <= tables.linked.code.viewed
+        and ours.system.protocol.parameters == theirs.system.protocol.parameters
+        and ours.cell_ranges() == theirs.cell_ranges()
+    )
+
+
+def _analyse(
+    program: ir.Program, problem: Problem, linked: Linked, options: Options, budget: int | None = None
+) -> LocalTables:
+    from .engine.tables.analysis import analyse_processes  # Other searches need not import it.
+
+    system = problem.system
+    silent = set(system.refs) - {route.source for route in find_routes(Instance(program, system.protocol.parameters))}
+    return analyse_processes(system, problem.symmetry, silent, linked, options, budget)
+
+
+def _recipe(problem: Problem) -> object:
+    return (
+        "tables",
+        [each.name for each in problem.evaluator.properties],
+        problem.symmetry.names,
+        problem.system.without,
+    )
+
+
+def _layout(system: System, program: ir.Program) -> StateLayout:
+    # In isolation a process reaches states in which steps overshoot their bounds further than in any execution.
+    return StateLayout(system, program, listed=(), spare=2)
+
+
+def _link(program: ir.Program, problem: Problem, options: Options) -> _Loaded:
+    def lower(system: System) -> TableCode:
+        from .lower.tabulated import lower_tables  # slow to import, and not needed for cached code
+
+        return lower_tables(_layout(system, program), program, problem.evaluator, problem.symmetry)
+
+    with gc_disabled():
+        code, system, bounds = lowered(program, problem.system, options, _recipe(problem), lower)
+        linked = _Loaded(code, _layout(system, program), recipe=(_recipe(problem), options.room))
+        for source, use in (
+            ((code.text, {}, {**code.tables, **bounds}, MODEL_EXPORTS), linked.use_model),
+            ((*kernel_source(), {}, KERNEL_EXPORTS), linked.use_kernels),
+        ):
+            build, machine, is_best = load_code(*source, options)
+            use(machine)
+            linked.baseline += [] if is_best else [(build, use)]
+    return linked
+
+
+@contextmanager
+def _optimising(linked: _Loaded, options: Options) -> Iterator[None]:
+    with ExitStack() as stack:
+        for build, use in [] if options.brief else linked.baseline:
+            stack.enter_context(BackgroundOptimiser(build, use))
+        yield
