@@ -20,6 +20,7 @@ import typing
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from functools import lru_cache, partial
+from operator import attrgetter
 from types import CodeType, FunctionType, ModuleType
 from typing import Any, NamedTuple
 
@@ -40,7 +41,7 @@ _LANGUAGE = (f"{_LIBRARY}.models.language.", f"{_LIBRARY}.models.semantics.")
 _BUNDLED = (f"{_LIBRARY}.models.", f"{_LIBRARY}.invariants.")
 _PURE_MODULES = frozenset(
     {"future", "abc", "bisect", "builtins", "collections", "collections_abc", "copy", "dataclasses", "enum"}
-    | {"functools", "heapq", "itertools", "math", "operator", "reprlib", "types", "typing"}
+    | {"annotationlib", "functools", "heapq", "itertools", "math", "operator", "reprlib", "types", "typing"}
 )
 """The standard modules whose functions depend only on their arguments. Underscores around a name are left out."""
 _IMPURE_BUILTINS = frozenset(
@@ -62,6 +63,7 @@ _PARTS: dict[type, tuple[str, ...]] = {
     classmethod: ("__func__",),
     partial: ("func", "args", "keywords", "__dict__"),
     types.NotImplementedType: (),
+    type(getattr(typing, "NoDefault", NotImplemented)): (),
     range: ("start", "stop", "step"),
     types.MethodType: ("__func__", "__self__"),
     types.UnionType: ("__args__",),
@@ -71,6 +73,11 @@ _PARTS: dict[type, tuple[str, ...]] = {
 }
 """The attributes that make up the objects of some classes that are written in C."""
 
+_CODE_PARTS = attrgetter(
+    *("co_code", "co_flags", "co_exceptiontable", "co_argcount", "co_posonlyargcount", "co_kwonlyargcount"),
+    *("co_names", "co_varnames", "co_freevars", "co_cellvars"),
+    *("co_name", "co_filename", "co_firstlineno", "co_linetable"),
+)
 _WORD = re.compile(r"(\w+)(\s*\()?")
 _IMPORT = dis.opmap["IMPORT_NAME"]
 
@@ -203,8 +210,10 @@ class _Description:
             self._modules.append(vars(value))
         elif kind is types.BuiltinFunctionType:
             self._describe_builtin(value)
+        elif kind is types.CellType:
+            self._add(_content(value))
         elif kind is CodeType:
-            self._parts.append(value)
+            self._parts.append(_flatten(value))
             self._strings.update(value.co_names)
         elif kind is types.MappingProxyType:
             self._add_all("mapping", tuple(value.items()))
@@ -268,7 +277,7 @@ class _Description:
 
     def _describe_function(self, function: FunctionType) -> None:
         code, scope = function.__code__, function.__globals__
-        self._parts += [("function", function.__module__, function.__qualname__, function.__name__), code]
+        self._parts += [("function", function.__module__, function.__qualname__, function.__name__), _flatten(code)]
         origin = _origin(scope)
         is_fixed = origin in ("standard", "language")
         self._add_all("closure", [_content(cell) for cell in function.__closure__ or ()])
@@ -365,6 +374,13 @@ def _layout(cls: type) -> tuple[Any, tuple[tuple[str, Any], ...]]:
     members = (each for base in cls.__mro__ if base not in _PLAIN_BASES for each in vars(base).items())
     slots = tuple((name, each) for name, each in members if isinstance(each, types.MemberDescriptorType))
     return next((base for base in cls.__mro__ if base in (int, str, *_CONTAINERS)), None), slots
+
+
+def _flatten(constant: object) -> object:
+    """Return a code object, or a constant in one, as plain data that is the same in every process."""
+    if isinstance(constant, CodeType):
+        return _CODE_PARTS(constant), [_flatten(each) for each in constant.co_consts]
+    return sorted(map(repr, constant)) if isinstance(constant, frozenset) else repr(constant)
 
 
 def _content(cell: types.CellType) -> object:

@@ -13,7 +13,7 @@ from contextvars import ContextVar
 from types import FunctionType, MappingProxyType
 from typing import Any
 
-from ...models.language import Protocol
+from ...models.language import Map, Protocol
 from ...models.language.external import reject_external
 from ...models.language.literals import StringLiteral
 from ...models.semantics.facts import ModelFacts, set_facts
@@ -83,7 +83,7 @@ def _reuse_or_translate(cls: type[Protocol], inputs: Fingerprint) -> tuple[ir.Pr
             if program.uncompiled or not inputs.has_current_files():
                 return program, facts
             if cache.folder and sources_are_current():
-                with suppress(pickle.PicklingError, RecursionError):
+                with suppress(pickle.PicklingError, TypeError, RecursionError):
                     cache.put(f"{key}-ir", _Writer(inputs.objects).write((program, facts)))
     _recent[key] = inputs.objects, program, facts
     for oldest in list(_recent)[:-MAX_PROGRAMS]:
@@ -117,6 +117,8 @@ class _Writer(pickle.Pickler):
     def reducer_override(self, value: Any) -> Any:
         if type(value) is MappingProxyType:
             return _read_only, (dict(value),)
+        if type(value) is Map:  # without its cached hash, which holds only in this process
+            return Map, (dict(value),)
         if isinstance(value, type | FunctionType) and not _is_fixed(value):
             raise pickle.PicklingError(f"the fingerprint does not cover {value!r}")
         return NotImplemented

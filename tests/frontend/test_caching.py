@@ -14,7 +14,7 @@ from quorate.checker.frontend.fingerprint import fingerprint_of
 from quorate.checker.ir.printer import show
 from quorate.checker.ir.provenance import model_key
 from quorate.checker.loading.model import load
-from quorate.models.language import MessageSet, ModelError, Process
+from quorate.models.language import Map, MessageSet, ModelError, Process
 from quorate.models.raft import Raft, Server, raft
 from quorate.models.semantics import facts
 
@@ -302,3 +302,9 @@ def test_a_bundled_protocol_is_stored_exactly(project, translated, name):
     assert translated.call_count == 1
     assert second is not first
     assert second == first
+
+
+def test_a_stored_map_does_not_keep_its_hash():
+    table = Map({"a": 1})
+    table._hash = 7  # as in a process with another hash seed
+    assert hash(translations._Reader(translations._Writer(()).write(table), ()).load()) == hash(Map({"a": 1}))
