@@ -146,9 +146,10 @@ def key(text: str, folder: Path, monkeypatch: pytest.MonkeyPatch) -> str:
     protocol = load(folder, HEAD + text).Drawn()
     program, system = compile_model(protocol), System(protocol)
     problem = Problem(system, PropertyEvaluator(system), symmetry_of(system, program.asymmetric))
-    monkeypatch.setattr(Cache, "get", asked)
-    with pytest.raises(Asked) as caught:
-        compile_native(program, problem, Options())
+    with monkeypatch.context() as patch:
+        patch.setattr(Cache, "get", asked)
+        with pytest.raises(Asked) as caught:
+            compile_native(program, problem, Options())
     return str(caught.value)
 
 
