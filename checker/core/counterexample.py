@@ -21,11 +21,21 @@ def reconstruct_trace(finding: Finding, problem: Problem) -> Trace:
 
     Raises: `SelfCheckFailed` if the trace does not replay or does not show the finding.
     """
+    problem = _with_enough_crashes(problem, len(finding.path or ()) + 1)
     moments = tuple(_TraceReconstructor(problem).moments(finding))
     trace = Trace(problem.system, moments, finding.kind, finding.name)
     if problem.beginning:
         trace = problem.beginning.whole(trace)
     return verify_and_explain(trace if problem.reduction is None else without_idle_sends(trace))
+
+
+def _with_enough_crashes(problem: Problem, steps: int) -> Problem:
+    """Return the problem with the bounds of its uncounted crashes raised, so that each step of a path can be one."""
+    if problem.reduction is None or not problem.reduction.uncounted:
+        return problem
+    protocol, faults = problem.system.protocol, problem.reduction.uncounted
+    raised = {str(type(protocol).faults[number].times): times + steps for number, times in faults.items()}
+    return replace(problem, system=System(protocol.with_parameters(**raised), problem.system.without)).fresh_copy()
 
 
 def verify_and_explain(trace: Trace) -> Trace:

@@ -54,7 +54,11 @@ def concretise_trace(trace: Trace, protocol: Protocol) -> Trace | None:
     """
     network = type(protocol).network
     if not isinstance(network, Bag):
-        return trace if isinstance(network, MessageSet) else None
+        if not isinstance(network, MessageSet):
+            return None
+        if trace.system.protocol.parameters == protocol.parameters:
+            return trace
+        return verify_and_explain(_replay_steps(trace, System(protocol), (moment.step for moment in trace.moments)))
     system = System(protocol)
     steps, needs = _bag_steps_and_bounds(trace, system, network)
     short = {bound: least for bound, least in needs if system.shape.resolver.count(bound)[0] < least}
@@ -116,8 +120,15 @@ def _raise_bounds(protocol: Protocol, short: Mapping[Bound, int]) -> Protocol | 
 def _replay_steps(trace: Trace, system: System, steps: Iterable[Step]) -> Trace:
     """Replay `steps` on `system`, following the states of `trace`. Raise `SelfCheckFailed` if one is disabled."""
     moments: list[Moment] = []
+    pairs = zip(system.fault_semantics, trace.system.fault_semantics, strict=True)
+    added = [ours.fresh()[0] - theirs.fresh()[0] for ours, theirs in pairs]  # The fault budgets may differ.
     for step, moment in zip(steps, trace.moments, strict=True):
-        moments.append(_replay_step(system, moments[-1].state if moments else None, step, moment.state))
+        found = moment.state
+        if found is not None:
+            found = found._replace(
+                faults=tuple((n + more, of) for (n, of), more in zip(found.faults, added, strict=True))
+            )
+        moments.append(_replay_step(system, moments[-1].state if moments else None, step, found))
     return replace(trace, system=system, moments=tuple(moments), why=())
 
 

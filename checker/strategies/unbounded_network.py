@@ -36,6 +36,7 @@ from ..ir import Program
 from ..ir.roles import message_only_bounds
 from ..reduction.abstraction import abstract_network, concretise_trace
 from ..reduction.builder import build_reduction
+from ..reduction.crashes import uncounted_faults, with_crashes_of
 from .exhaustive import aborted_run
 from .idle_handlers import count_idle_handlers
 from .problem import CompiledProblem
@@ -96,21 +97,26 @@ def check_unbounded(
     *,
     native: bool = True,
     moves: int | None = None,
+    any_crashes: bool = False,
 ) -> Result:
     """Call `run` on a network that delivers each message any number of times, or never.
 
     Message bounds are `ANY` in a passing result, and have the required values in a counterexample. Steps and
     vacuity witnesses count as reached only if the protocol's own network allows that. Symmetry reduction is always on.
 
-    `native` says whether `run` tries the native engine. `moves` lowers the budget of the per-process analysis.
+    `native` says whether `run` tries the native engine. `moves` lowers the budget of the per-process analysis. With
+    `any_crashes`, crashes are not counted where that is sound, and their bounds are then treated like message bounds.
 
     Raises: `NotReducible` if messages must be bounded or a counterexample is spurious; exceptions of `run`.
     """
     if options.deadlock:
         raise NotReducible("deadlock detection depends on the exact messages in flight")
     protocol = compiled.problem.system.protocol
+    uncounted = uncounted_faults(compiled.program, compiled.problem.system) if any_crashes else {}
+    free = (*message_only_bounds(compiled.program), *(str(type(protocol).faults[each].times) for each in uncounted))
+    abstract = partial(_abstract_problem, compiled, options, native, moves, uncounted)
     try:
-        result = _run_unbounded(compiled, run, options, partial(_abstract_problem, compiled, options, native, moves))
+        result = _run_unbounded(compiled, run, options, abstract)
     except ModelFailed as error:
         if error.found is None and not _has_raisable_bounds(protocol):
             stop = Stop(error.what, StopReason.VIOLATION)
@@ -123,9 +129,7 @@ def check_unbounded(
     concrete = next((trace.system.protocol for trace in traces if trace), None)
     return replace(
         result,
-        parameters=concrete.parameters
-        if concrete
-        else with_any(protocol.parameters, message_only_bounds(compiled.program)),
+        parameters=concrete.parameters if concrete else with_any(protocol.parameters, free),
         any_messages=True,
         violations=tuple(replace(v, found=t) for v, t in zip(result.violations, traces, strict=True)),
         draw=partial(state_graph, concrete or protocol, compiled.problem.system.without),
@@ -157,7 +161,9 @@ def _run_unbounded(
         raise NotReducible(str(difference)) from difference
 
 
-def _abstract_problem(compiled: CompiledProblem, options: Options, native: bool, moves: int | None) -> CompiledProblem:
+def _abstract_problem(
+    compiled: CompiledProblem, options: Options, native: bool, moves: int | None, uncounted: Mapping[int, int]
+) -> CompiledProblem:
     """Return the same problem on an unbounded network. Raises: `NotReducible`; `LimitExceeded`."""
     given = compiled.problem
     if given.beginning:
@@ -178,7 +184,9 @@ def _abstract_problem(compiled: CompiledProblem, options: Options, native: bool,
         partial(_tabulate, program, problem, options, moves),
     )
     reduction = build_reduction(program, system, evaluator, poll, accelerator, accelerates_first=native)
-    return CompiledProblem(program, replace(problem, reduction=reduction), compiled.warnings)
+    return CompiledProblem(
+        program, replace(problem, reduction=replace(reduction, uncounted=uncounted)), compiled.warnings
+    )
 
 
 def _tabulate(program: Program, problem: Problem, options: Options, moves: int | None) -> LocalAnalysis | None:
@@ -209,6 +217,7 @@ def _unsupported_reason(model: type[Protocol]) -> str:
 
 def _concretise_all(protocol: Protocol, traces: Sequence[Trace | None]) -> list[Trace | None]:
     """Concretise the traces with one set of parameters that allows them all. Raises: `NotReducible`."""
+    protocol = with_crashes_of(protocol, filter(None, traces))
     for trace in filter(None, traces):
         protocol = _concretise_one(protocol, trace).system.protocol
     return [trace and _concretise_one(protocol, trace) for trace in traces]

@@ -75,6 +75,7 @@ class SubsumptionExplorer(ReferenceExplorer):
 
     def _canonical_form(self, end: State, messages: int) -> State:
         """Return the canonical form of a control state with these messages, omitting dead messages."""
+        end = self._reduction.without_crash_counts(end)
         forms = self._forms.setdefault(end, {})
         alive = messages & ~self._reduction.ignored(end.processes)
         if alive not in forms:

@@ -166,7 +166,7 @@ class TableSearch:
         )
 
     def _describe_ranks(self) -> None:
-        """Rank a control state by the depths of its local states, and let each counted crash outweigh what it undoes."""
+        """Rank a control state by the depths of its local states, and let a counted crash outweigh what it undoes."""
         header, threads = self._arena.cells, self._pool.threads
         shift = max(0, header[cells.MAX_DEPTH].bit_length() - MAX_DEPTH_BITS)
         crash = (header[cells.MAX_DROP] >> shift) + 1

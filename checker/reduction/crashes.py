@@ -1,0 +1,63 @@
+"""Decide when a search may stop counting crashes, so that a state covers the same state after more of them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from ...models.language import Bag, Crash, Protocol
+from ...models.language.protocol import try_parameters
+from ...models.semantics import Kind, System
+from ...traces import Trace
+from .. import ir
+from ..ir.roles import constrained_parameters, message_only_bounds, network_bound_names
+
+_MANY = 10**6
+
+
+def unlimited_crash_bounds(program: ir.Program) -> tuple[str, ...]:
+    """Return the parameters that limit crashes with a restart, and that nothing else depends on."""
+    excluded = constrained_parameters(program) | network_bound_names(program.network)
+    return tuple(
+        each.name for each in program.parameters if each.name not in excluded and _only_counts(program, each.name)
+    )
+
+
+def _only_counts(program: ir.Program, name: str) -> bool:
+    others = tuple(fault for fault in program.faults if not _is_counted_by(fault, name))
+    # With the parameter moved from its faults to the network, the question is the one for message bounds.
+    moved = program.replaced(faults=others, network=Bag(capacity=name))
+    return len(others) < len(program.faults) and name in message_only_bounds(moved)
+
+
+def _is_counted_by(fault: object, name: str) -> bool:
+    return isinstance(fault, Crash) and not fault.stays_down and fault.times == name
+
+
+def uncounted_faults(program: ir.Program, system: System) -> dict[int, int]:
+    """Return `Reduction.uncounted`: the faults that may occur at least once and whose bound can take any value."""
+    protocol = system.protocol
+    names = [name for name in unlimited_crash_bounds(program) if try_parameters(protocol, {name: _MANY})]
+    return {
+        number: protocol.parameters[name]
+        for number, fault in enumerate(type(protocol).faults)
+        for name in names
+        if _is_counted_by(fault, name) and protocol.parameters[name]
+    }
+
+
+def with_crashes_of(protocol: Protocol, traces: Iterable[Trace]) -> Protocol:
+    """Return the protocol with each crash bound raised to what the traces have used of it."""
+    needed: dict[str, int] = {}
+    for trace in traces:
+        states, last = [moment.state for moment in trace.moments if moment.state], trace.moments[-1]
+        searched = trace.system.protocol.parameters
+        for number, fault in enumerate(type(protocol).faults if states else ()):
+            if (name := str(fault.times)) in searched and searched[name] != protocol.parameters[name]:
+                # A restart that fails leaves no state that shows its crash.
+                used = (
+                    searched[name]
+                    - states[-1].faults[number][0]
+                    + (last.state is None and last.step.kind is Kind.CRASH)
+                )
+                needed[name] = max(needed.get(name, protocol.parameters[name]), used)
+    return protocol.with_parameters(**needed) if needed else protocol
