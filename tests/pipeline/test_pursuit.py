@@ -219,7 +219,7 @@ def test_an_error_after_a_broken_rule_hides_no_violation(with_pursuit, model, na
 
 
 def test_an_error_names_the_unchecked_rule_that_broke_before_it():
-    with pytest.raises(ModelFailed, match="IndexError.*stays_low was violated at step 2"):
+    with pytest.raises(ModelFailed, match=r"IndexError.*stays_low was violated at step 2"):
         check(Raises(), waive=["stays_low"], engine="reference")
 
 
