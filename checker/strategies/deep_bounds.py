@@ -7,19 +7,24 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from functools import reduce
+from typing import NamedTuple
 
 from ...models.language import Fifo, ModelError
 from ...models.semantics import System
 from ..core import Parameters
+from ..engines.native.layout.pack import Packing
 from ..engines.native.layout.state import StateLayout
 from ..engines.native.running import SLOTS
 from ..ir import Program
 from ..ir.roles import ParameterRole, history_only_bounds
 from .bounds import Bounds
 
-ROUNDS = 8
-LENGTHS = (4, 2, 1)
-"""The lengths of sequences to try. A message that carries a long one may not fit the native engine."""
+ROUNDS = 7
+LENGTHS = (4, 3, 2, 1)
+"""The lengths of sequences to try. Long ones may make states too large, or a message too wide for the native engine."""
+
+USUAL_WORDS = 32
+"""The size of a state above which a step is so slow that shorter sequences and fewer walks are used."""
 
 EVENTS = 12
 """The budget of events in a whole run, such as requests."""
@@ -28,19 +33,35 @@ MESSAGES_PER_PROCESS = 5
 """The room in a network without queues. Messages to a sleeping process pile up."""
 
 
-def deep_bounds(program: Program, bounds: Bounds, base: Parameters) -> Parameters | None:
-    """Return bounds of at least `base` with its cluster sizes, or None if none suit the native engine."""
+class DeepBounds(NamedTuple):
+    """Bounds, and the part of the usual number of walks that they can afford."""
+
+    parameters: Parameters
+    share: float
+
+
+def deep_bounds(program: Program, bounds: Bounds, base: Parameters, *, is_varied: bool) -> DeepBounds | None:
+    """Return bounds of at least `base` with its cluster sizes, or None if none suit the native engine.
+
+    Unless `is_varied`, the symbols and the other ranges stay as they are, since more choices dilute the walks.
+    """
     totals = history_only_bounds(program)
 
     def at_length(length: int) -> Parameters:
         def least(name: str) -> int:
             if name == bounds.rounds:
                 return ROUNDS
-            return length if name in bounds.lengths else EVENTS if name in totals else bounds.given[name] + length // 2
+            return length if name in bounds.lengths else EVENTS if name in totals else bounds.given[name] + is_varied
 
-        return _raise_all(program, bounds, base, {name: least(name) for name in _ranges(bounds)}, faults=2)
+        return _raise_all(program, bounds, base, {name: least(name) for name in _ranges(bounds)}, 1 + is_varied)
 
-    return _first_native(program, bounds, map(at_length, LENGTHS))
+    found = None
+    for length in LENGTHS:
+        if (words := _count_words(program, bounds, parameters := at_length(length))) is not None:
+            found = DeepBounds(parameters, min(1.0, USUAL_WORDS / words))
+            if words <= USUAL_WORDS or length <= 2:
+                break
+    return found
 
 
 def far_bounds(program: Program, bounds: Bounds, base: Parameters, by: int) -> Parameters:
@@ -48,9 +69,10 @@ def far_bounds(program: Program, bounds: Bounds, base: Parameters, by: int) -> P
 
     def at_length(length: int) -> Parameters:
         ranges = {name: bounds.given[name] + (length if name in bounds.lengths else by) for name in _ranges(bounds)}
-        return _raise_all(program, bounds, base, ranges, faults=by)
+        return _raise_all(program, bounds, base, ranges, by)
 
-    return _first_native(program, bounds, map(at_length, (by, *LENGTHS))) or at_length(by)
+    fitting = (each for each in map(at_length, (by, *LENGTHS)) if _count_words(program, bounds, each))
+    return next(fitting, None) or at_length(by)
 
 
 def _ranges(bounds: Bounds) -> list[str]:
@@ -60,7 +82,7 @@ def _ranges(bounds: Bounds) -> list[str]:
 def _raise_all(
     program: Program, bounds: Bounds, base: Parameters, ranges: Mapping[str, int], faults: int
 ) -> Parameters:
-    """Return `base` with at least these ranges and faults, two of each symbol, and room for their messages."""
+    """Return `base` with at least these ranges and faults, as many symbols up to two, and room for their messages."""
     processes = sum(base[each.name] for each in program.clusters)
     least = dict(ranges)
     for name in bounds.order:
@@ -68,7 +90,7 @@ def _raise_all(
             room = 0 if isinstance(program.network, Fifo) else MESSAGES_PER_PROCESS * processes
             least[name] = max(room, 3 * bounds.given[name])
         elif bounds.roles[name] in (ParameterRole.FAULTS, ParameterRole.SYMBOLS):
-            least[name] = faults if bounds.roles[name] is ParameterRole.FAULTS else 2
+            least[name] = faults if bounds.roles[name] is ParameterRole.FAULTS else min(2, faults)
     wanted = {name: value for name, value in least.items() if value > base[name]}
 
     def raise_one(current: Parameters, name: str) -> Parameters:
@@ -79,11 +101,9 @@ def _raise_all(
     return together if together != base else reduce(raise_one, (*wanted, *wanted), base)
 
 
-def _first_native(program: Program, bounds: Bounds, candidates: Iterable[Parameters]) -> Parameters | None:
-    for parameters in candidates:
-        try:
-            StateLayout(System(type(bounds.protocol)(**parameters)), program, SLOTS)
-        except ModelError:
-            continue
-        return parameters
-    return None
+def _count_words(program: Program, bounds: Bounds, parameters: Parameters) -> int | None:
+    """Return the size of a packed state, or None if the native engine has no layout for it."""
+    try:
+        return Packing(StateLayout(System(type(bounds.protocol)(**parameters)), program, SLOTS)).words
+    except ModelError:
+        return None

@@ -6,6 +6,7 @@ five servers. All are seeded walks, counted like those of the minimum.
 
 from __future__ import annotations
 
+import math
 import time
 from collections import Counter
 from collections.abc import Iterator, Sequence
@@ -47,8 +48,8 @@ from .query import SearchQuery
 LARGE_CLUSTER = 5
 """The least number of voters with which an entry can be on two of them and still be lost."""
 
-DEEP_WALKS = 32_768
-"""The number of walks on a large cluster. Other jobs get a quarter or an eighth of it."""
+DEEP_WALKS = 24_576
+"""The number of walks of a job on a large cluster. Other jobs get a fraction of it."""
 
 DEEP_STEPS = 150
 
@@ -164,9 +165,9 @@ class Pursuit:
             sizes = [usual, *(self._with_sizes_of(each) for each in broken())]
             others = {tuple(each.values()): each for each in sizes if each != large}.values()
             smaller = (task for each in others for task in self._deep(each, DEEP_WALKS // 4, focus()))
-            yield [*self._from_lead(focus()), *self._deep(large, DEEP_WALKS, focus()), *smaller]
+            yield [*self._from_lead(focus()), *self._large(large, focus()), *smaller]
         if engine == "native" and (self.lead or broken()) and large != usual:
-            yield 2 * self._deep(large, DEEP_WALKS, focus())
+            yield 2 * self._large(large, focus())
         if missing := self._missing(progress.reached):
             yield [self._far(base, self.focus(missing)) for base in (usual, self._with_larger_clusters())]
 
@@ -190,8 +191,16 @@ class Pursuit:
         return [task._replace(begin=begin) for task in self._deep(base, DEEP_WALKS // 4, focus)]
 
     def _deep(self, base: Parameters, walks: int, focus: Focus) -> list[_Task]:
-        parameters = deep_bounds(self.query.program, self._bounds, base)
-        return [] if parameters is None else [_Task(self._job(parameters, walks, DEEP_STEPS), focus)]
+        is_small = all(base[name] < LARGE_CLUSTER for name in self._bounds.clusters)
+        deep = deep_bounds(self.query.program, self._bounds, base, is_varied=is_small)
+        return [_Task(self._job(deep.parameters, math.ceil(deep.share * walks), DEEP_STEPS), focus)] if deep else []
+
+    def _large(self, base: Parameters, focus: Focus) -> list[_Task]:
+        """Return two jobs on a large cluster, in one of which the last voter lags."""
+        tasks = self._deep(base, DEEP_WALKS, focus)
+        refs = System(type(self.query.protocol)(**base)).refs if tasks else ()
+        voters = [number for number, ref in enumerate(refs) if ref.cluster in self._bounds.majorities]
+        return [*tasks, *(task._replace(focus=replace(focus, laggard=voters[-1])) for task in tasks if voters)]
 
     def _far(self, base: Parameters, focus: Focus) -> _Task:
         by = min(max(RAISES[0], self._change.largest_number + 2), RAISES[1])
@@ -210,9 +219,11 @@ class Pursuit:
         statistics = Statistics(within="high bounds")
         heartbeat = partial(self.query.options.progress, statistics)
 
+        started: dict[int, _Task] = {}
+
         def submit(pool: WorkerPool[JobResult], slot: int, task: _Task) -> None:
             own = replace(query, options=replace(query.options, focus=task.focus), begin=task.begin)
-            job = replace(task.job, seed=next(seeds))
+            started[(job := replace(task.job, seed=next(seeds))).seed] = task
             pool.submit(slot, partial(run_job, own, job, deadline.end), lost=JobResult(job, lost=True))
 
         def run_all() -> None:
@@ -224,7 +235,10 @@ class Pursuit:
                             submit(pool, slot, waiting.pop())
                         if not (outcomes := pool.collect(deadline.end + GRACE_SECONDS, heartbeat)):
                             raise LimitExceeded(Stop("the time budget ran out", StopReason.TIME))
-                        unfinished -= len(outcomes)
+                        # An error at bounds that the model may not support must not hide a violation there.
+                        failed = [started[each.job.seed] for each in outcomes if each.invalid and each.invalid.warning]
+                        again = [_avoiding_errors(task) for task in failed if not task.focus.skips_errors]
+                        waiting, unfinished = [*waiting, *again], unfinished + len(again) - len(outcomes)
                         stops = [_record(each, progress) for each in outcomes]
                         if progress.found is not None:
                             return
@@ -250,6 +264,10 @@ class Pursuit:
             for arm in arms
         )
         return replace(result, warnings=(*result.warnings, *warnings))
+
+
+def _avoiding_errors(task: _Task) -> _Task:
+    return task._replace(focus=replace(task.focus, skips_errors=True))
 
 
 def _record(outcome: JobResult, progress: _Progress) -> Stop:
