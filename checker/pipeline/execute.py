@@ -10,6 +10,7 @@ from functools import partial
 
 from ...models.language import Protocol
 from ...models.language.external import is_external
+from ...models.language.memo import unchanging_models
 from ...models.language.recovery import RecoveryGoal, recovery_goals
 from ...models.semantics.recovery import RecoveryScope
 from ..core import Limits, ModelFailed, Options, Progress, Result, TracePrefix
@@ -44,7 +45,7 @@ from .temporal import check_temporal_properties
 
 def run_check(protocol: Protocol, request: CheckRequest, progress: Progress = lambda statistics: None) -> Result:
     """Run the phases of a request and combine their results. Raises: `ModelError`, `ModelFailed`, `SelfCheckFailed`."""
-    with caching_on_disk(not request.no_cache):
+    with caching_on_disk(not request.no_cache), unchanging_models():
         return _run_phases(protocol, request, progress)
 
 
