@@ -212,7 +212,10 @@ def _explore(search: SearchPlan, compiled: CompiledProblem, options: Options) ->
         return explore_sharded(search.scale, search.engine, compiled, options, any_messages=search.unbounded_network)
     if search.unbounded_network:
         return check_unbounded_with_fallback(
-            compiled, lambda problem, _: explore(search.engine, problem, options), options
+            compiled,
+            lambda problem, _: explore(search.engine, problem, options),
+            options,
+            native=search.engine != "reference",
         )
     return explore(search.engine, compiled, options)
 
