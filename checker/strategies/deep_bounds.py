@@ -19,14 +19,14 @@ from ..ir import Program
 from ..ir.roles import ParameterRole, history_only_bounds
 from .bounds import Bounds
 
-ROUNDS = 7
-LENGTHS = (4, 3, 2, 1)
+ROUNDS = 8
+LENGTHS = (5, 3, 2, 1)
 """The lengths of sequences to try. Long ones may make states too large, or a message too wide for the native engine."""
 
-USUAL_WORDS = 32
+USUAL_WORDS = 48
 """The size of a state above which a step is so slow that shorter sequences and fewer walks are used."""
 
-EVENTS = 12
+EVENTS = 15
 """The budget of events in a whole run, such as requests."""
 
 MESSAGES_PER_PROCESS = 5

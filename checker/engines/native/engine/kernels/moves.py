@@ -24,7 +24,18 @@ from ..control import (
     TOTALS,
     WEIGHTS,
 )
-from ..walk_layout import ASLEEP, DELIVERY_SHIFT, FAVOURED_AT, LAG_PHASES, LAGGARD, MUTED, OMITTED, PHASED, PROMPTNESS, RELEASED
+from ..walk_layout import (
+    ASLEEP,
+    DELIVERY_SHIFT,
+    FAVOURED_AT,
+    LAG_PHASES,
+    LAGGARD,
+    MUTED,
+    OMITTED,
+    PHASED,
+    PROMPTNESS,
+    RELEASED,
+)
 from .table import mix
 
 
