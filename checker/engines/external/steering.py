@@ -7,9 +7,18 @@ from random import Random
 from typing import Any, Generic, NamedTuple, TypeVar
 
 from ....models.language import Ref
+from .numbering import Numbering
 from .tables import Move, Tables
 
 S = TypeVar("S")
+
+ALLOWANCES = (0, 0, 0, 1, 1, 2, 2, 3, 4, 1000)
+"""The limits from which a campaign draws one for each kind of action and fault."""
+
+MIN_WALKS, MAX_WALKS = 4, 600
+
+FRESH_RATE = 0.1
+"""The share of a campaign's walks that start in the initial state."""
 
 
 class Style(NamedTuple):
@@ -42,6 +51,7 @@ def draw_style(tables: Tables, random: Random) -> Style:
             [],
             [(a, b) for a in nodes for b in nodes if (a == one) != (b == one)],
             [(a, one) for a in nodes],
+            [(a, b) for a in nodes for b in nodes if b != one],
             [(one, other), (other, one)],
         ]
     )
@@ -49,70 +59,74 @@ def draw_style(tables: Tables, random: Random) -> Style:
     return Style(spontaneous, *map(random.choice, rates), frozenset(blocked))  # type: ignore[call-arg, arg-type]
 
 
-class _Saved(NamedTuple, Generic[S]):
-    depth: int
-    start: S
-
-
-class Corpus(Generic[S]):
-    """Starting points for walks, by the kind of their last step and then by how the nodes compare.
-
-    Each kind is drawn equally often, so a rare step, such as sending a snapshot, is followed up as much as a common
-    one. Within a kind, a shallow state replaces a deep one, because it has used less of the bounds.
-    """
+class Features:
+    """Coarse descriptions of steps and observations, by which a corpus tells new situations from known ones."""
 
     def __init__(self, tables: Tables) -> None:
         self._tables = tables
-        self._kinds: dict[Hashable, tuple[dict[Hashable, int], list[_Saved[S]]]] = {}
-        self._lists: list[list[_Saved[S]]] = []
-        self._effects: dict[tuple[int, int], Hashable] = {}
+        self._labels: Numbering[str] = Numbering()
+        self._kinds: Numbering[Hashable] = Numbering()
         self._relations: dict[tuple[int, int], int] = {}
-        self._shapes: dict[int, Hashable] = {}
+        self.of_move: dict[tuple[int, int], tuple[int, int]] = {}
+        self.of_observation: dict[int, int] = {}
 
-    def place(self, view: int, event: int, move: Move, observation: int, depth: int) -> tuple[list[Any], int] | None:
-        """Return where to `save` the state after a step from `view`, or None if a similar one is as shallow."""
-        events = self._tables.events
-        kind = events[event].label, self._effect(view, move.view), frozenset([events[each].label for each in move.sent])
-        if kind not in self._kinds:
-            self._kinds[kind] = {}, []
-            self._lists.append(self._kinds[kind][1])
-        positions, saved = self._kinds[kind]
-        at = positions.setdefault(self._shape(observation), len(saved))
-        return (saved, at) if at == len(saved) or depth < saved[at].depth else None
+    def describe_move(self, local: int, event: int, move: Move) -> tuple[int, int]:
+        """Fill and return an entry of `of_move`: the kind of a step, and a bit for each label that it sends."""
+        events, view = self._tables.events, self._tables.locals.listed[local][1]
+        sent = sum({1 << self._labels[events[each].label] for each in move.sent})
+        kind = self._kinds[events[event].label, self._compare(view, move.view) if move.view >= 0 else 0, sent]
+        self.of_move[local, event] = kind, sent
+        return kind, sent
 
-    def save(self, place: tuple[list[Any], int], depth: int, start: S) -> None:
-        """Keep a starting point."""
-        saved, at = place
-        saved[at : at + 1] = [_Saved(depth, start)]
+    def describe_observation(self, observation: int) -> int:
+        """Fill and return an entry of `of_observation`: how each node compares with the next."""
+        views = self._tables.observations.numbers.listed[observation][:-1]
+        shape = self.of_observation[observation] = hash(tuple(map(self._compare, views, (*views[1:], views[0]))))
+        return shape
+
+    def _compare(self, one: int, other: int) -> int:
+        if (one, other) not in self._relations:
+            views = self._tables.observations.views.listed
+            self._relations[one, other] = hash(tuple(map(_relate, views[one].fields, views[other].fields)))
+        return self._relations[one, other]
+
+
+class Campaign(Generic[S]):
+    """A series of walks that share `allowances`, a limit on each kind of action and fault, and a corpus.
+
+    Most bugs need few kinds of step, and are found soonest where the others cannot happen. The corpus has starting
+    points by the kind of their last step, then by how the nodes compare. Each kind is drawn equally often, so a rare
+    step, such as sending a snapshot, is followed up as much as a common one. A shallow state replaces a deep one.
+    """
+
+    def __init__(self, labels: int, random: Random) -> None:
+        self.allowances = tuple(random.choices(ALLOWANCES, k=labels))
+        self.depths: dict[tuple[int, int, int], int] = {}
+        self._starts: dict[tuple[int, int, int], S] = {}
+        self._by_kind: dict[tuple[int, int], list[tuple[int, int, int]]] = {}
+        self._kinds: list[list[tuple[int, int, int]]] = []
+        self._walks = 0
+
+    @property
+    def is_over(self) -> bool:
+        """Whether the campaign has had its share of walks, which grows with its corpus up to a limit."""
+        return self._walks >= min(MAX_WALKS, MIN_WALKS + 2 * len(self._starts))
+
+    def save(self, key: tuple[int, int, int], depth: int, start: S) -> None:
+        """Keep a starting point. `key` has the kind of its step, the labels sent so far, and its shape."""
+        if key not in self._starts:
+            if key[:2] not in self._by_kind:
+                self._kinds.append(self._by_kind.setdefault(key[:2], []))
+            self._by_kind[key[:2]].append(key)
+        self.depths[key], self._starts[key] = depth, start
 
     def draw(self, random: Random) -> S | None:
-        """Return a starting point, if there is one."""
-        if not self._lists:
+        """Return the starting point of the next walk, or None for the initial state."""
+        self._walks += 1
+        if not self._kinds or random.random() < FRESH_RATE:
             return None
-        saved = random.choice(self._lists)
-        return min(random.choice(saved), random.choice(saved), key=lambda each: each.depth).start
-
-    def _effect(self, view: int, after: int) -> Hashable:
-        if after < 0:
-            return ()
-        if (view, after) not in self._effects:
-            self._effects[view, after] = self._compare(view, after)
-        return self._effects[view, after]
-
-    def _compare(self, one: int, other: int) -> tuple[int, ...]:
-        views = self._tables.observations.views.listed
-        return tuple(map(_relate, views[one].fields, views[other].fields))
-
-    def _shape(self, observation: int) -> Hashable:
-        """Return how each node compares with each other one, whatever their order."""
-        if observation not in self._shapes:
-            views, relations = self._tables.observations.numbers.listed[observation][:-1], self._relations
-            pairs = [(one, other) for one in views for other in views if one != other]
-            for pair in pairs:
-                if pair not in relations:
-                    relations[pair] = hash(self._compare(*pair))
-            self._shapes[observation] = hash(tuple(sorted([relations[pair] for pair in pairs])))
-        return self._shapes[observation]
+        keys = max(random.choice(self._kinds), random.choice(self._kinds), key=lambda each: each[0][1].bit_count())
+        return self._starts[random.choice(keys)]
 
 
 def _relate(one: Any, other: Any) -> int:

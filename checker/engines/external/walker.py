@@ -9,10 +9,11 @@ from typing import Any, NamedTuple
 
 from ...core import Statistics
 from .node_table import BATCH, Question
+from .numbering import Numbering
 from .observations import PRUNED
 from .paths import Found, Path, list_events, take_alarms
 from .pools import NOTHING, ExactPool, Pool, SetPool
-from .steering import Corpus, Style, draw_style
+from .steering import Campaign, Features, Style, draw_style
 from .tables import Move, Tables
 
 STRETCH_STEPS = 20
@@ -21,11 +22,8 @@ STRETCH_STEPS = 20
 STRETCH_ATTEMPTS = 120
 """The number of events that it tries for them, most of which are disabled."""
 
-FRESH_RATE = 0.15
-"""The share of walks that start in the initial state. The others continue from the corpus."""
-
 ORDERED_RATE = 0.95
-"""The share of those in which nodes first act in the order of their numbers, for one stretch.
+"""The share of walks from the initial state in which nodes first act in the order of their numbers, for one stretch.
 
 Real IDs rule out symmetry reduction. This has part of its effect: most walks meet transitions that are known already.
 """
@@ -48,6 +46,9 @@ class _Start(NamedTuple):
     network: Any
     path: Path
     depth: int
+    labels: int
+    """A bit for each label of a message that has been sent."""
+    allowances: tuple[int, ...]
 
 
 class Walker:
@@ -63,12 +64,16 @@ class Walker:
         self._statistics = statistics
         self._random = Random(seed)
         self._length = length
-        self._corpus: Corpus[_Start] = Corpus(tables)
+        self._features = Features(tables)
+        labels: Numbering[str] = Numbering()
+        spontaneous = (*(event for own in tables.actions for event in own), *tables.fault_events.values())
+        self._groups = {event: labels[tables.events[event].label] for event in spontaneous}
+        self._campaign: Campaign[_Start] = Campaign(len(labels), self._random)
         self._styles = self._draw_styles(STYLES)
         self._taken: Counter[int] = Counter()
         self._pool = SetPool if tables.is_set else ExactPool
         network = (tuple(each.message for each in first.network), ()) if tables.is_set else first.network
-        self._first = _Start(*first[:3], network, None, 0)
+        self._first = _Start(*first[:3], network, None, 0, 0, ())
         self.walks = 0
 
     def run(self, walks: float) -> Iterator[Found | None]:
@@ -107,9 +112,13 @@ class Walker:
 
     def _walk(self) -> Iterator[Question | Found]:
         random = self._random
-        start = None if random.random() < FRESH_RATE else self._corpus.draw(random)
+        if self._campaign.is_over:
+            self._campaign = Campaign(len(self._campaign.allowances), random)
+        start = self._campaign.draw(random)
         stretches = CONTINUED_STRETCHES if start else -(-self._length // STRETCH_STEPS)
-        path = yield from self._stretches(start or self._first, stretches)
+        path = yield from self._stretches(
+            start or self._first._replace(allowances=self._campaign.allowances), stretches
+        )
         if random.random() < AUDIT_RATE and (claims := list(self._tables.claims(list_events(path)))):
             nodes = self._tables.nodes
             if wrong := nodes.first_refuted([claims[-1], random.choice(claims)]):
@@ -119,11 +128,14 @@ class Walker:
         """Take the steps of one walk. This is the inner loop, so it repeats the fast paths of `Tables.take`."""
         tables, random, length, taken = self._tables, self._random.random, self._length, []
         events, moves, changes = tables.events, tables.moves, tables.observations.changes
-        states, (_, observation, faults, network, path, depth) = list(start.locals), start
+        campaign, groups, features = self._campaign, self._groups, self._features
+        _, observation, faults, network, path, depth, labels, _ = start
+        states, allowances = list(start.locals), list(start.allowances)
         pool: Pool = self._pool(tables, random, network)
         allowed, pick, is_set = tables.faults(faults), pool.pick, tables.is_set
         awake = 0 if path is None and random() < ORDERED_RATE else len(states)
         for _ in range(stretches):
+            begun = depth
             style = self._random.choice(self._styles)
             pool.restyle(style)
             spontaneous, delivers, goal = style.spontaneous, style.delivers, len(taken) + STRETCH_STEPS
@@ -135,6 +147,8 @@ class Walker:
                     if not spontaneous:
                         continue
                     event = spontaneous[int(len(spontaneous) * random())]
+                    if not allowances[groups[event]]:
+                        continue
                 given = events[event]
                 number, left = given.target, allowed.steps.get(event, -1) if given.effect else faults
                 if left < 0 or number in allowed.down:
@@ -142,20 +156,20 @@ class Walker:
                 if number > awake:
                     pool.put_back(event)
                     continue
-                local, is_new = states[number], False
+                local = states[number]
                 move = moves[local].get(event, False) if number >= 0 else Move(local, -1, ())
                 if move is False:
                     if question := tables.fill(local, event):
                         yield question
                         tables.fill(local, event)
-                    move, is_new = moves[local][event], True
+                    move = moves[local][event]
                     if move is None:
                         yield from take_alarms(tables, (path, event))
                 if not move or not (is_set or pool.prepare(event, move.sent)):
                     continue
                 after = changes.get((observation, move.view, given.effect is not None))
                 if after is None:
-                    after, is_new = tables.change(observation, move.view, event), True
+                    after = tables.change(observation, move.view, event)
                     if tables.observations.alarms:
                         yield from take_alarms(tables, (path, event))
                 if after == PRUNED:
@@ -168,8 +182,16 @@ class Walker:
                 awake += number == awake
                 if left != faults:
                     faults, allowed = left, tables.faults(left)
-                if is_new and (place := self._corpus.place(tables.locals.listed[local][1], event, move, after, depth)):
-                    self._corpus.save(place, depth, _Start(tuple(states), after, faults, pool.snapshot(), path, depth))
+                if event in groups:
+                    allowances[groups[event]] -= 1
+                kind, sent = features.of_move.get((local, event)) or features.describe_move(local, event, move)
+                labels |= sent
+                key = kind, labels, features.of_observation.get(after) or features.describe_observation(after)
+                if depth < campaign.depths.get(key, length):
+                    saved = _Start(tuple(states), after, faults, pool.snapshot(), path, depth, labels, (*allowances,))
+                    campaign.save(key, depth, saved)
+            if depth == begun and awake >= len(states) and random() < 0.5:
+                break
             awake = len(states)
         self._taken.update(taken)
         self._statistics.depth = max(self._statistics.depth, depth + 1)
