@@ -16,6 +16,7 @@ from ..language.errors import place_of
 from ..language.fields import FieldDeclaration, StorageClass
 from ..language.hints import type_hints
 from ..language.loop_limit import limit_loops
+from ..language.memo import once_per_check
 from ..language.protocol import cluster_classes
 from ..language.records import MESSAGES, union_order
 from ..language.recovery import retransmissions_of
@@ -190,6 +191,7 @@ def _is_outside(field: NamedDomain, value: Any) -> bool:
         return True
 
 
+@once_per_check
 def methods_with_role(cls: type, mark: MethodRole) -> tuple[str, ...]:
     """Return the names of the methods with this role, base classes first. An override keeps its base's position."""
     names = dict.fromkeys(name for base in reversed(cls.__mro__) for name in vars(base) if _mark(cls, name))
