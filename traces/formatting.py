@@ -12,7 +12,7 @@ from .show import printable
 def format_encoded(value: Json) -> str:
     """Format an encoded value on one line."""
     if isinstance(value, str):
-        return printable(value)
+        return printable(value) or '""'
     if isinstance(value, list):
         return "[" + ", ".join(map(format_encoded, value)) + "]"
     if isinstance(value, dict) and value.keys() == {"type", "fields"} and isinstance(value["fields"], dict):

@@ -5,6 +5,7 @@ import pkgutil
 
 import quorate.models
 from quorate.models.language import Protocol
+from quorate.models.language.external import is_external
 from quorate.models.mutants import MUTANTS, Mutant
 
 _NO_MODELS = ("quorate.models.language", "quorate.models.semantics", "quorate.models.mutants")
@@ -12,12 +13,12 @@ MUTANT_STRIDE = 4
 
 
 def bundled() -> list[type[Protocol]]:
-    """Return every bundled protocol class except mutants, ordered by module name."""
+    """Return every bundled protocol class that has an IR, except mutants, ordered by module name."""
     names = [m.name for m in pkgutil.walk_packages(quorate.models.__path__, "quorate.models.")]
     models = [name for name in names if not name.startswith(_NO_MODELS) and "._" not in name]
     modules = [importlib.import_module(name) for name in models]
     found = [v for m in modules for v in vars(m).values() if isinstance(v, type) and v.__module__ == m.__name__]
-    return [cls for cls in found if issubclass(cls, Protocol)]
+    return [cls for cls in found if issubclass(cls, Protocol) and not is_external(cls)]
 
 
 def some_mutants() -> dict[str, Mutant]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter, defaultdict
 from collections.abc import Hashable, Sequence
 from random import Random
 from typing import Any, Generic, NamedTuple, TypeVar
@@ -12,13 +13,14 @@ from .tables import Move, Tables
 
 S = TypeVar("S")
 
-ALLOWANCES = (0, 0, 0, 1, 1, 2, 2, 3, 4, 1000)
-"""The limits from which a campaign draws one for each kind of action and fault."""
+FRESH_RATE = 0.03
+"""The share of walks that start in the initial state."""
 
-MIN_WALKS, MAX_WALKS = 4, 600
+LEVEL_DECAY = 0.7
+"""The weight of a level of the corpus, relative to the one below."""
 
-FRESH_RATE = 0.1
-"""The share of a campaign's walks that start in the initial state."""
+FULL_LEVEL = 1000
+"""A level with fewer starting points than this is drawn less often in proportion."""
 
 
 class Style(NamedTuple):
@@ -79,9 +81,10 @@ class Features:
         return kind, sent
 
     def describe_observation(self, observation: int) -> int:
-        """Fill and return an entry of `of_observation`: how each node compares with the next."""
+        """Fill and return an entry of `of_observation`: how the nodes compare, whatever their order."""
         views = self._tables.observations.numbers.listed[observation][:-1]
-        shape = self.of_observation[observation] = hash(tuple(map(self._compare, views, (*views[1:], views[0]))))
+        relations = sorted([self._compare(one, other) for one in views for other in views if one != other])
+        shape = self.of_observation[observation] = hash(tuple(relations))
         return shape
 
     def _compare(self, one: int, other: int) -> int:
@@ -91,41 +94,41 @@ class Features:
         return self._relations[one, other]
 
 
-class Campaign(Generic[S]):
-    """A series of walks that share `allowances`, a limit on each kind of action and fault, and a corpus.
+Key = tuple[int, int, int, int]
+"""The kind of a step, the labels sent so far, the counts of actions and faults so far, and how the nodes compare."""
 
-    Most bugs need few kinds of step, and are found soonest where the others cannot happen. The corpus has starting
-    points by the kind of their last step, then by how the nodes compare. Each kind is drawn equally often, so a rare
-    step, such as sending a snapshot, is followed up as much as a common one. A shallow state replaces a deep one.
+
+class Corpus(Generic[S]):
+    """Starting points for walks, one for each `Key`. `depths` has the fewest steps in which each was reached.
+
+    Most bugs need few actions and faults, but a particular order of messages. Starting points are therefore grouped
+    by their number of actions and faults, and low levels are preferred. Within a level each kind of step is drawn
+    about equally often, so a rare one, such as sending a snapshot, is followed up as much as a common one.
     """
 
-    def __init__(self, labels: int, random: Random) -> None:
-        self.allowances = tuple(random.choices(ALLOWANCES, k=labels))
-        self.depths: dict[tuple[int, int, int], int] = {}
-        self._starts: dict[tuple[int, int, int], S] = {}
-        self._by_kind: dict[tuple[int, int], list[tuple[int, int, int]]] = {}
-        self._kinds: list[list[tuple[int, int, int]]] = []
-        self._walks = 0
+    def __init__(self) -> None:
+        self.depths: dict[Key, int] = {}
+        self._starts: dict[Key, S] = {}
+        self._by_kind: dict[tuple[int, int, int], list[Key]] = {}
+        self._levels: defaultdict[int, list[list[Key]]] = defaultdict(list)
+        self._sizes: Counter[int] = Counter()
 
-    @property
-    def is_over(self) -> bool:
-        """Whether the campaign has had its share of walks, which grows with its corpus up to a limit."""
-        return self._walks >= min(MAX_WALKS, MIN_WALKS + 2 * len(self._starts))
-
-    def save(self, key: tuple[int, int, int], depth: int, start: S) -> None:
-        """Keep a starting point. `key` has the kind of its step, the labels sent so far, and its shape."""
+    def save(self, key: Key, level: int, depth: int, start: S) -> None:
+        """Keep a starting point in place of a similar one."""
         if key not in self._starts:
-            if key[:2] not in self._by_kind:
-                self._kinds.append(self._by_kind.setdefault(key[:2], []))
-            self._by_kind[key[:2]].append(key)
-        self.depths[key], self._starts[key] = depth, start
+            if (kind := (level, *key[:2])) not in self._by_kind:
+                self._levels[level].append(self._by_kind.setdefault(kind, []))
+            self._by_kind[kind].append(key)
+            self._sizes[level] += 1
+        self.depths[key], self._starts[key] = min(depth, self.depths.get(key, depth)), start
 
     def draw(self, random: Random) -> S | None:
         """Return the starting point of the next walk, or None for the initial state."""
-        self._walks += 1
-        if not self._kinds or random.random() < FRESH_RATE:
+        if not self._sizes or random.random() < FRESH_RATE:
             return None
-        keys = max(random.choice(self._kinds), random.choice(self._kinds), key=lambda each: each[0][1].bit_count())
+        weights = [min(size, FULL_LEVEL) * LEVEL_DECAY**level for level, size in self._sizes.items()]
+        kinds = self._levels[random.choices([*self._sizes], weights)[0]]
+        keys = max(random.choice(kinds), random.choice(kinds), key=lambda each: each[0][1].bit_count())
         return self._starts[random.choice(keys)]
 
 

@@ -13,27 +13,33 @@ from .numbering import Numbering
 from .observations import PRUNED
 from .paths import Found, Path, list_events, take_alarms
 from .pools import NOTHING, ExactPool, Pool, SetPool
-from .steering import Campaign, Features, Style, draw_style
+from .steering import Corpus, Features, Style, draw_style
 from .tables import Move, Tables
 
-STRETCH_STEPS = 20
+STRETCH_STEPS = 12
 """The number of steps that a walk takes in one style."""
 
-STRETCH_ATTEMPTS = 120
+STRETCH_ATTEMPTS = 60
 """The number of events that it tries for them, most of which are disabled."""
 
-ORDERED_RATE = 0.95
-"""The share of walks from the initial state in which nodes first act in the order of their numbers, for one stretch.
+CONTINUED_STRETCHES = 2
+
+ALLOWANCES = (0, 0, 0, 1, 1, 1, 2, 100)
+"""The numbers of further actions and faults, from which a walk that starts in the corpus draws its limit."""
+
+ORDERED_RATE = 0.9
+"""The share of walks from the initial state in which nodes first act in the order of their numbers.
 
 Real IDs rule out symmetry reduction. This has part of its effect: most walks meet transitions that are known already.
 """
 
-CONTINUED_STRETCHES = 2
+REPLACE_RATE, REPLACE_STEPS = 0.1, 3
+"""The chance that a starting point gives way to a similar one that is at most so many steps deeper."""
 
-AUDIT_RATE = 0.1
+AUDIT_RATE = 0.03
 """The share of walks in which some replies are requested again with the node's own history."""
 
-PAUSE_WALKS = 50
+PAUSE_WALKS = 100
 
 STYLES, NEW_STYLES = 64, 16
 """The number of styles in use, and of those replaced in each pause. Drawing one takes as long as a stretch."""
@@ -48,7 +54,12 @@ class _Start(NamedTuple):
     depth: int
     labels: int
     """A bit for each label of a message that has been sent."""
-    allowances: tuple[int, ...]
+    counts: int
+    """The number of actions and faults of each label, in a byte each."""
+    level: int
+    """Their total."""
+    awake: int
+    """The highest node that may act."""
 
 
 class Walker:
@@ -67,13 +78,13 @@ class Walker:
         self._features = Features(tables)
         labels: Numbering[str] = Numbering()
         spontaneous = (*(event for own in tables.actions for event in own), *tables.fault_events.values())
-        self._groups = {event: labels[tables.events[event].label] for event in spontaneous}
-        self._campaign: Campaign[_Start] = Campaign(len(labels), self._random)
+        self._units = {event: 256 ** labels[tables.events[event].label] for event in spontaneous}
+        self._corpus: Corpus[_Start] = Corpus()
         self._styles = self._draw_styles(STYLES)
         self._taken: Counter[int] = Counter()
         self._pool = SetPool if tables.is_set else ExactPool
         network = (tuple(each.message for each in first.network), ()) if tables.is_set else first.network
-        self._first = _Start(*first[:3], network, None, 0, 0, ())
+        self._first = _Start(*first[:3], network, None, 0, 0, 0, 0, 0)
         self.walks = 0
 
     def run(self, walks: float) -> Iterator[Found | None]:
@@ -112,48 +123,39 @@ class Walker:
 
     def _walk(self) -> Iterator[Question | Found]:
         random = self._random
-        if self._campaign.is_over:
-            self._campaign = Campaign(len(self._campaign.allowances), random)
-        start = self._campaign.draw(random)
-        stretches = CONTINUED_STRETCHES if start else -(-self._length // STRETCH_STEPS)
-        path = yield from self._stretches(
-            start or self._first._replace(allowances=self._campaign.allowances), stretches
-        )
+        if start := self._corpus.draw(random):
+            path = yield from self._stretches(start, CONTINUED_STRETCHES, start.level + random.choice(ALLOWANCES))
+        else:
+            start = self._first._replace(awake=0 if random.random() < ORDERED_RATE else len(self._first.locals))
+            path = yield from self._stretches(start, -(-self._length // STRETCH_STEPS), self._length)
         if random.random() < AUDIT_RATE and (claims := list(self._tables.claims(list_events(path)))):
             nodes = self._tables.nodes
             if wrong := nodes.first_refuted([claims[-1], random.choice(claims)]):
                 raise nodes.explain(nodes.first_refuted(claims) or wrong)  # the first difference shows the cause
 
-    def _stretches(self, start: _Start, stretches: int) -> Generator[Question | Found, None, Path]:
+    def _stretches(self, start: _Start, stretches: int, top_level: int) -> Generator[Question | Found, None, Path]:
         """Take the steps of one walk. This is the inner loop, so it repeats the fast paths of `Tables.take`."""
-        tables, random, length, taken = self._tables, self._random.random, self._length, []
+        tables, random, length, taken = self._tables, self._random.random, self._length, list[int]()
         events, moves, changes = tables.events, tables.moves, tables.observations.changes
-        campaign, groups, features = self._campaign, self._groups, self._features
-        _, observation, faults, network, path, depth, labels, _ = start
-        states, allowances = list(start.locals), list(start.allowances)
+        corpus, units, features = self._corpus, self._units, self._features
+        _, observation, faults, network, path, depth, labels, counts, level, awake = start
         pool: Pool = self._pool(tables, random, network)
-        allowed, pick, is_set = tables.faults(faults), pool.pick, tables.is_set
-        awake = 0 if path is None and random() < ORDERED_RATE else len(states)
+        states, allowed, pick, is_set = list(start.locals), tables.faults(faults), pool.pick, tables.is_set
         for _ in range(stretches):
-            begun = depth
-            style = self._random.choice(self._styles)
+            style, begun = self._styles[int(STYLES * random())], depth
             pool.restyle(style)
-            spontaneous, delivers, goal = style.spontaneous, style.delivers, len(taken) + STRETCH_STEPS
+            spontaneous, delivers, goal, misses = style.spontaneous, style.delivers, len(taken) + STRETCH_STEPS, 0
             for _ in range(STRETCH_ATTEMPTS):
-                if len(taken) >= goal or depth >= length:
-                    break
-                event = pick() if random() < delivers else NOTHING
-                if event == NOTHING:
-                    if not spontaneous:
+                if level >= top_level or not spontaneous:
+                    if (event := pick()) == NOTHING:
+                        if (misses := misses + 1) > 4:
+                            break
                         continue
+                elif random() > delivers or (event := pick()) == NOTHING:
                     event = spontaneous[int(len(spontaneous) * random())]
-                    if not allowances[groups[event]]:
-                        continue
                 given = events[event]
                 number, left = given.target, allowed.steps.get(event, -1) if given.effect else faults
-                if left < 0 or number in allowed.down:
-                    continue
-                if number > awake:
+                if left < 0 or number in allowed.down or number > awake or depth >= length:
                     pool.put_back(event)
                     continue
                 local = states[number]
@@ -162,8 +164,7 @@ class Walker:
                     if question := tables.fill(local, event):
                         yield question
                         tables.fill(local, event)
-                    move = moves[local][event]
-                    if move is None:
+                    if (move := moves[local][event]) is None and tables.observations.alarms:
                         yield from take_alarms(tables, (path, event))
                 if not move or not (is_set or pool.prepare(event, move.sent)):
                     continue
@@ -175,24 +176,23 @@ class Walker:
                 if after == PRUNED:
                     continue
                 taken.append(event)
-                if is_set and move.local == local and after == observation and left == faults and not move.sent:
-                    continue
-                pool.commit(move.sent)
-                states[number], observation, path, depth = move.local, after, (path, event), depth + 1
-                awake += number == awake
-                if left != faults:
-                    faults, allowed = left, tables.faults(left)
-                if event in groups:
-                    allowances[groups[event]] -= 1
-                kind, sent = features.of_move.get((local, event)) or features.describe_move(local, event, move)
-                labels |= sent
-                key = kind, labels, features.of_observation.get(after) or features.describe_observation(after)
-                if depth < campaign.depths.get(key, length):
-                    saved = _Start(tuple(states), after, faults, pool.snapshot(), path, depth, labels, (*allowances,))
-                    campaign.save(key, depth, saved)
-            if depth == begun and awake >= len(states) and random() < 0.5:
-                break
-            awake = len(states)
+                if move.sent or move.local != local or after != observation or left != faults or not is_set:
+                    pool.commit(move.sent)
+                    states[number], observation, path, depth = move.local, after, (path, event), depth + 1
+                    awake += number == awake
+                    if event in units:
+                        counts, level, faults, allowed = counts + units[event], level + 1, left, tables.faults(left)
+                    kind, sent = features.of_move.get((local, event)) or features.describe_move(local, event, move)
+                    labels |= sent
+                    shape = features.of_observation.get(after) or features.describe_observation(after)
+                    fewest = corpus.depths.get(key := (kind, labels, counts, shape), length)
+                    if depth < fewest or (depth <= fewest + REPLACE_STEPS and random() < REPLACE_RATE):
+                        progress = path, depth, labels, counts, level, awake
+                        corpus.save(key, level, depth, _Start(tuple(states), after, faults, pool.snapshot(), *progress))
+                if len(taken) >= goal:
+                    break
+            if depth == begun and not start.depth:  # the next node in order may have nothing to do
+                awake += 1
         self._taken.update(taken)
         self._statistics.depth = max(self._statistics.depth, depth + 1)
         return path
