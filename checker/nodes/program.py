@@ -24,8 +24,8 @@ from .lifetime import register
 REPLY_SECONDS = 10.0
 """The time in which a node must reply."""
 
-START_SECONDS = 60.0
-"""The time for its first reply, which may include a build, as with `go run`."""
+START_SECONDS = 20.0
+"""The time for its first reply, which includes the start of a runtime."""
 
 MAX_REPLY_BYTES = 2**20
 

@@ -89,11 +89,15 @@ def test_the_pytest_assertions_check_and_replay(tmp_path):
 
 
 @pytest.mark.exhaustive
+@pytest.mark.pinned
 def test_the_commands_work_on_a_program(quorate):
     good, bad = command("good.py", RAFT), command("bad.py", RAFT, RAFT_BUGS["votes-twice"])
     checked = quorate("check", "raft.external", "--node", bad, "--exactly", "--threads", 1, "--trace", "t.json")
     assert checked.exit_code == 1
     assert checked.stdout.count("--node") == 2
+    reports = [word for form in ("html", "junit", "sarif", "markdown") for word in ("--report", f"{form}=r.{form}")]
+    assert quorate("check", "raft.external", "--node", bad, "--exactly", "-v", *reports).exit_code == 1
+    assert "vote_once" in Path("r.sarif").read_text()
     assert "bad.py" not in Path("t.json").read_text()
     assert [quorate("replay", "t.json", "--node", node).exit_code for node in (bad, good)] == [1, 0]
     without = quorate("replay", "t.json")
@@ -115,6 +119,16 @@ def test_commands_that_read_a_model_say_so(quorate, name):
     assert "error[external-model]" in result.stderr
 
 
+@pytest.mark.parametrize(
+    "arguments", [["compare", "raft.external", "raft"], ["follow", "l.jsonl", "--model", "raft.external"]]
+)
+def test_commands_that_take_no_node_are_errors(quorate, arguments):
+    Path("l.jsonl").write_text('{"process": "nodes[0]", "action": "timeout"}\n')
+    result = quorate(*arguments)
+    assert result.exit_code == 2
+    assert "error[external-model]" in result.stderr
+
+
 @pytest.mark.parametrize("option", [["--deadlock"], ["--symmetry"], ["--engine", "native"], ["--checkpoint", "c"]])
 def test_options_that_need_a_model_are_rejected(quorate, option):
     result = quorate("check", "raft.external", "--node", "./never-run", *option)
@@ -130,6 +144,7 @@ def configure(folder, *nodes):
 
 
 @pytest.mark.exhaustive
+@pytest.mark.pinned
 def test_ci_runs_the_node_in_the_folder_of_the_configuration(quorate, folder, monkeypatch):
     good, bad = command("good.py", RAFT), command("bad.py", RAFT, RAFT_BUGS["votes-twice"])
     subprocess.run(["git", "init", "-q"], check=True)

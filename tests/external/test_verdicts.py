@@ -302,6 +302,7 @@ def test_bounds_leave_room_for_what_a_node_starts_with():
 
 
 @pytest.mark.exhaustive
+@pytest.mark.pinned
 @pytest.mark.long_except("ExternalRaft")
 @pytest.mark.parametrize("model", [ExternalRaft, ExternalFifoRaft])
 def test_the_tutorial_server_holds(model):
@@ -310,6 +311,7 @@ def test_the_tutorial_server_holds(model):
     assert set(result.properties.values()) == {Verdict.HOLDS}
 
 
+@pytest.mark.long_except("votes-*", "forgets-vote", "truncates-always")
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("bug", RAFT_BUGS)
 def test_walks_find_each_bug_in_the_tutorial_server(bug):

@@ -140,9 +140,9 @@ class Observations:
 
     def _remember(self, before: ProjectedView, after: ProjectedView) -> int | Cut:
         """Run the history methods and return the number of the ghost fields."""
-        shape, protocol = self._shape, after.protocol
+        shape, protocol, old = self._shape, after.protocol, before.protocol
         for name in shape.histories:
-            run_guarded(self._step, getattr(protocol, name), (before.protocol,))
+            run_guarded(self._step, getattr(protocol, name), (old,))
         shared = freeze_value(shape.converters[""].freeze(tuple([vars(protocol)[each.name] for each in shape.fields])))
         ghosts = self.projections.ghosts
         if shared not in ghosts and (bound := check_changed_fields(self._step, shape.fields, shape.initial, shared)):

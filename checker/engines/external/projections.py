@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import replace
-from functools import cached_property, lru_cache
+from functools import lru_cache
 from typing import Any, Generic, NamedTuple, NoReturn, TypeVar
 
 from ....models.language import Cluster, ModelError, Process, Protocol
@@ -83,16 +83,13 @@ class Projections(dict[frozenset[str], "Projection"]):
         return projection
 
 
-class _Parts(dict[int, int]):
-    """The number of the projection of each view, or of each value of the ghost fields."""
+class _Lazy(dict[int, T]):
+    def __init__(self, compute: Callable[[int], T]) -> None:
+        self._compute = compute
 
-    def __init__(self, project: Callable[[int], Any]) -> None:
-        self._project = project
-        self._numbers: Numbering[Any] = Numbering()
-
-    def __missing__(self, whole: int) -> int:
-        number = self[whole] = self._numbers[self._project(whole)]
-        return number
+    def __missing__(self, key: int) -> T:
+        value = self[key] = self._compute(key)
+        return value
 
 
 class Projection(dict[Observation, int]):
@@ -104,26 +101,29 @@ class Projection(dict[Observation, int]):
         shape = owner.shape
         fields = [*(shape.shapes[ref.cluster].fields for ref in shape.refs), shape.fields]
         self._kept = [[(at, each.name) for at, each in enumerate(own) if each.name in names] for own in fields]
-        self.of_view = _Parts(self._project_view)
-        self._of_ghosts = _Parts(lambda ghosts: tuple([owner.ghosts.listed[ghosts][at] for at, _ in self._kept[-1]]))
+        self._parts: Numbering[tuple[Any, ...]] = Numbering()
+        self.of_view = _Lazy(self._project_view)
+        self._of_ghosts = _Lazy(self._project_ghosts)
         self._numbers: Numbering[Observation] = Numbering()
-        self._processes: dict[int, Process] = {}
+        self._by_part: dict[int, Process] = {}
+        self.processes = _Lazy(self._shared_process)
+        """The process of each view, for methods that only read it."""
 
-    def _project_view(self, view: int) -> tuple[Any, ...]:
+    def _shared_process(self, view: int) -> Process:
+        part = self.of_view[view]
+        return self._by_part.get(part) or self._by_part.setdefault(part, self.new_process(view))
+
+    def _project_view(self, view: int) -> int:
         number, fields, is_down = self._owner.views.listed[view]
-        return number, is_down, *[fields[at] for at, _ in self._kept[number]]
+        return self._parts[number, is_down, *[fields[at] for at, _ in self._kept[number]]]
+
+    def _project_ghosts(self, ghosts: int) -> int:
+        return self._parts[-1, *[self._owner.ghosts.listed[ghosts][at] for at, _ in self._kept[-1]]]
 
     def __missing__(self, observation: Observation) -> int:
         parts = (*map(self.of_view.__getitem__, observation[:-1]), self._of_ghosts[observation[-1]])
         number = self[observation] = self._numbers[parts]
         return number
-
-    def process(self, view: int) -> Process:
-        """Return a process for methods that only read it."""
-        process = self._processes.get(part := self.of_view[view])
-        if process is None:
-            process = self._processes[part] = self.new_process(view)
-        return process
 
     def new_process(self, view: int) -> Process:
         """Return a process for a method that may change it."""
@@ -139,8 +139,8 @@ class Projection(dict[Observation, int]):
         """Return a protocol with these processes and ghost fields."""
         owner = self._owner
         protocol: Protocol = object.__new__(_without_fields(type(owner.shape.protocol)))
-        members, fields = vars(protocol), owner.shape.converters[""].thaw(owner.ghosts.listed[ghosts])
-        members.update(owner.settings)
+        fields = owner.shape.converters[""].thaw(owner.ghosts.listed[ghosts])
+        members = protocol.__dict__ = owner.settings.copy()
         for name, numbers in owner.clusters.items():
             members[name] = Cluster(processes[numbers])
         for at, name in self._kept[-1]:
@@ -151,14 +151,16 @@ class Projection(dict[Observation, int]):
 class ProjectedView:
     """An observation as objects. Like a `View`, it can be given to `Property.argument`."""
 
+    __slots__ = ("_ghosts", "_projection", "processes")
+
     def __init__(self, projection: Projection, observation: Observation) -> None:
         self._projection = projection
         self._ghosts = observation[-1]
-        self.processes = [*map(projection.process, observation[:-1])]
+        self.processes = [*map(projection.processes.__getitem__, observation[:-1])]
 
-    @cached_property
+    @property
     def protocol(self) -> Protocol:
-        """The protocol object."""
+        """A new protocol object."""
         return self._projection.protocol(self.processes, self._ghosts)
 
 
@@ -175,33 +177,39 @@ class Memoised(Generic[T]):
         """Return the result for one observation."""
         result = self._results.get(self._projection[observation])
         if result is None:
-            result = self._run(lambda each: self._function(ProjectedView(each, observation)))
+            try:
+                result = self._function(ProjectedView(self._projection, observation))
+            except _Unread as unread:
+                return self._widened(unread).of_state(observation)
             self._results[self._projection[observation]] = result
         return result
 
     def of_step(self, before: Observation, after: Observation) -> T:
         """Return the result for the observations before and after a step."""
         projection = self._projection
-        result = self._results.get((projection[before], projection[after]))
+        result = self._results.get(key := (projection[before], projection[after]))
         if result is None:
-            result = self._run(lambda each: self._function(ProjectedView(each, before), ProjectedView(each, after)))
-            self._results[self._projection[before], self._projection[after]] = result
+            try:
+                result = self._function(ProjectedView(projection, before), ProjectedView(projection, after))
+            except _Unread as unread:
+                return self._widened(unread).of_step(before, after)
+            self._results[key] = result
         return result
 
     def of_process(self, view: int) -> T:
         """Return the result for a function of one process, which it may change."""
         result = self._results.get(self._projection.of_view[view])
         if result is None:
-            result = self._run(lambda each: self._function(each.new_process(view)))
+            try:
+                result = self._function(self._projection.new_process(view))
+            except _Unread as unread:
+                return self._widened(unread).of_process(view)
             self._results[self._projection.of_view[view]] = result
         return result
 
-    def _run(self, attempt: Callable[[Projection], T]) -> T:
-        while True:
-            try:
-                return attempt(self._projection)
-            except _Unread as unread:
-                if unread.args[0] in self._projection.names:
-                    raise ModelError("failed-model", f"a method has deleted the field {unread.args[0]}") from None
-                self._projection = self._projections[self._projection.names | {unread.args[0]}]
-                self._results.clear()
+    def _widened(self, unread: _Unread) -> Memoised[T]:
+        if unread.args[0] in self._projection.names:
+            raise ModelError("failed-model", f"a method has deleted the field {unread.args[0]}") from None
+        self._projection = self._projections[self._projection.names | {unread.args[0]}]
+        self._results.clear()
+        return self

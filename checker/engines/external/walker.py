@@ -39,9 +39,9 @@ REPLACE_RATE, REPLACE_STEPS = 0.1, 3
 AUDIT_RATE = 0.03
 """The share of walks in which some replies are requested again with the node's own history."""
 
-PAUSE_WALKS = 100
+PAUSE_WALKS = 50
 
-STYLES, NEW_STYLES = 64, 16
+STYLES, NEW_STYLES = 64, 8
 """The number of styles in use, and of those replaced in each pause. Drawing one takes as long as a stretch."""
 
 

@@ -77,7 +77,7 @@ class Evidence:
         """Return the statistics for the progress display."""
         searches = [each for _, each in sorted(self.statuses.items()) if each.is_search]
         bounds = format_bounds(searches[-1].parameters if searches else self.protocol.parameters)
-        return Statistics(started=since, within=f"{bounds}; {self._walked:,} steps of walks")
+        return Statistics(started=since, within=bounds)
 
     def _shortfall(self, stop: Stop) -> Stop:
         """Return the reason that this is no pass, apart from violations and vacuity, or `COMPLETED`."""

@@ -1,0 +1,62 @@
+"""Measure checks of real Raft code: the speed of walks, and the time to each verdict.
+
+    python -m benchmarks.external --speed ./raft-node --check ./etcd-node ./etcd-votes-twice --seeds 3
+
+`--speed` walks for `--seconds` on all cores, at terms=5 entries=4 crashes=2. `--check` runs the default check once for
+each seed. Times are wall-clock, so use an idle machine. `benchmarks/etcd/build` builds the etcd nodes with bugs.
+"""
+
+from __future__ import annotations
+
+import argparse
+import resource
+import sys
+from collections.abc import Sequence
+
+from quorate.checker import Limits, check_for, simulate, with_node
+from quorate.models.raft.external import ExternalRaft
+
+BOUNDS = {"terms": 5, "entries": 4, "crashes": 2}
+
+
+def cpu_seconds() -> float:
+    """Return the CPU time of this process and its finished workers. It omits nodes, which are killed."""
+    return sum(sum(resource.getrusage(who)[:2]) for who in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN))
+
+
+def measure_speed(command: str, seconds: float) -> str:
+    """Return a table row with the rate of walks."""
+    before = cpu_seconds()
+    result = simulate(with_node(ExternalRaft, command)(**BOUNDS), walks=sys.maxsize, limits=Limits(seconds=seconds))
+    steps, cpu = result.generated_states, cpu_seconds() - before
+    return f"| `{command}` | {steps:,} | {steps / result.elapsed_seconds:,.0f} | {steps / cpu:,.0f} |"
+
+
+def measure_check(command: str, seed: int) -> str:
+    """Return a table row with the outcome of the default check."""
+    result = check_for(with_node(ExternalRaft, command)(), seed=seed)
+    found = ", ".join(f"{each.name} in {each.length} steps" for each in result.violations)
+    return f"| `{command}` | {seed} | {result.verdict.value} | {found} | {result.elapsed_seconds:.1f} |"
+
+
+def main(arguments: Sequence[str] | None = None) -> None:
+    """Print the tables in Markdown."""
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--speed", nargs="+", default=[], metavar="COMMAND")
+    parser.add_argument("--check", nargs="+", default=[], metavar="COMMAND")
+    parser.add_argument("--seconds", type=float, default=30)
+    parser.add_argument("--seeds", type=int, default=1)
+    given = parser.parse_args(arguments)
+    if given.speed:
+        print("| node | steps | steps/s | steps per CPU second of quorate |\n|---|---|---|---|")
+    for command in given.speed:
+        print(measure_speed(command, given.seconds), flush=True)
+    if given.check:
+        print("\n| node | seed | verdict | violations | seconds |\n|---|---|---|---|---|")
+    for command in given.check:
+        for seed in range(given.seeds):
+            print(measure_check(command, seed), flush=True)
+
+
+if __name__ == "__main__":
+    main()
