@@ -21,19 +21,22 @@ class BackgroundOptimiser(threading.Thread):
     """Thread that compiles optimised code within a `with` block, and passes it to `on_ready`.
 
     The end of the block cancels it. The finished parts stay in the cache, and the next run continues without a delay.
+    So does one that `waits` for nothing, because it knows that it will be long.
     LLVM gets its minimum memory limit, leaving the rest to the search. If it fails, the baseline code keeps running.
     """
 
-    def __init__(self, build: Build, on_ready: Callable[[MachineCode], object]) -> None:
+    def __init__(self, build: Build, on_ready: Callable[[MachineCode], object], *, waits: bool = True) -> None:
         super().__init__(name="quorate-optimiser", daemon=True)
         self._build = build
+        self._waits = waits
         self._on_ready = on_ready
         self._over = threading.Event()
         self._compiler: CompilerProcess | None = None
 
     def run(self) -> None:
         """Wait, compile, and switch to the optimised code."""
-        delay = 0 if self._build.is_partly_optimised() else DELAY_SECONDS * max(1, self._build.lines / DELAY_LINES)
+        is_due = not self._waits or self._build.is_partly_optimised()
+        delay = 0 if is_due else DELAY_SECONDS * max(1, self._build.lines / DELAY_LINES)
         due = time.process_time() + delay
         while (left := due - time.process_time()) > 0:
             if self._over.wait(left):
