@@ -260,6 +260,8 @@ class RoomyHarness(LoweringHarness):
             try:
                 FallbackLog(self.code.sites, Attempt(self._options(), SLOTS, True)).record(site)
                 break
+            except SlotOverflow:
+                break
             except NeedsRoom as need:
                 self.room = need.room
                 self._load(self._lower(SLOTS, False), False)

@@ -10,12 +10,14 @@ from quorate.models.language import (
     Bag,
     Cluster,
     Crash,
+    Fifo,
     Map,
     Process,
     Protocol,
     Range,
     Ref,
     action,
+    assume,
     cluster,
     durable,
     eventually,
@@ -239,6 +241,32 @@ class MissingKey(Counting):
     @action
     def vote(self, term: Term) -> None:
         self.votes[term + 1] = True
+
+
+class Talker(Process):
+    @action
+    def flood(self) -> None:
+        for _ in range(20):
+            self.broadcast(Offer(frozenset(), ()))
+
+    @receive
+    def on_offer(self, m: Offer) -> None:
+        pass
+
+
+class TooManyMessages(Counting):
+    """The network declares no capacity, and an assumption discards the step that overflows its slots."""
+
+    talkers: Cluster[Talker] = cluster(2)
+    network = Fifo()
+
+    @assume
+    def is_silent(self) -> bool:
+        return not self.under_way(Offer)
+
+    @action
+    def advance(self) -> None:
+        self.term += 1
 
 
 class Live(SetMember):

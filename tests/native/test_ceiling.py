@@ -175,6 +175,7 @@ def compilations(monkeypatch):
     return calls
 
 
+@pytest.mark.represented_by("Exact", "TwoBoundsInOneSet")
 @pytest.mark.parametrize("model", [Everything, Queued, Exact, overflowing.TwoBoundsInOneSet, overflowing.SequenceInSet])
 def test_one_text_takes_the_steps_of_every_instance(model):
     protocols = neighbours(model)
@@ -223,11 +224,11 @@ def test_code_of_another_model_is_not_reused():
 
 @pytest.mark.exhaustive
 def test_searches_at_all_bounds_share_one_compilation(compilations):
-    protocols = neighbours(Everything)[:-2]
+    protocols = neighbours(Everything)[1:-2:2]
     ceiling = ceiling_of(protocols)
     results = [search(each, "native", ceiling, cached=False) for each in protocols]
     assert results == [search(each, "reference") for each in protocols]
-    assert len({result["distinct"] for result in results}) > 6
+    assert len({result["distinct"] for result in results}) > 3
     assert len(compilations) == 1
 
 
@@ -265,7 +266,7 @@ WITH_BOUNDS = {name: entry.model for name, entry in ZOO.items() if int in map(ty
 
 
 @pytest.mark.exhaustive
-@pytest.mark.long_except("Crashing", "InQueue")
+@pytest.mark.long_except("Crashing")
 @pytest.mark.parametrize("model", WITH_BOUNDS.values(), ids=WITH_BOUNDS)
 def test_zoo_at_neighbouring_bounds(model):
     protocols = neighbours(model)

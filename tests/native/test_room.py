@@ -26,7 +26,7 @@ def test_kernels_with_room_take_every_step(model):
 
 
 @pytest.mark.exhaustive
-@pytest.mark.long_except("SetMember", "MapKey", "MessageField")
+@pytest.mark.long_except("MapKey", "MessageField")
 @pytest.mark.parametrize("model", overflowing.OVERFLOWING, ids=lambda model: model.__name__)
 def test_search_equals_the_reference_without_a_warning(model):
     assert agreement.check(model(), exactly=True, symmetry=True).exhaustive
@@ -41,6 +41,12 @@ def test_reference_engine_expands_one_state_before_the_restart(monkeypatch):
 
 
 @pytest.mark.exhaustive
+def test_discarded_step_with_too_many_messages_gets_more_slots():
+    result = check(overflowing.TooManyMessages(), exactly=True, engine="native")
+    assert (result.distinct_states, fallback_lines(result)) == (3, [])
+
+
+@pytest.mark.long
 def test_walks_and_temporal_checks_stay_native():
     walked = simulate(overflowing.SetMember(), walks=20, engine="native")
     live = check(overflowing.Live(), exactly=True, engine="native", properties=["advances"])
@@ -50,6 +56,7 @@ def test_walks_and_temporal_checks_stay_native():
 
 
 @pytest.mark.exhaustive
+@pytest.mark.long_except("Overflowing64Bits*")
 @pytest.mark.parametrize(
     ("model", "remark"), [(overflowing.TooFarOut, "# far out"), (overflowing.Overflowing64Bits, "# too large")]
 )

@@ -11,6 +11,7 @@ from ....models.language import ModelError
 from ...core import Options
 from ...core.warning import TaggedWarning, WarningKind
 from .layout.network import SlotOverflow
+from .layout.room import MESSAGES
 from .lower.kernel.sites import FallbackSite
 
 T = TypeVar("T")
@@ -83,14 +84,17 @@ class FallbackLog:
         self.generated: Callable[[], int] = int
 
     def record(self, number: int, fails: bool = False) -> None:
-        """Count a fallback, given the value of the cell at `SITE` and whether a step failed. Raises: `NeedsRoom`."""
+        """Count a fallback, given the value of the cell at `SITE` and whether a step failed.
+
+        Raises: `NeedsRoom`; `SlotOverflow`.
+        """
         if fails and not self._attempt.options.go_on:
             return  # The search ends here, and only the reference engine can describe the error.
         site, room = self._sites[number], self._attempt.options.room
         self._counts[site] += 1
         levels = {need: room.get(need, 0) + 1 for need in site.needs if room.get(need, 0) < MAX_LEVEL}
         if levels and self._attempt.may_restart and (self._counts[site] + 10) * REFERENCE_COST > self.generated():
-            raise NeedsRoom({**room, **levels})
+            raise SlotOverflow(self._attempt.slots) if MESSAGES in levels else NeedsRoom({**room, **levels})
 
     @property
     def warnings(self) -> tuple[str, ...]:

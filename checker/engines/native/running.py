@@ -23,7 +23,6 @@ from .fallbacks import SLOTS, Attempt, FallbackLog, with_enough_room
 from .lower.errors import NotNative
 from .lower.kernel.sites import SITE
 from .lower.packed_code import Code
-from .reuse import compile_baseline as compile_baseline
 from .reuse import load_code, shared_code
 from .tabulation import compile_tables
 from .tiering import BackgroundOptimiser

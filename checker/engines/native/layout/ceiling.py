@@ -34,7 +34,6 @@ class CeilingSystem(System):
         self.room = room
         self.spans = spans
         self.rules = tuple(dict.fromkeys([*spans, *(each for each in limits if spans.keys() & set(names_in(each)))]))
-
         super().__init__(_at_highest(like.protocol, spans), like.without)
 
     def _choices(self, kind: Kind, method: MethodShape) -> Iterator[Step]:
@@ -61,6 +60,7 @@ def raise_to_ceiling(system: System, ceiling: Ceiling, room: Mapping[str, int]) 
         has_room = all(own <= most for own, most in zip(wide.values(system), wide.values(wide), strict=True))
     except ModelError:
         return None
+    # Guards may have discarded arguments that the search needs, if they read a parameter in some other way.
     return wide if has_room and set(system.protocol_steps) <= set(wide.protocol_steps) else None
 
 

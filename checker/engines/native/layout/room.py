@@ -15,6 +15,8 @@ LENGTHS = "lengths"
 """The need for longer sequences in fields, messages and locals."""
 BUFFERS = "buffers"
 """The need for longer results of comprehensions."""
+MESSAGES = "messages"
+"""The need for more message slots, which are no part of a `Room`."""
 ESTIMATES = "estimates"
 """The need for a wider range of the ints in a temporary set."""
 

@@ -8,6 +8,7 @@ from ......models.language import Bag
 from ...layout.bitsets import bit_cells, make_bit_set
 from ...layout.network import BagLayout, BitStore, FifoLayout, SetLayout, SlotStore
 from ...layout.reps import CELL_BITS
+from ...layout.room import MESSAGES
 from ..effects import disconnects
 from ..kernel.cells import Cell, add, compare, load, multiply, sub
 from ..kernel.context import Context
@@ -178,7 +179,7 @@ def _require_room(f: InlineFrame, count: Cell, slots: int, limit: tuple[Cell, st
     if limit:
         f.writer.stop_unless(compare(count, "<", limit[0]), f.context.cut(limit[1]))
     else:
-        f.fall_back_unless(compare(count, "<", slots), "too many messages are in flight")
+        f.fall_back_unless(compare(count, "<", slots), "too many messages are in flight", MESSAGES)
 
 
 def _add_to_bag(f: InlineFrame, bag: BagLayout, sender: str, to: str, kind: int, message: Flat) -> None:
