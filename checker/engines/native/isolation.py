@@ -42,11 +42,12 @@ def isolated_step(s: Words, m: Words, out: Words, me: Word, move: Word, code: Wo
     raise NotImplementedError
 
 
-def finish_step(s: Words, m: Words, out: Words, crash: Word) -> Word:
+def finish_step(s: Words, m: Words, out: Words, crash: Word, is_new: Word) -> Word:
     """Update the history, and check assumptions and step invariants. Return a tag without a title.
 
     The caller puts the cells of both states in `m`, and their packed forms in `s` and `out`. Only the views and the
-    rest need be right. The successor's rest is packed into `out`.
+    rest need be right. `is_new` says that `s` differs from that of the last call.
+    The successor's rest is packed into `out`.
     """
     raise NotImplementedError
 
@@ -97,9 +98,12 @@ class Isolation:
     Attributes:
         processes: The fields of each process.
         step_views: Those of them that a step invariant, assumption or history reads.
-        state_views: Those that an invariant, constraint or witness reads.
+        state_views: Those that an invariant, constraint or witness reads, if it reads no messages.
+        network_views: Those that the others read. They also read the rest if `network_reads_rest`.
+        network_witnesses: The mask of the witnesses among the latter.
         rest: The shared fields, the fault state and the budget of duplicates.
-        starts: The first cell of each process, then of the shared fields, messages and faults, then the cell count.
+        step_cells: The cells of each view for steps.
+        starts: The first cell of the shared fields, of the messages and of the faults, and then the number of cells.
         actions: The number of moves of each process that are actions.
         events: No change, a duplication, and then the steps of faults in the order of `step`.
         sides: The cell with the set of processes on one side of each partition.
@@ -111,8 +115,12 @@ class Isolation:
     processes: tuple[Masks, ...]
     step_views: tuple[Masks, ...]
     state_views: tuple[Masks, ...]
+    network_views: tuple[Masks, ...]
+    network_reads_rest: bool
+    network_witnesses: int
     rest: Masks
-    starts: tuple[int, ...]
+    step_cells: tuple[tuple[int, ...], ...]
+    starts: tuple[int, int, int, int]
     actions: tuple[int, ...]
     events: tuple[Event, ...]
     sides: tuple[int, ...]

@@ -87,9 +87,8 @@ LANE_NUMBER = 1023
 # Cells at the start of a thread's scratch memory.
 TABLES = 0
 """The address of the shared region."""
-MISSES = 1
-"""Number of calls of the model's code for the outcome of a step or the verdict of a state."""
-WANTS_AUDIT = 2
+WANTS_AUDIT = 1
+"""Nonzero if the current state's steps have used an effect, or taken a branch, for the first time."""
 SCRATCH_HEAD = 8
 
 SPREAD = 0x9E3779B97F4A7C15 - 2**64
@@ -98,7 +97,7 @@ SPREAD = 0x9E3779B97F4A7C15 - 2**64
 PROCESSES = 1
 """Number of processes. It is also the number of the part and of the id that hold the rest."""
 MESSAGE_PART = 1
-"""The part number of messages. The views for steps, and then those for states, lie between PROCESSES and it."""
+"""The part number of messages. The views for steps, for states and for networks lie between PROCESSES and it."""
 LANE_BITS = 16
 """Width of an id in a state. A word has LANES of them."""
 LANES = 4
@@ -115,6 +114,7 @@ NET_WORDS = 1
 STATE_WORDS = 1
 PACKED_WORDS = 1
 PACKED_CELLS = 1
+VIEW_CELLS = 1
 SHARED_AT = 1
 """The rest has SHARED_CELLS cells from here, and FAULT_CELLS cells from FAULTS_AT."""
 SHARED_CELLS = 1
@@ -129,13 +129,15 @@ SLOTS = 1
 PAYLOAD_BITS = 1
 KINDS = 1
 OBSERVES = 0
+NETWORK_READS_REST = 0
+NETWORK_WITNESSES = 0
 LOSES = 0
 EVENT_COUNT = 1
 SIDE_COUNT = 1
 PERMUTATIONS = 1
 ORDER_CELLS = 1
 CACHE_BITS = 1
-"""Logarithm of the number of entries in each of a thread's two caches."""
+"""Logarithm of the number of entries in each of a thread's three caches."""
 BUCKET_BITS = 1
 
 # Model-dependent offsets.
@@ -149,8 +151,9 @@ UNPACKED = KEY
 BUCKETS = HEADER
 """In the shared region: the hash table of all records."""
 LOCALS = HEADER
-"""The directory of local states: the record and, from bit HIGH, the view for steps. STATE_VIEWS has the other."""
+"""The directory of local states: the record and, from bit HIGH, the view for steps."""
 STATE_VIEWS = HEADER
+"""For each local state, the view for states and, from bit HIGH, that for networks."""
 VIEWS = HEADER
 """The directories of the records of views, rests and messages."""
 RESTS = HEADER
@@ -165,7 +168,8 @@ ORDERS = SCRATCH_HEAD
 SENT_IDS = SCRATCH_HEAD
 CELLS = SCRATCH_HEAD
 LOADED = SCRATCH_HEAD
-"""The ids of the views and rest that are in STEP_SCRATCH and STEP_STATES: before a step, and then after it."""
+"""The views that are in STEP_SCRATCH and STEP_STATES after a step. LOADED_BEFORE has the ids of the state before it."""
+LOADED_BEFORE = SCRATCH_HEAD
 STEP_STATES = SCRATCH_HEAD
 STEP_SCRATCH = SCRATCH_HEAD
 MODEL_SCRATCH = SCRATCH_HEAD
@@ -176,14 +180,18 @@ AUDIT_STATES = SCRATCH_HEAD
 STEP_CACHE = SCRATCH_HEAD
 """Entries of the ids with views for local states, then a word with the new view and event above the resulting tag."""
 STATE_CACHE = SCRATCH_HEAD
-"""Entries of the ids with views for local states, the observed messages, the verdict and the false witnesses."""
+"""Entries of a result and the ids with views for local states. In NETWORK_CACHE the observed messages follow.
+
+Bit 0 of a result says that the predicates of this cache hold. The other bits are witnesses known to be false.
+"""
+NETWORK_CACHE = SCRATCH_HEAD
 
 # Constant tables. A place is the position of a cell in a packed state: word << 12 | shift << 6 | width.
 PART_WORD: tuple[int, ...] = ()
 """KEY_WORDS word numbers for each part. PART_MASK has their masks."""
 PART_MASK: tuple[int, ...] = ()
-STARTS: tuple[int, ...] = ()
-"""The first cell of each process, and the end of the last."""
+VIEW_CELL: tuple[int, ...] = ()
+"""VIEW_CELLS cell numbers for the view for steps of each process. A short list is padded with a message's cell."""
 ACTION_COUNT: tuple[int, ...] = ()
 QUEUE_LENGTH: tuple[int, ...] = ()
 QUEUE_SLOT: tuple[int, ...] = ()

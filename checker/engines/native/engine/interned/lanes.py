@@ -53,12 +53,12 @@ def count_from(net: Words, least: Word) -> Word:
 
 
 @kernel
-def remove_lane(net: Words, i: Word) -> Word:
-    """Remove the message in lane `i`."""
+def remove_lane(net: Words, i: Word, left: Words) -> Word:
+    """Write the messages other than that in lane `i` to `left`, which may be `net`."""
     for w in range(NET_WORDS):
         below = lanes_below(i - w * LANES)
         following = net[w + 1] << 64 - LANE_BITS if w + 1 < NET_WORDS else 0
-        net[w] = net[w] & below | (lshr(net[w], LANE_BITS) | following) & ~below
+        left[w] = net[w] & below | (lshr(net[w], LANE_BITS) | following) & ~below
     return 0
 
 
@@ -119,5 +119,5 @@ def close_channels(net: Words, ranks: Word) -> Word:
     while i > 0:
         i -= 1
         if ranks >> (lane(net, i) >> INDEX_BITS) & 1:
-            remove_lane(net, i)
+            remove_lane(net, i, net)
     return 0

@@ -22,8 +22,8 @@ from .control import (
     LANE_BITS,
     LANES,
     LOADED,
+    LOADED_BEFORE,
     LOW,
-    MISSES,
     PACKED_CELLS,
     PACKED_WORDS,
     PART,
@@ -34,13 +34,14 @@ from .control import (
     SHARED_AT,
     SHARED_CELLS,
     SPREAD,
-    STARTS,
     STATE_WORDS,
     STEP_CACHE,
     STEP_SCRATCH,
     STEP_STATES,
     UNPACKED,
     VIEW_AT,
+    VIEW_CELL,
+    VIEW_CELLS,
     VIEWS,
     WANTS_AUDIT,
 )
@@ -49,13 +50,13 @@ from .records import intern_rest, write_part
 
 
 @kernel
-def read_views(directory: Words, shift: Word, s: Words, views: Words) -> Word:
-    """Write the ids of a state with each local state replaced by its view. Return their hash."""
+def read_views(directory: Words, shift: Word, s: Words, rest: Word, views: Words) -> Word:
+    """Write the ids of a state, with `rest` and with each local state replaced by its view. Return their hash."""
     for w in range(ID_WORDS):
         views[w] = 0
     for p in range(PROCESSES):
-        views[p // LANES] |= directory[lane(s, p)] >> shift << p % LANES * LANE_BITS
-    views[PROCESSES // LANES] |= lane(s, PROCESSES) << PROCESSES % LANES * LANE_BITS
+        views[p // LANES] |= (directory[lane(s, p)] >> shift & LOW) << p % LANES * LANE_BITS
+    views[PROCESSES // LANES] |= rest << PROCESSES % LANES * LANE_BITS
     h = 0
     for w in range(ID_WORDS):
         h = mul(h ^ views[w], SPREAD)
@@ -89,19 +90,22 @@ def finish_move(t: Words, m: Words, s: Words, o: Words, views: Words, seen: Word
 @kernel
 def compute_outcome(t: Words, m: Words, views: Words, change: Word) -> Word:
     """Apply an event, the history and the step invariants. Return a tag that has the new rest instead of a title."""
-    m[MISSES] += 1
-    changed = t[t[VIEWS + (change >> VIEW_AT)] + PART] - PROCESSES - 1
-    for p in range(PROCESSES):
-        load_view(t, m, 0, p, lane(views, p))
-        load_view(t, m, 1, p, change >> VIEW_AT if p == changed else lane(views, p))
     if t[EXHAUSTED]:  # some of these ids may stand for nothing
         return DEFERRED
     rest = at(t, t[RESTS + lane(views, PROCESSES)])
-    for side in range(2):
-        copy(at(m, STEP_SCRATCH + side * PACKED_CELLS + SHARED_AT), at(rest, UNPACKED), SHARED_CELLS)
-        copy(at(m, STEP_SCRATCH + side * PACKED_CELLS + FAULTS_AT), at(rest, UNPACKED + SHARED_CELLS), FAULT_CELLS)
-    write_part(at(m, STEP_STATES), rest)
+    is_new = 0
+    for w in range(ID_WORDS):
+        is_new |= m[LOADED_BEFORE + w] ^ views[w]
+    if is_new:
+        load_before(t, m, views, rest)
+    changed = t[t[VIEWS + (change >> VIEW_AT)] + PART] - PROCESSES - 1
+    for p in range(PROCESSES):
+        view = change >> VIEW_AT if p == changed else lane(views, p)
+        if m[LOADED + p] != view:
+            m[LOADED + p] = view
+            load_view(at(t, t[VIEWS + view]), p, at(m, STEP_SCRATCH + PACKED_CELLS), at(m, STEP_STATES + PACKED_WORDS))
     after = at(m, STEP_SCRATCH + PACKED_CELLS)
+    load_rest(rest, after)
     event = change & (1 << VIEW_AT) - 1
     if EVENT_KIND[event] == HEAL:
         after[EVENT_AFFECTED[event]] = 0
@@ -109,7 +113,7 @@ def compute_outcome(t: Words, m: Words, views: Words, change: Word) -> Word:
         after[EVENT_BUDGET[event]] -= 1
         after[EVENT_AFFECTED[event]] |= EVENT_VALUE[event]
     packed = at(m, STEP_STATES + PACKED_WORDS)
-    tag = invoke(t[FINISH_STEP], at(m, STEP_STATES), at(m, STEP_SCRATCH), packed, EVENT_KIND[event] == CRASH)
+    tag = invoke(t[FINISH_STEP], at(m, STEP_STATES), at(m, STEP_SCRATCH), packed, EVENT_KIND[event] == CRASH, is_new)
     if tag & KIND != STATE:
         return tag
     m[WANTS_AUDIT] |= tag & NEW_BRANCH
@@ -120,11 +124,26 @@ def compute_outcome(t: Words, m: Words, views: Words, change: Word) -> Word:
 
 
 @kernel
-def load_view(t: Words, m: Words, side: Word, p: Word, view: Word) -> Word:
-    """Give process `p` a view in the state before (`side` 0) or after a step, unless it has that already."""
-    if m[LOADED + side * PROCESSES + p] != view:
-        m[LOADED + side * PROCESSES + p] = view
-        record = at(t, t[VIEWS + view])
-        copy(at(m, STEP_SCRATCH + side * PACKED_CELLS + STARTS[p]), at(record, UNPACKED), STARTS[p + 1] - STARTS[p])
-        write_part(at(m, STEP_STATES + side * PACKED_WORDS), record)
-    return 0
+def load_before(t: Words, m: Words, views: Words, rest: Words) -> Word:
+    """Replace the state before a step, where it differs from that of the last call."""
+    for p in range(PROCESSES):
+        if lane(at(m, LOADED_BEFORE), p) != lane(views, p):
+            load_view(at(t, t[VIEWS + lane(views, p)]), p, at(m, STEP_SCRATCH), at(m, STEP_STATES))
+    load_rest(rest, at(m, STEP_SCRATCH))
+    write_part(at(m, STEP_STATES), rest)
+    return copy(at(m, LOADED_BEFORE), views, ID_WORDS)
+
+
+@kernel
+def load_view(view: Words, p: Word, state: Words, packed: Words) -> Word:
+    """Give process `p` a view, in the cells of a state and in its packed form."""
+    for i in range(VIEW_CELLS):
+        state[VIEW_CELL[p * VIEW_CELLS + i]] = view[UNPACKED + i]
+    return write_part(packed, view)
+
+
+@kernel
+def load_rest(rest: Words, state: Words) -> Word:
+    """Copy a rest to the cells of a state."""
+    copy(at(state, SHARED_AT), at(rest, UNPACKED), SHARED_CELLS)
+    return copy(at(state, FAULTS_AT), at(rest, UNPACKED + SHARED_CELLS), FAULT_CELLS)

@@ -91,12 +91,13 @@ from .control import (
     SIGNATURE,
     SLOTS,
     SPREAD,
-    STARTS,
     STATE_VIEWS,
     STATE_WORDS,
     TABLES,
     UNPACK,
     UNPACKED,
+    VIEW_CELL,
+    VIEW_CELLS,
     VIEW_COUNT,
     VIEWS,
 )
@@ -260,19 +261,20 @@ def sign_local(t: Words, m: Words, record: Word) -> Word:
 
 @kernel
 def intern_view(t: Words, m: Words, packed: Words, p: Word, part: Word) -> Word:
-    """Return the id of a view of process `p`. Its cells are those of any local state with that view."""
+    """Return the id of a view of process `p`. A view for steps also keeps its cells."""
     key = cells(KEY_WORDS)
     read_part(packed, part, key)
     found = known_id(t, part, key)
     if found:
         return found
-    size = STARTS[p + 1] - STARTS[p] if part <= 2 * PROCESSES else 0
+    size = VIEW_CELLS if part <= 2 * PROCESSES else 0
     record = new_record(t, part, key, UNPACKED + size, VIEW_COUNT, MAX_ID)
     if record == 0:
         return 0
     t[VIEWS + t[record + ID]] = record
     invoke(t[UNPACK], packed, at(m, CELLS))
-    copy(at(t, record + UNPACKED), at(m, CELLS + STARTS[p]), size)
+    for i in range(size):
+        t[record + UNPACKED + i] = m[CELLS + VIEW_CELL[p * VIEW_CELLS + i]]
     return publish_record(t, record)
 
 
@@ -289,6 +291,7 @@ def intern_local(t: Words, m: Words, packed: Words, p: Word) -> Word:
         return 0
     t[LOCALS + t[record + ID]] = record | intern_view(t, m, packed, p, PROCESSES + 1 + p) << HIGH
     t[STATE_VIEWS + t[record + ID]] = intern_view(t, m, packed, p, 2 * PROCESSES + 1 + p)
+    t[STATE_VIEWS + t[record + ID]] |= intern_view(t, m, packed, p, 3 * PROCESSES + 1 + p) << HIGH
     t[record + SIGNATURE] = sign_local(t, m, record)
     return publish_record(t, record)
 

@@ -33,10 +33,6 @@ class _Worker(SearchWorker):
     def scratch_address(self) -> int:
         return self.region.address + self._scratch * CELL
 
-    @property
-    def misses(self) -> int:
-        return self.cells[self._scratch + control.MISSES]
-
     def samples(self) -> list[CoverageSample]:
         """Return the samples of the packed `step`, which sees the first use of every table entry."""
         packed = self._read_samples(self._tables.packed.code, self._scratch + self.code.constants["AUDIT_SCRATCH"])

@@ -54,7 +54,8 @@ def shape_of(model: NativeModel, widths: Widths) -> Shape:
         ORDERS=sizes["ORDER_CELLS"],
         SENT_IDS=1 + len(tables["QUEUE_SLOT"]),
         CELLS=sizes["PACKED_CELLS"],
-        LOADED=2 * sizes["PROCESSES"],
+        LOADED=sizes["PROCESSES"],
+        LOADED_BEFORE=sizes["ID_WORDS"],
         STEP_STATES=2 * packed.words,
         STEP_SCRATCH=packed.scratch + 1,
         MODEL_SCRATCH=packed.scratch + 1,
@@ -62,7 +63,8 @@ def shape_of(model: NativeModel, widths: Widths) -> Shape:
         AUDIT_TAGS=packed.out + 1,
         AUDIT_STATES=packed.out * packed.words,
         STEP_CACHE=sizes["ID_WORDS"] + 1 << widths.cache_bits,
-        STATE_CACHE=sizes["ID_WORDS"] + sizes["NET_WORDS"] * sizes["OBSERVES"] + 2 << widths.cache_bits,
+        STATE_CACHE=sizes["ID_WORDS"] + 1 << widths.cache_bits,
+        NETWORK_CACHE=(sizes["STATE_WORDS"] + 1) * sizes["OBSERVES"] << widths.cache_bits,
     )
     ids = sizes["MAX_ID"] + 1
     directories = dict.fromkeys(("LOCALS", "STATE_VIEWS", "VIEWS", "RESTS", "MESSAGES"), ids)
@@ -106,15 +108,16 @@ def _sizes(isolation: Isolation, widths: Widths, tables: dict[str, Sequence[int]
     messages_at_most = min(widths.messages, len(tables["QUEUE_SLOT"]))
     id_words, net_words = math.ceil((processes + 1) / per_word), max(1, math.ceil(messages_at_most / per_word))
     permutations = len(tables["NEW_NUMBER"]) // processes
-    shared, messages, faults, end = isolation.starts[-4:]
+    shared, messages, faults, end = isolation.starts
     return {
         "PACKED_CELLS": end,
+        "VIEW_CELLS": len(tables["VIEW_CELL"]) // processes,
         "SHARED_AT": shared,
         "SHARED_CELLS": messages - shared,
         "FAULTS_AT": faults,
         "FAULT_CELLS": end - faults,
         "PROCESSES": processes,
-        "MESSAGE_PART": 3 * processes + 1,
+        "MESSAGE_PART": 4 * processes + 1,
         "LANE_BITS": bits,
         "LANES": per_word,
         "LANE_MASK": (1 << bits) - 1,
@@ -125,7 +128,7 @@ def _sizes(isolation: Isolation, widths: Widths, tables: dict[str, Sequence[int]
         "ID_WORDS": id_words,
         "NET_WORDS": net_words,
         "STATE_WORDS": id_words + net_words,
-        "KEY_WORDS": len(tables["PART_WORD"]) // (3 * processes + 1),
+        "KEY_WORDS": len(tables["PART_WORD"]) // (4 * processes + 1),
         "CHANNELS": channels,
         "IS_FIFO": int(isolation.is_fifo),
         "QUEUES": len(isolation.queues),
@@ -133,6 +136,8 @@ def _sizes(isolation: Isolation, widths: Widths, tables: dict[str, Sequence[int]
         "PAYLOAD_BITS": isolation.payload_bits,
         "KINDS": isolation.kinds,
         "OBSERVES": int(isolation.observed != 0),
+        "NETWORK_READS_REST": int(isolation.network_reads_rest),
+        "NETWORK_WITNESSES": isolation.network_witnesses,
         "LOSES": int(isolation.loss >= 0),
         "EVENT_COUNT": len(isolation.events),
         "SIDE_COUNT": len(isolation.sides),
@@ -148,13 +153,15 @@ def _place(bits: Bits) -> int:
 
 
 def _part_tables(isolation: Isolation) -> dict[str, Sequence[int]]:
-    parts = (*isolation.processes, isolation.rest, *isolation.step_views, *isolation.state_views)
+    views = (*isolation.step_views, *isolation.state_views, *isolation.network_views)
+    parts = (*isolation.processes, isolation.rest, *views)
+    cells, most = isolation.step_cells, max(map(len, isolation.step_cells))
     width = max(1, *map(len, parts))
     pairs = [pair for part in parts for pair in (*part.items(), *[(0, 0)] * (width - len(part)))]
     return {
         "PART_WORD": [word for word, _ in pairs],
         "PART_MASK": [mask for _, mask in pairs],
-        "STARTS": isolation.starts,
+        "VIEW_CELL": [cell for each in cells for cell in (*each, *[isolation.starts[1]] * (most - len(each)))],
         "ACTION_COUNT": isolation.actions,
     }
 

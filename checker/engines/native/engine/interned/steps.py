@@ -64,7 +64,7 @@ def step(s: Words, m: Words, out: Words, tags: Words) -> Word:
     if t[EXHAUSTED]:
         return -1
     views = cells(ID_WORDS)
-    seen = read_views(at(t, LOCALS), HIGH, s, views)
+    seen = read_views(at(t, LOCALS), HIGH, s, lane(s, PROCESSES), views)
     n = 0
     for i in range(list_moves(t, m, s)):
         move = m[MOVES + i]
@@ -72,8 +72,8 @@ def step(s: Words, m: Words, out: Words, tags: Words) -> Word:
         tag = effect[HEAD] & LOW
         if tag & KIND == STATE:
             o = at(out, n * STATE_WORDS)
-            copy(o, s, STATE_WORDS)
-            if move_messages(t, at(o, ID_WORDS), effect, move):
+            copy(o, s, ID_WORDS)
+            if move_messages(t, at(s, ID_WORDS), at(o, ID_WORDS), effect, move):
                 set_lane(o, effect[HEAD] >> HIGH & 255, effect[TARGET] & LOW)
                 tag = finish_move(t, m, s, o, views, seen, effect[TARGET] >> HIGH | move >> EVENT_AT, tag)
             else:
@@ -158,13 +158,13 @@ def list_losses(m: Words, net: Words, n: Word) -> Word:
 
 
 @kernel
-def move_messages(t: Words, net: Words, effect: Words, move: Word) -> Word:
-    """Remove the messages that a move takes or disconnects, and add those it sends. Return 0 if they do not fit."""
-    if LOSES:
-        for _ in range(move >> DROPPED_AT & LANE_NUMBER):
-            remove_lane(net, move >> LANE_AT & LANE_NUMBER)
-    else:  # without a branch: the lane past the end removes nothing
-        remove_lane(net, move >> LANE_AT & LANE_NUMBER if move >> DROPPED_AT & 1 else LANE_NUMBER)
+def move_messages(t: Words, old: Words, net: Words, effect: Words, move: Word) -> Word:
+    """Write the messages that are in flight after a move to `net`. Return 0 if they do not fit."""
+    dropped = move >> DROPPED_AT & LANE_NUMBER
+    first = move >> LANE_AT & LANE_NUMBER
+    remove_lane(old, first if dropped else LANE_NUMBER, net)  # without a branch: a lane past the end removes nothing
+    for _ in range(1, dropped * LOSES):
+        remove_lane(net, first, net)
     if IS_FIFO and effect[CLOSED]:
         close_channels(net, effect[CLOSED])
     for i in range(effect[HEAD] >> SENT_AT & 255):

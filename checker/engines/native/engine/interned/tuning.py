@@ -12,7 +12,7 @@ class Widths(NamedTuple):
 
     lane_bits: int = 16
     messages: int = 12
-    cache_bits: int = 14
+    cache_bits: int = 13
 
 
 class Tuning(NamedTuple):

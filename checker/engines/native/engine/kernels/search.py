@@ -1,7 +1,8 @@
 """Breadth-first search kernels.
 
 Each batch has three passes, to hide memory latency: generate all entries, hash them and prefetch their slots, then
-insert them. After an event, the next call to `expand` resumes the batch.
+insert them. A batch in which no step fails or breaks a step invariant is counted at once, and only the entries that can
+be new are looked at again. Any other is processed entry by entry. After an event, `expand` resumes in that way.
 """
 
 from __future__ import annotations
@@ -9,6 +10,7 @@ from __future__ import annotations
 from ...contract import (
     CUT,
     ERROR,
+    FAILURE,
     KIND,
     NUMBER,
     NUMBER_AT,
@@ -50,6 +52,8 @@ from ..control import (
     FINGERPRINTS,
     FRESH,
     GAVE_UP,
+    HASHED,
+    IS_PLAIN,
     KNOWN,
     KNOWN_STEPS,
     LIMIT,
@@ -122,8 +126,7 @@ def admit(shared: Words, worker: Words, table: Words) -> Word:
         return BLOCK_FULL
     if reserve(shared, n) == 0:
         return TABLE_FULL
-    for parent in range(worker[PARENTS]):
-        hash_entries(worker, table, shared[MASK], worker[ENDS + parent], worker[ENDS + parent + 1])
+    hash_entries(worker, table, shared[MASK])
     worker[PENDING] = 1
     worker[PARENT] = 0
     worker[ENTRY] = 0
@@ -132,19 +135,28 @@ def admit(shared: Words, worker: Words, table: Words) -> Word:
 
 
 @kernel
-def hash_entries(worker: Words, table: Words, mask: Word, first: Word, last: Word) -> Word:
-    """Canonicalise and fingerprint one parent's entries, skipping those that cannot be new."""
-    previous = -1
-    for j in range(first, last):
+def hash_entries(worker: Words, table: Words, mask: Word) -> Word:
+    """Canonicalise, fingerprint and list the entries that can be new, and note whether the batch has an event."""
+    count = 0
+    bits = 0
+    for j in range(worker[ENTRIES]):  # without a branch, which would often be mispredicted
+        tag = worker[TAGS + j]
+        bits |= tag
         worker[FINGERPRINTS + j] = 0
-        if (worker[TAGS + j] & (KIND | SAME)) == STATE:
-            s = at(worker, STATES + j * WORDS)
-            canon(s, at(worker, SCRATCH))
-            if previous < 0 or differ(s, at(worker, STATES + previous * WORDS)):
-                f = fingerprint(s)
-                prefetch(table, f & mask)
-                worker[FINGERPRINTS + j] = f
-            previous = j
+        worker[HASHED + count] = j
+        count += tag & (KIND | SAME) == STATE
+    for i in range(count):
+        j = worker[HASHED + i]
+        s = at(worker, STATES + j * WORDS)
+        canon(s, at(worker, SCRATCH))
+        f = fingerprint(s)
+        prefetch(table, f & mask)
+        worker[FINGERPRINTS + j] = f
+    worker[HASHED + count] = -1
+    bits = bits & (FAILURE | STEP_ERROR) | lshr(bits, STEPS_AT)
+    for parent in range(worker[PARENTS] if worker[DEADLOCKS] else 0):
+        bits |= worker[ENDS + parent] == worker[ENDS + parent + 1]
+    worker[IS_PLAIN] = bits == 0 and worker[DISTINCT] + count < worker[STATE_LIMIT]
     return 0
 
 
@@ -160,8 +172,8 @@ def differ(s: Words, t: Words) -> Word:
 @kernel
 def process_batch(shared: Words, worker: Words, block: Words, table: Words) -> Word:
     """Process a batch in order, up to the first event."""
-    code = DONE
     mask = shared[MASK]
+    code = process_plain(worker, block, table, mask) if worker[IS_PLAIN] else DONE
     while code == DONE and worker[PARENT] < worker[PARENTS]:
         code = process_parent(worker, block, table, mask)
         if code == DONE:
@@ -174,6 +186,37 @@ def process_batch(shared: Words, worker: Words, block: Words, table: Words) -> W
 
 
 @kernel
+def process_plain(worker: Words, block: Words, table: Words, mask: Word) -> Word:
+    """Process a batch whose only possible events are in new states."""
+    worker[IS_PLAIN] = 0
+    code = DONE
+    i = 0
+    j = worker[HASHED]
+    while j >= 0 and code == DONE:
+        if insert(table, mask, worker[FINGERPRINTS + j]):
+            worker[ENTRY] = j
+            code = add_state(worker, block, at(worker, STATES + j * WORDS))
+        i += 1
+        j = worker[HASHED + i]
+    for j in range(worker[ENTRIES] if code == DONE else worker[ENTRY] + 1):
+        tag = worker[TAGS + j]
+        worker[COUNTS + (tag & CUT) * (CUTS - COUNTS) + (tag >> NUMBER_AT)] += 1
+    if code == DONE:
+        worker[PARENT] = worker[PARENTS]
+    else:
+        find_parent(worker)
+    return code
+
+
+@kernel
+def find_parent(worker: Words) -> Word:
+    """Advance PARENT to the parent of the current entry."""
+    while worker[ENDS + worker[PARENT] + 1] <= worker[ENTRY]:
+        worker[PARENT] += 1
+    return 0
+
+
+@kernel
 def process_parent(worker: Words, block: Words, table: Words, mask: Word) -> Word:
     """Process the entries of one parent."""
     first = worker[ENDS + worker[PARENT]]
@@ -183,20 +226,9 @@ def process_parent(worker: Words, block: Words, table: Words, mask: Word) -> Wor
     if first == last and worker[DEADLOCKS]:
         return DEADLOCK
     code = DONE
-    j = worker[ENTRY]
-    while code == DONE and j < last:
-        tag = worker[TAGS + j]
-        if (tag & (KIND | STEP_ERROR)) == STATE and lshr(tag, STEPS_AT) == 0 and worker[COUNTED] == 0:
-            # Fast path: a successful step that violates no step invariant.
-            worker[COUNTS + ((tag >> NUMBER_AT) & NUMBER)] += 1
-            f = worker[FINGERPRINTS + j]
-            if f != 0 and insert(table, mask, f):
-                code = add_state(worker, block, at(worker, STATES + j * WORDS))
-        else:
-            code = process_entry(worker, block, table, mask, j)
-        if code == DONE:
-            j += 1
-    worker[ENTRY] = j
+    while code == DONE and worker[ENTRY] < last:
+        code = process_entry(worker, block, table, mask, worker[ENTRY])
+        worker[ENTRY] += code == DONE
     return code
 
 
@@ -247,6 +279,7 @@ def append(worker: Words, block: Words, s: Words) -> Word:
     n = worker[FILLED]
     copy(at(block, n * WORDS), s, WORDS)
     if worker[TRAIL]:
+        find_parent(worker)
         block[worker[TRAIL] + n] = worker[BASE] + worker[POSITION] + worker[PARENT]
     worker[FILLED] = n + 1
     worker[DISTINCT] += 1
@@ -286,8 +319,7 @@ def probe(shared: Words, worker: Words, parents: Words, table: Words) -> Word:
 @kernel
 def probe_batch(shared: Words, worker: Words, table: Words) -> Word:
     """Return LIMIT if any entry of the batch is new."""
-    for parent in range(worker[PARENTS]):
-        hash_entries(worker, table, shared[MASK], worker[ENDS + parent], worker[ENDS + parent + 1])
+    hash_entries(worker, table, shared[MASK])
     for j in range(worker[ENTRIES]):
         f = worker[FINGERPRINTS + j]
         if f != 0 and contains(table, shared[MASK], f) == 0:
@@ -307,7 +339,7 @@ def insert_initial(shared: Words, worker: Words, table: Words) -> Word:
 
 
 KERNELS = (
-    *(expand, generate, admit, hash_entries, differ, process_batch, process_parent, process_entry),
+    *(expand, generate, admit, hash_entries, process_batch, process_plain, find_parent, process_parent, process_entry),
     *(add_state, append, record_witnesses, probe, probe_batch, insert_initial),
 )
 """The kernels of the search, apart from those of `table`."""

@@ -66,25 +66,33 @@ def isolate(
         return None, []
     assumptions = (each.function for each in program.assumptions)
     on_steps = _nodes(program, *program.histories, *assumptions, *(p.function for p in asked.on_steps))
-    witnesses = (p.witness for p in asked.witnesses if p.witness)
-    on_states = _nodes(program, *program.constraints, *witnesses, *(p.function for p in asked.on_states))
     # The outcome of a step is cached by what the history and step invariants see, which excludes messages.
-    if any(isinstance(node, ir.UnderWay | ir.Sent) for node in on_steps):
+    if _reads_messages(on_steps):
         return None, []
+    witnesses = [_nodes(program, p.witness or "") for p in asked.witnesses]
+    others = (_nodes(program, name) for name in (*program.constraints, *(p.function for p in asked.on_states)))
+    on_states: list[ir.Node] = []
+    on_network: list[ir.Node] = []
+    for nodes in (*witnesses, *others):
+        (on_network if _reads_messages(nodes) else on_states).extend(nodes)
     moves = _Moves(context, steps)
     events = list(_events(context, steps, moves.actions))
     if len(events) > MAX_EVENTS:
         return None, []
-    messages = _message_cells(context)
+    messages, step_cells = _message_cells(context), _views(context, on_steps)
     network, numbers = layout.network, range(len(context.system.refs))
     stores = network.channels if isinstance(network, FifoLayout) else (network.posted,)
     slots = network.slots if isinstance(network, FifoLayout) else network.posted.slots
     isolation = Isolation(
         processes=tuple(_masks(packing, _field_cells(context, n, None)) for n in numbers),
-        step_views=_views(context, packing, on_steps),
-        state_views=_views(context, packing, on_states),
+        step_views=tuple(_masks(packing, cells) for cells in step_cells),
+        state_views=tuple(_masks(packing, cells) for cells in _views(context, on_states)),
+        network_views=tuple(_masks(packing, cells) for cells in _views(context, on_network)),
+        network_reads_rest=any(_reads_rest(context, node) for node in on_network),
+        network_witnesses=sum(_reads_messages(nodes) << n for n, nodes in enumerate(witnesses)),
         rest=_masks(packing, _rest_cells(context)),
-        starts=(*layout.process_base, layout.shared, messages.start, messages.stop, layout.cells),
+        step_cells=step_cells,
+        starts=(layout.shared, messages.start, messages.stop, layout.cells),
         actions=tuple(moves.actions[ref.cluster] for ref in context.system.refs),
         events=tuple(events),
         sides=tuple(each.side for each in layout.faults if isinstance(each, PartitionLayout)),
@@ -96,7 +104,7 @@ def isolate(
         ),
         payload_bits=layout.envelopes.payload_bits,
         kinds=layout.envelopes.kinds,
-        observed=_observed(context, on_states),
+        observed=_observed(context, on_network),
         loss=steps.titles.index("lose") if "lose" in steps.titles else -1,
     )
     lines = [*moves.text(), *_isolated_step(context, packing), *_finish_step(context, packing, steps, asked)]
@@ -105,6 +113,15 @@ def isolate(
 
 def _nodes(program: ir.Program, *functions: str) -> list[ir.Node]:
     return [node for function in reachable_functions(program, *functions) for node in walk(*function.body)]
+
+
+def _reads_messages(nodes: Iterable[ir.Node]) -> bool:
+    return any(isinstance(node, ir.UnderWay | ir.Sent) for node in nodes)
+
+
+def _reads_rest(context: Context, node: ir.Node) -> bool:
+    is_shared = isinstance(node, ir.ReadField) and node.name in context.layout.records[""].fields
+    return is_shared or isinstance(node, ir.IsDown)
 
 
 def _observed(context: Context, nodes: Iterable[ir.Node]) -> int:
@@ -129,9 +146,10 @@ def _field_cells(context: Context, number: int, names: set[str] | None) -> Itera
             yield from range(base + offset, base + offset + rep.cells)
 
 
-def _views(context: Context, packing: Packing, nodes: Iterable[ir.Node]) -> tuple[Masks, ...]:
+def _views(context: Context, nodes: Iterable[ir.Node]) -> tuple[tuple[int, ...], ...]:
+    """Return the cells of each process that the nodes may read."""
     read = {node.name for node in nodes if isinstance(node, ir.ReadField)}
-    return tuple(_masks(packing, _field_cells(context, n, read)) for n in range(len(context.system.refs)))
+    return tuple(tuple(_field_cells(context, n, read)) for n in range(len(context.system.refs)))
 
 
 def _rest_cells(context: Context) -> set[int]:
@@ -287,8 +305,9 @@ def _isolated_step(context: Context, packing: Packing) -> Iterator[str]:
 
 
 def _finish_step(context: Context, packing: Packing, steps: StepBuilder, asked: LoweredProperties) -> Iterator[str]:
-    yield "def finish_step(s: Words, m: Words, out: Words, crash: Word) -> Word:"
-    yield "    recall_laws(s, m)"
+    yield "def finish_step(s: Words, m: Words, out: Words, crash: Word, is_new: Word) -> Word:"
+    yield "    if is_new:"
+    yield "        recall_laws(s, m)"
     yield f"    st = {DONE}"
     for kernel in steps.endings:
         yield f"    if st == {DONE}:"
