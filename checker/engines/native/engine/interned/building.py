@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import threading
 from collections.abc import Callable
 from contextlib import suppress
 
@@ -10,34 +9,24 @@ from ......models.language import ModelError
 from .....core import Options
 from ...dialect import Build, Cache, CompilerProcess, MachineCode, default_folder
 from ...dialect.backend import Optimise
+from ...tiering import BackgroundOptimiser
 from .shape import Shape
 
 
-class KernelBuilder(threading.Thread):
-    """The `machine` code of a shape, once it is known. `start` compiles it in the background."""
+class KernelBuilder:
+    """The `machine` code of a shape, once it is known. If LLVM fails there is none, and states stay packed."""
 
     def __init__(self, shape: Shape, options: Options, optimise: Optimise) -> None:
-        super().__init__(name="quorate-tables", daemon=True)
         self.shape = shape
         self._optimise: Optimise = optimise
         self._build = Build(*shape.source(), Cache(default_folder() if options.cached else None))
-        self._compiler: CompilerProcess | None = None
-        self._is_cancelled = False
         self.machine: MachineCode | None = self._build.load_cached(optimise)
 
-    def run(self) -> None:
-        self.compile(lambda: None)
-
     def compile(self, poll: Callable[[], None]) -> None:
-        """Compile now. If LLVM fails, there is no machine code, and the search keeps its packed states."""
-        with suppress(ModelError), CompilerProcess(0, poll) as self._compiler:
-            if not self._is_cancelled:  # otherwise `cancel` may have missed this compiler
-                self.machine = self._build.compile(self._optimise, self._compiler)
+        """Compile now, calling `poll` regularly."""
+        with suppress(ModelError), CompilerProcess(0, poll) as compiler:
+            self.machine = self._build.compile(self._optimise, compiler)
 
-    def cancel(self) -> None:
-        """End a compilation in the background."""
-        self._is_cancelled = True
-        if self.ident is not None:
-            if self._compiler is not None:
-                self._compiler.end()
-            self.join()
+    def in_background(self) -> BackgroundOptimiser:
+        """Return a context manager that compiles. Baseline code would be no faster than the search that it replaces."""
+        return BackgroundOptimiser(self._build, lambda machine: setattr(self, "machine", machine), waits=False)

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Sequence
+from contextlib import ExitStack
 from functools import partial
 from typing import TYPE_CHECKING
 
@@ -67,6 +68,8 @@ class EncodingChoice:
         self._tuning = tuning.TUNING
         self._widths = self._tuning.widths
         self._kernels: KernelBuilder | None = None
+        self._background = ExitStack()
+        self._is_compiling = False
         self._earlier: SelfCheck | None = None
         self._is_possible = bool(model.code.isolation and model.program.machine and not options.is_target)
         self._is_chosen = self._tuning.always
@@ -76,8 +79,7 @@ class EncodingChoice:
         pass
 
     def __exit__(self, *_: object) -> None:
-        if self._kernels:
-            self._kernels.cancel()
+        self._background.close()
 
     def search(
         self,
@@ -138,8 +140,9 @@ class EncodingChoice:
         if kernels.machine is not None:
             self._is_chosen, self._earlier = True, selfcheck
             raise Restart
-        if work >= settings.compile_work and kernels.ident is None and not self._options.brief:
-            kernels.start()
+        if work >= settings.compile_work and not self._is_compiling and not self._options.brief:
+            self._is_compiling = True
+            self._background.enter_context(kernels.in_background())
 
     def _review_interned(self, statistics: Statistics, effects: int) -> None:
         """Return to packed states if local transitions are still rarely used twice at the end of the trial."""
