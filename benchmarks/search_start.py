@@ -11,8 +11,6 @@ import sys
 from typing import Any
 from unittest.mock import patch
 
-SECONDS = 12
-
 
 def main() -> None:
     """Check Raft and observe its jobs."""
@@ -31,7 +29,7 @@ def main() -> None:
         handle(search, outcome)
 
     with patch.object(AutoBoundsSearch, "_handle_result", observe):
-        result = check_for(Raft(), seconds=SECONDS, recovery=False)
+        result = check_for(Raft(), recovery=False)
     json.dump({"verdict": result.verdict.value, "start_seconds": seconds}, sys.stdout)
 
 

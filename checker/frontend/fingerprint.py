@@ -170,9 +170,9 @@ class _Description:
                 self._parts.append(value)
             else:
                 self._add(value)
-        for name in (attributes.get("__module__"), attributes.get("__forward_module__")):
-            if type(name) is str and name in sys.modules:
-                self._enter(vars(sys.modules[name]))
+        for home in (attributes.get("__module__"), attributes.get("__forward_module__")):
+            if type(home) is str and home in sys.modules:
+                self._enter(vars(sys.modules[home]))
 
     def _enter(self, scope: Mapping[str, object]) -> None:
         """Register a namespace, and say which one it is."""
@@ -241,7 +241,7 @@ class _Description:
             self._add_all(function.__qualname__, [owner])
 
     def _describe_instance(self, value: Any) -> None:
-        kind = type(value)
+        kind: Any = type(value)
         container, slots = _layout(kind)
         self._add_all("instance", [kind])
         if container is int or container is str:
