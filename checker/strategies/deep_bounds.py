@@ -5,7 +5,7 @@ A walk costs little more at high bounds, and a deep bug is much more likely wher
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from functools import reduce
 from typing import NamedTuple
 

@@ -499,10 +499,8 @@ class Raft(Protocol):
 
     @recovery_goal(when=has_live_quorum, idle=True, resets_timer=hears_from_leader, headroom=("terms", "entries"))
     def catches_up_when_idle(self) -> bool:
-        """Once faults stop, every voter that is up commits what the leader can commit, without a new request."""
+        """Once faults stop, every voter that is up commits what the leader has, without a new request."""
         leader = max((server for server in self.servers if server.leads()), key=lambda each: each.term, default=None)
-        if leader is not None and leader.last_term() == leader.term:
-            return self.has_recovered_under(leader)
         return leader is not None and all(
             server.commit >= leader.commit or is_down(server) or not can_vote(leader, server.id)
             for server in self.servers
