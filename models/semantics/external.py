@@ -166,7 +166,8 @@ class ExternalTransitions(LocalTransitions):
             )
         if bound := check_changed_fields(step, named, fields, after):
             return Cut(bound)
-        return Intent(None if name is None else canonical_json({**self._as_json(given), "input": name}), after)
+        members = {member: self._as_json(value) for member, value in given.items()}
+        return Intent(None if name is None else canonical_json({**members, "input": name}), after)
 
     def _as_json(self, value: Any) -> Any:
         """Convert an argument of `call` to the form in which a node reports such a value."""
@@ -183,10 +184,11 @@ class ExternalTransitions(LocalTransitions):
                 return value
             case Map():
                 return [self._as_json(each) for each in value.values()]
-            case dict() if all(type(name) is str for name in value):
-                return {name: self._as_json(each) for name, each in value.items()}
+            case dict():
+                return sorted(map(self._as_json, value.items()), key=canonical_json)
             case _ if is_record_like(type(value)):
-                return {name: self._as_json(getattr(value, name)) for name in record_fields(type(value))}
+                fields = {name: self._as_json(getattr(value, name)) for name in record_fields(type(value))}
+                return {"type": type(value).__name__, **fields}
             case tuple() | list():
                 return [self._as_json(each) for each in value]
             case set() | frozenset():

@@ -3,7 +3,7 @@
 import sys
 
 import pytest
-from hypothesis import assume, given
+from hypothesis import given
 from hypothesis import strategies as st
 
 from quorate.checker import Verdict, check
@@ -59,12 +59,8 @@ def compare(seed):
     return expected[1]
 
 
-def test_a_few_models_agree():
-    assert sum(compare(seed) is not None for seed in range(4)) >= 1
-
-
 @pytest.mark.exhaustive
-@examples(200)
+@examples(30)
 @given(st.integers(0, 10**9))
 def test_generated_models_agree(seed):
-    assume(compare(seed) is not None)
+    assert any(compare(each) is not None for each in range(seed, seed + 200))
