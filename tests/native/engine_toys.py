@@ -108,6 +108,7 @@ class Graph(NetworklessSystem):
     canonical: list[int] = field(default_factory=list)
     words: int = 2
     observes: bool = False
+    isolation = None
     overrides: Mapping[str, tuple[int, ...]] = field(default_factory=dict)
 
     titles = ("go", "run")
@@ -283,6 +284,7 @@ class Counters(NetworklessSystem):
     bad: int = -1
     words: int = 3
     observes: bool = False
+    isolation = None
 
     titles = ("up",)
     bounds = ("top",)
