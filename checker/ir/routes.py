@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ...models.language import Process, Ref
+from ...models.language.memo import remember
 from .callgraph import walk_reachable
 from .expressions import Members, Peers
 from .instance import Instance
@@ -39,7 +40,11 @@ def find_routes(instance: Instance) -> Iterator[Route]:
     A route exists if the sender can reach a send statement that may address the receiver, and the receiver has a
     handler for the message.
     """
-    sends = {of.type: _sends(instance.program, *of.steps) for of in instance.program.processes}
+    program = instance.program
+    sends = remember(
+        (_sends, program.functions, program.processes),
+        lambda: {of.type: _sends(program, *of.steps) for of in program.processes},
+    )
     for target in instance.refs:
         receiver = instance.class_of(target)
         for handler in receiver.handlers:

@@ -13,6 +13,7 @@ from operator import or_
 from types import MappingProxyType
 from typing import Any, NamedTuple
 
+from ...models.language.memo import once_per_check
 from .. import ir
 from ..ir.callgraph import direct_callees
 
@@ -38,7 +39,12 @@ class Monotonicity(Flag):
 
 def network_readers(program: ir.Program) -> frozenset[str]:
     """Return the functions that may read the network, directly or through calls."""
-    functions = program.functions.items()
+    return _network_readers(program.functions)
+
+
+@once_per_check
+def _network_readers(by_name: Mapping[str, ir.Function]) -> frozenset[str]:
+    functions = by_name.items()
     readers = {name for name, f in functions if any(isinstance(node, NETWORK_READS) for node in ir.walk(*f.body))}
     calls = {name: frozenset(direct_callees(*f.body)) for name, f in functions} if readers else {}
     while more := {name for name, callees in calls.items() if name not in readers and callees & readers}:

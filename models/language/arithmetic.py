@@ -5,6 +5,7 @@ from __future__ import annotations
 import ast
 import operator
 from collections.abc import Callable, Mapping
+from functools import lru_cache
 from typing import Any
 
 from .domains import Bound
@@ -23,12 +24,17 @@ _OPERATORS: dict[type[ast.operator], Callable[[int, int], int]] = {
 }
 
 
+@lru_cache(1024)
+def _parse(text: str) -> ast.Expression:
+    return parse_python(text, mode="eval")
+
+
 def names_in(bound: Bound) -> list[str]:
     """Return the names used in a bound, or an empty list if it is malformed."""
     if isinstance(bound, int) or len(bound) > MAX_LENGTH:
         return []
     try:
-        return [node.id for node in ast.walk(parse_python(bound, mode="eval")) if isinstance(node, ast.Name)]
+        return [node.id for node in ast.walk(_parse(bound)) if isinstance(node, ast.Name)]
     except SyntaxError:
         return []  # reported when the bound is evaluated
 
@@ -39,7 +45,7 @@ def evaluate_bound(text: str, parameters: Mapping[str, Any], what: str = "bound"
         problem = f"the {what} {text[:40]!r}... exceeds the limit of {MAX_LENGTH} characters"
         raise ModelError("input-limit", problem, instead="name parts of it with derived parameters")
     try:
-        return _evaluate(parse_python(text.strip(), mode="eval").body, text, parameters, what)
+        return _evaluate(_parse(text.strip()).body, text, parameters, what)
     except (SyntaxError, ZeroDivisionError) as error:
         problem = "divides by zero" if isinstance(error, ZeroDivisionError) else _NO_ARITHMETIC
         raise ModelError("bad-bound", f"the {what} {text!r} {problem}", instead=_SYNTAX_HINT) from error

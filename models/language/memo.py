@@ -27,17 +27,22 @@ def unchanging_models() -> Iterator[None]:
         _results.reset(token)
 
 
+def remember(subjects: tuple[object, ...], compute: Callable[[], R]) -> R:
+    """Return `compute()`, memoised within `unchanging_models` by the identity of the subjects. Do not change it."""
+    if (results := _results.get()) is None:
+        return compute()
+    key = tuple(map(id, subjects))
+    if key not in results:  # The entry holds the subjects, so that no other object gets their identity.
+        results[key] = compute(), subjects
+    result: R = results[key][0]
+    return result
+
+
 def once_per_check(function: Callable[P, R]) -> Callable[P, R]:
-    """Memoise a function within `unchanging_models`, by the identity of its arguments. Do not change its result."""
+    """Apply `remember` to the calls of a function."""
 
     @wraps(function)
     def memoised(*arguments: P.args, **named: P.kwargs) -> R:
-        if (results := _results.get()) is None:
-            return function(*arguments, **named)
-        key = function, *map(id, (*arguments, *named.values())), *named
-        if key not in results:  # The entry holds the arguments, so that no other object gets their identity.
-            results[key] = function(*arguments, **named), (arguments, named)
-        result: R = results[key][0]
-        return result
+        return remember((function, *arguments, *named, *named.values()), lambda: function(*arguments, **named))
 
     return memoised

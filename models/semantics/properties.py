@@ -14,6 +14,7 @@ from ..language.decorators import MethodRole, is_design_rule, method_role
 from ..language.errors import place_of
 from ..language.hints import annotated_names, type_hints
 from ..language.inheritance import most_derived
+from ..language.memo import once_per_check
 from .facts import facts_of
 from .shape import Shape, methods_with_role
 from .views import View
@@ -171,6 +172,7 @@ def _missing_interface(function: Callable[..., Any], asked: type, missing: list[
     )
 
 
+@once_per_check
 def interface(asked: type) -> tuple[str, ...]:
     """Return the member names of a structural interface; none for an ordinary class."""
     if not getattr(asked, "_is_protocol", False):

@@ -11,7 +11,8 @@ from .....models.semantics import Kind, Step, System
 from .....models.semantics.cardinality import cardinality
 from .....models.semantics.choices import choices
 from .....models.semantics.domains import TupleDomain
-from .....models.semantics.shape import MethodShape, Shape
+from .....models.semantics.resolve import Resolver
+from .....models.semantics.shape import MethodShape, Shape, parameters_of
 from ....core import Ceiling
 
 MAX_CHOICES = 512
@@ -51,9 +52,10 @@ def raise_to_ceiling(system: System, ceiling: Ceiling, room: Mapping[str, int]) 
     spans = ceiling.spans(system.protocol.parameters)
     if not spans:
         return None
-    most_choices = max(MAX_CHOICES, MAX_CHOICE_RATIO * _count_choices(system.shape))
+    shape = system.shape
+    highest = Resolver(_at_highest(system.protocol, spans).parameters, shape.members)
     try:
-        if _count_choices(Shape(_at_highest(system.protocol, spans))) > most_choices:
+        if _count_choices(shape, highest) > max(MAX_CHOICES, MAX_CHOICE_RATIO * _count_choices(shape, shape.resolver)):
             return None
         wide = CeilingSystem(system, room, spans, ceiling.rules.limits)
         # A bound such as "5 - terms" falls as its parameter rises.
@@ -71,6 +73,8 @@ def _at_highest(protocol: Protocol, spans: Mapping[str, tuple[int, int]]) -> Pro
     return other
 
 
-def _count_choices(shape: Shape) -> int:
-    actions = (*shape.actions, *(action for each in shape.shapes.values() for action in each.actions))
-    return sum(cardinality(TupleDomain(tuple(each.domain for each in action.parameters))) for action in actions)
+def _count_choices(shape: Shape, resolver: Resolver) -> int:
+    """Count the argument tuples of all actions, for the parameters of `resolver`."""
+    owners = [(type(shape.protocol), shape.actions), *((each.cls, each.actions) for each in shape.shapes.values())]
+    declared = (parameters_of(cls, action.name, resolver) for cls, actions in owners for action in actions)
+    return sum(cardinality(TupleDomain(tuple(each.domain for each in parameters))) for parameters in declared)
