@@ -14,6 +14,7 @@ from quorate.checker.strategies.exhaustive import explore
 from quorate.checker.strategies.problem import build_problem
 
 from ...budgets import AMPLE
+from ...native.interning import tuned
 from ..differential import MismatchError
 from .oracle.search import MAX_STATES
 from .oracle.system import marked
@@ -57,6 +58,23 @@ def ceiling(case, bounds):
         case.confirm(result)
         case.confirm_count(result)
     return results[-1].verdict.value
+
+
+def interned(case, bounds):
+    """Search on interned states, with and without symmetry. Only the first pass of a search uses them with it."""
+    limits = Limits() if case.truth(bounds).exhaustive else Limits(states=2 * MAX_STATES)
+    for is_symmetric in (False, True)[: 1 + _has_groups(case)]:
+        options = {"exactly": True, "threads": 2, "limits": limits, "symmetry": is_symmetric}
+        with tuned():
+            result = check(case.model(**bounds), engine="native", **options)
+        case.confirm(result)
+        if not is_symmetric:
+            case.confirm_count(result)
+        expected = check(case.model(**bounds), engine="reference", **options)
+        counts = [(each.distinct_states, each.depth, dict(each.actions), dict(each.cut)) for each in (result, expected)]
+        if counts[0] != counts[1]:
+            raise MismatchError("other counts on interned states", f"{counts[0]} instead of {counts[1]}")
+    return result.verdict.value
 
 
 def recovery(case, bounds):
@@ -132,6 +150,7 @@ MODES = {
     "native": (partial(exactly, engine="native"), _always),
     "native-symmetry": (partial(symmetry, engine="native"), _has_groups),
     "native-unbounded": (partial(unbounded, engine="native"), _has_messages),
+    "native-interned": (interned, _has_messages),
     "native-ceiling": (ceiling, lambda case: bool(case.numbers)),
 }
 """Each mode, and the models to which it applies."""
