@@ -5,6 +5,7 @@ from __future__ import annotations
 import pickle
 from collections.abc import Callable, Collection, Mapping
 from contextlib import AbstractContextManager, nullcontext
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from typing import Any, Generic, NamedTuple, TypeVar, cast
@@ -82,8 +83,8 @@ def shared_code(
         return {name: part for name, part in vars(lower(target)).items() if name != "packing"}
 
     parts, target, bounds = lowered(program, system, options, recipe, portable)
-    packing = Packing(StateLayout(target, program, slots))
-    return Code(**parts | {"tables": {**parts["tables"], **bounds}, "packing": packing})
+    code = Code(**parts, packing=Packing(StateLayout(target, program, slots)))
+    return replace(code, tables={**code.tables, **bounds})
 
 
 def _try(lower: Callable[[System], T], system: System) -> T | None:
@@ -110,7 +111,8 @@ def load_code(
     options: Options,
 ) -> LoadedCode:
     """Load the best code that is known for some kernels, or else compile them. Raises: as `compile_baseline`."""
-    cache = _SharedCache(default_folder() if options.cached else None, options.ceiling and options.ceiling.store)
+    store = options.ceiling.store if options.ceiling else None
+    cache = _SharedCache(default_folder() if options.cached else None, store)
     build = Build(text, constants, tables, exports, cache)
     with cache.exclusive(build.key, options):
         best = build.load_cached("full")

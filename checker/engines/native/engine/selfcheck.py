@@ -71,10 +71,12 @@ class SelfCheck:
 
     def finish(self) -> None:
         """Try the steps that the machine code never took: no probe fires behind a guard that is wrongly false."""
+        if not self._probes:
+            return
         model = self._model
         missing = set(model.code.titles).difference(title for title, *_ in self._compared)
         missing -= _exhausted_titles(model.system)
-        for words in self._reserve if missing and self._probes else ():
+        for words in self._reserve if missing else ():
             state = model.code.decode(words)
             for title in missing.intersection(_candidate_titles(model.system, state, missing)):
                 self._checker.compare_steps(state, words, title)
