@@ -26,6 +26,8 @@ if TYPE_CHECKING:
 _WINDOW = 3
 """Number of levels that are added up, since their sizes often alternate."""
 _MIN_DECAY = 0.01
+_MAX_FORESIGHT = 15
+"""How many times the states seen so far an estimate may be. From the first levels it is often far too high."""
 _MAX_LANE_BITS = 32
 _MAX_MESSAGES = 512
 
@@ -132,7 +134,7 @@ class EncodingChoice:
         done = sum(levels[:-1])
         if sum(levels) < settings.min_states or (limits.depth is not None and limits.depth < len(levels) + _WINDOW):
             return
-        remaining = min(remaining_states(levels), (limits.states or math.inf) - done)
+        remaining = min(remaining_states(levels), _MAX_FORESIGHT * sum(levels), (limits.states or math.inf) - done)
         work = remaining * (1 + self._model.code.words / 32)
         if work < settings.load_work or remaining < done:
             return
