@@ -13,6 +13,9 @@ from .dialect import Build, CompilerProcess, MachineCode
 DELAY_SECONDS = 0.5
 """CPU time after which optimisation is worthwhile. Most runs finish sooner."""
 
+SMALL_DELAYS = 5
+"""Further delays for a small module, whose baseline code is nearly as fast as optimised code."""
+
 DELAY_LINES = 1500
 """Lines of generated code from which the delay grows, as the cost of optimising does."""
 
@@ -37,13 +40,19 @@ class BackgroundOptimiser(threading.Thread):
         """Wait, compile, and switch to the optimised code."""
         is_due = not self._waits or self._build.is_partly_optimised()
         delay = 0 if is_due else DELAY_SECONDS * max(1, self._build.lines / DELAY_LINES)
-        due = time.process_time() + delay
-        while (left := due - time.process_time()) > 0:
-            if self._over.wait(left):
-                return
+        if self._ends_within(delay) or (self._build.is_small() and self._ends_within(SMALL_DELAYS * delay)):
+            return
         with suppress(ModelError), CompilerProcess(0) as self._compiler:
             if not self._over.is_set():  # otherwise `__exit__` may have missed this compiler
                 self._on_ready(self._build.compile("full", self._compiler))
+
+    def _ends_within(self, seconds: float) -> bool:
+        """Wait until the process has used this much more CPU time. Return whether the block ended first."""
+        due = time.process_time() + seconds
+        while (left := due - time.process_time()) > 0:
+            if self._over.wait(left):
+                return True
+        return False
 
     def __enter__(self) -> None:
         self.start()

@@ -6,7 +6,7 @@ import json
 from collections.abc import Collection, Mapping
 from functools import cached_property
 
-from .backend import Optimise
+from .backend import SMALL_MODULE, Optimise
 from .cache import Cache, key_of
 from .compiler import CompilerProcess
 from .llvm import compile_ir
@@ -56,6 +56,10 @@ class Build:
         machine = MachineCode(code, self._bounds)
         self._cache.put(f"{self.key}-{optimise}", machine.object)
         return machine
+
+    def is_small(self) -> bool:
+        """Return whether even the baseline code is generated with some optimisation."""
+        return len(self._module) <= SMALL_MODULE
 
     def is_partly_optimised(self) -> bool:
         """Return whether a run has begun to optimise this code."""
