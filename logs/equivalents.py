@@ -23,15 +23,45 @@ def equivalent_property(function: Function) -> Function:
     return _PROPERTIES.get(function, function)
 
 
-def equivalent_methods(protocol: type[Protocol]) -> dict[str, Callable[[Any], Function]]:
-    """Return equivalents for the bundled helper methods that a protocol inherits unchanged.
-
-    Each takes a protocol object and returns the method for the current values of its fields.
-    """
+def equivalent_history(protocol: type[Protocol], name: str) -> Function | None:
+    """Return the faster equivalent of a history method, if the protocol inherits it and its helpers unchanged."""
     raft = sys.modules.get(resolve_name("..models.raft.raft", __package__))  # Other models need not import it.
-    if raft and getattr(protocol, "was_committed", None) is raft.Raft.was_committed:
-        return {"was_committed": lambda self: {each.index for each in self.committed}.__contains__}
-    return {}
+    if raft and getattr(protocol, name) is raft.Raft.remember:
+        return _Remember(raft.Committed) if getattr(protocol, "was_committed", 0) is raft.Raft.was_committed else None
+    return None
+
+
+class _Remember:
+    """`Raft.remember`, which skips the indices that are known to have a record."""
+
+    def __init__(self, record: type) -> None:
+        self._record = record
+        self._committed: frozenset[Any] = frozenset()
+        self._indices: set[int] = set()
+        self._first_missing = 1
+
+    def __call__(self, after: Any, before: Any) -> None:
+        pairs = zip(before.servers, after.servers, strict=True)
+        after.requested += sum(max(0, len(new.log) - len(old.log)) for old, new in pairs if new.leads())
+        after.led |= frozenset((server.term, server.id) for server in after.servers if server.leads())
+        self._index(after.committed)
+        added = [
+            self._record(index, entry, server.term)
+            for server in after.servers
+            for index, entry in enumerate(server.log[self._first_missing - 1 : server.commit], self._first_missing)
+            if index not in self._indices
+        ]
+        if added:
+            after.committed |= frozenset(added)
+
+    def _index(self, committed: frozenset[Any]) -> None:
+        if committed is not self._committed:
+            if not committed >= self._committed:  # The search has gone back.
+                self._committed, self._indices, self._first_missing = frozenset(), set(), 1
+            self._indices.update(each.index for each in committed - self._committed)
+            self._committed = committed
+            while self._first_missing in self._indices:
+                self._first_missing += 1
 
 
 def _log_matching(p: Has[logs.Keeps]) -> bool:

@@ -98,6 +98,8 @@ class _ServerReader:
         self._cluster = cluster
         self._starting = self._has_run = self._saving = False
         self._proposals = 0
+        self._logged: object = None
+        self._looks: Looks | None = None
         self._previous: Fields = {}
         self._vote_request: Receives | None = None
         self._change: Fields | None = None
@@ -120,14 +122,17 @@ class _ServerReader:
 
     def _state(self, event: Fields) -> Looks:
         state = event["state"]
-        fields = {
-            "term": state["term"],
-            "voted_for": None if str(state["vote"]) == "0" else self._cluster.server(state["vote"]),
-            "commit": state["commit"],
-            "role": ROLES[event["role"]],
-            "log": Size(event["log"]),
-        }
-        return Looks(self._who, fields)
+        logged = state, event["role"], event["log"]
+        if self._looks is None or logged != self._logged:
+            fields = {
+                "term": state["term"],
+                "voted_for": None if str(state["vote"]) == "0" else self._cluster.server(state["vote"]),
+                "commit": state["commit"],
+                "role": ROLES[event["role"]],
+                "log": Size(event["log"]),
+            }
+            self._logged, self._looks = logged, Looks(self._who, fields)
+        return self._looks
 
     def _bootstrap(self, event: Fields) -> Begins:
         """Return the initial state of a new server, with the entries of `Bootstrap` or of a first snapshot."""

@@ -13,7 +13,7 @@ from ..models.semantics.properties import properties
 from ..models.semantics.shape import Shape
 from .budget import FREE_SIZE, Budget, OverBudget, size_of
 from .domain_checks import update_check
-from .equivalents import equivalent_property
+from .equivalents import equivalent_history, equivalent_property
 from .global_state import GlobalState, Mismatch
 from .limits import SearchLimitError
 from .messages import MessageIndex
@@ -59,6 +59,7 @@ class PropertyMonitor:
         self._before = before = TrackingView(shape, network, messages)
         self._after = after = TrackingView(shape, network, messages, before.end_bit)
         self._field_checks = [update_check(field.domain) for field in shape.fields]
+        self._equivalents = {name: equivalent_history(type(shape.protocol), name) for name in shape.histories}
         self._histories = [_Computation(n, partial(self._run_history, n), "history") for n in shape.histories]
         self._checks = [_Computation(n, getattr(after.protocol, n), "assumption") for n in shape.assumptions]
         for p in properties(shape):
@@ -164,8 +165,14 @@ class PropertyMonitor:
         """Run a history method, and return the new values of the fields that it accessed, by index."""
         attributes, fields = vars(self._after.protocol), self._shape.fields
         dropped = {}
+        # Only the original's code tells what else must be dropped.
+        if self._equivalents and DROPPED in self._after.state.shared:
+            self._equivalents.clear()
         try:
-            getattr(self._after.protocol, name)(self._before.protocol)
+            if equivalent := self._equivalents.get(name):
+                equivalent(self._after.protocol, self._before.protocol)
+            else:
+                getattr(self._after.protocol, name)(self._before.protocol)
         except Disabled:
             pass
         except OverBudget as error:

@@ -145,7 +145,11 @@ class UnorderedNetwork(LogNetwork):
             yield state.after_delivery(state.pending, duplicates=1)
 
     def in_flight(self, state: NetworkState, kind: type) -> tuple[Packet, ...]:
-        return sum((packets for cls, packets in state.pending.items() if issubclass(cls, kind)), ())
+        found: tuple[Packet, ...] = ()
+        for cls, packets in state.pending.items():
+            if issubclass(cls, kind):
+                found += packets
+        return found
 
     def interferes(self, move: LocalMove, packet: Packet) -> bool:
         shares_budget = self.consumes and self._duplicates > 0

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Hashable, Iterator
 from functools import cache
 from itertools import count, islice
 from typing import Any, NamedTuple
@@ -13,7 +13,6 @@ from ..models.semantics import Domain, View
 from ..models.semantics.shape import Shape
 from ..models.semantics.state import Locals
 from .budget import FREE_SIZE, OverBudget, size_of
-from .equivalents import equivalent_methods
 from .global_state import GlobalState
 from .messages import MessageIndex, Packet
 from .network import LogNetwork
@@ -70,22 +69,6 @@ class _LazyField:
         return value
 
 
-class _LazyMethod:
-    """A non-data descriptor for a method that is prepared once per evaluation, and again after an assignment."""
-
-    def __init__(self, view: TrackingView, name: str, prepare: Callable[[Any], Any]) -> None:
-        self._view = view
-        self._name = name
-        self._prepare = prepare
-
-    def __get__(self, instance: object, owner: type) -> Any:
-        if instance is None:
-            return self
-        method = vars(instance)[self._name] = self._prepare(instance)
-        self._view.loaded.append((vars(instance), self._name))
-        return method
-
-
 class TrackingView(View):
     """Protocol and process objects that load their fields from a state on demand.
 
@@ -111,6 +94,7 @@ class TrackingView(View):
         self.saw_part_of_network = False
         self._network = network
         self._messages = messages
+        self._packets: dict[Hashable, tuple[set[Packet], frozenset[Any]]] = {}
         self._resolve = cache(shape.resolver.domain)
         owners = [*self.processes, self.protocol]
         declared = [*(shape.shapes[process.id.cluster].fields for process in self.processes), shape.fields]
@@ -120,20 +104,8 @@ class TrackingView(View):
         self.rows: tuple[Locals, ...] = tuple((_UNSEEN,) * len(fields) for fields in declared)
         for row, (owner, fields) in enumerate(zip(owners, declared, strict=True)):
             lazy = {f.name: _LazyField(self, owner, f.name, row, i, self._bits[row][i]) for i, f in enumerate(fields)}
-            _override(owner, lazy | ({"id": owner.id} if isinstance(owner, Process) else self._lazy_methods()))
+            _override(owner, lazy | ({"id": owner.id} if isinstance(owner, Process) else {}))
         vars(self.protocol).update(sent=self._read_sent, under_way=self._read_in_flight, domain=self._read_domain)
-
-    def _lazy_methods(self) -> dict[str, Any]:
-        methods = equivalent_methods(type(self.protocol))
-        attributes, assign = vars(self.protocol), type(self.protocol).__setattr__
-
-        def assign_and_unload(protocol: Any, field: str, value: Any) -> None:
-            assign(protocol, field, value)
-            for name in methods:
-                attributes.pop(name, None)
-
-        lazy: dict[str, Any] = {name: _LazyMethod(self, name, prepare) for name, prepare in methods.items()}
-        return lazy and lazy | {"__setattr__": assign_and_unload}
 
     def show(self, state: GlobalState) -> int:
         """Switch to a state, and return the fields that changed."""
@@ -187,7 +159,7 @@ class TrackingView(View):
             yield packet.handler.message, packet.message
 
     def _read_sent(self, kind: type) -> frozenset[Any]:
-        return self._read_packets(lambda: list(filter(self.state.network.was_sent, self._messages.all_of(kind))))
+        return self._read_packets(kind, lambda: list(filter(self.state.network.was_sent, self._messages.all_of(kind))))
 
     def _read_in_flight(self, kind: type, *, skip: int = 0) -> frozenset[Any]:
         def get() -> tuple[Packet, ...]:
@@ -197,10 +169,16 @@ class TrackingView(View):
             return tuple(packet for queue in queues for packet in queue[skip:] if isinstance(packet.message, kind))
 
         self.saw_part_of_network |= any(issubclass(cls, kind) for cls in self._network.forgotten)
-        return self._read_packets(get)
+        return self._read_packets((kind, skip), get)
 
-    def _read_packets(self, get: Callable[[], Any]) -> frozenset[Any]:
-        return frozenset([Sent(p.source, p.target, p.message) for p in self._query(get, is_history=True)])
+    def _read_packets(self, query: Hashable, get: Callable[[], Any]) -> frozenset[Any]:
+        """Return packets as `Sent` values. Hashing messages is slow, so this updates the previous result."""
+        packets = set(self._query(get, is_history=True))
+        earlier, sent = self._packets.get(query, (set(), frozenset()))
+        if packets != earlier:
+            sent = sent.difference(map(_as_sent, earlier - packets)).union(map(_as_sent, packets - earlier))
+            self._packets[query] = packets, sent
+        return sent
 
     def _read_domain(self, of: Any) -> tuple[Any, ...]:
         """Enumerate a type, including the values by which the log has exceeded the model's bounds."""
@@ -219,6 +197,10 @@ class TrackingView(View):
             raise OverflowError(f"a domain has more than {MAX_DOMAIN:,} values")
         self.admit(len(values))
         return values
+
+
+def _as_sent(packet: Packet) -> Sent[Any]:
+    return Sent(packet.source, packet.target, packet.message)
 
 
 def _override(instance: object, attributes: dict[str, Any]) -> None:

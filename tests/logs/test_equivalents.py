@@ -1,18 +1,15 @@
 """The faster equivalents of bundled properties return what the originals do."""
 
 import random
+from copy import copy
 from types import SimpleNamespace
 
 import pytest
 
 from quorate.invariants import logs
-from quorate.logs import Takes
-from quorate.logs.equivalents import equivalent_methods, equivalent_property
-from quorate.models.language import Ref, history
+from quorate.logs.equivalents import equivalent_history, equivalent_property
 from quorate.models.raft import Entry, Raft, Value
 from quorate.models.raft.raft import Committed
-
-from .helpers import outcome
 
 PROPERTIES = [logs.log_matching, logs.log_terms, logs.committed_prefix_agreement, logs.state_machine_safety]
 
@@ -46,25 +43,29 @@ def test_property_has_the_same_value(original):
     assert 20 < sum(expected) < len(STATES) - 20
 
 
-def test_was_committed_has_the_same_value():
-    prepare = equivalent_methods(Raft)["was_committed"]
-    assert all(prepare(state)(i) == Raft.was_committed(state, i) for state in STATES for i in range(6))
+def random_protocol(rng):
+    def member(index):
+        log = tuple(Entry(rng.randint(1, 2), Value.nth(0)) for _ in range(rng.randint(0, 4)))
+        leads = rng.random() < 0.3
+        return SimpleNamespace(id=index, log=log, commit=rng.randint(0, 5), term=rng.randint(1, 3), leads=lambda: leads)
+
+    protocol = object.__new__(Raft)
+    vars(protocol).update(servers=[member(index) for index in range(3)], requested=1, led=frozenset({(1, 0)}))
+    return protocol
 
 
-def test_an_override_runs_as_written():
-    assert equivalent_methods(type("Own", (Raft,), {"was_committed": lambda self, index: False})) == {}
+def test_remember_assigns_the_same_values():
+    rng, equivalent, committed = random.Random(0), equivalent_history(Raft, "remember"), frozenset()
+    for state in STATES:
+        before, after = random_protocol(rng), random_protocol(rng)
+        vars(after)["committed"] = committed if rng.random() < 0.5 else state.committed  # The search may go back.
+        expected = copy(after)
+        expected.remember(before)
+        equivalent(after, before)
+        assert vars(after) == vars(expected)
+        committed = after.committed
 
 
-class Rereads(Raft):
-    @history
-    def remember(self, before: Raft) -> None:
-        was_known = self.was_committed(1)
-        super().remember(before)
-        assert was_known or self.was_committed(1) == any(server.commit for server in self.servers)
-
-
-@pytest.mark.exhaustive
-def test_a_history_method_sees_its_own_assignment():
-    server = Ref("servers", 0)
-    log = [Takes(server, "timeout"), Takes(server, "client_request", {"value": Value.nth(0)})]
-    assert outcome(Rereads(servers=1), log) == "accepted"
+@pytest.mark.parametrize("name", ["remember", "was_committed"])
+def test_an_override_runs_as_written(name):
+    assert equivalent_history(type("Own", (Raft,), {name: lambda self, other: False}), "remember") is None
