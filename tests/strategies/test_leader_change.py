@@ -115,10 +115,6 @@ def test_logs_are_shortened_before_the_search_gives_way_to_walks():
     ]
 
 
-def test_shorter_logs_pay_for_walks_with_a_third_round():
-    assert {"members": 3, "eras": 3, "pages": 1} in [job.parameters for job in plan(Council()) if job.walks]
-
-
 def test_explicit_bound_is_never_lowered():
     assert all(job.parameters["pages"] >= 3 for job in minimum.planned_jobs(plan(Council(pages=3))))
 

@@ -14,7 +14,7 @@ from quorate.checker.core import Options, StopReason
 from quorate.checker.frontend import compile_model
 from quorate.checker.reporting.coverage_text import label_raised, summarise_others
 from quorate.checker.strategies.auto_bounds import driver, minimum, search
-from quorate.checker.strategies.auto_bounds.jobs import Job, JobResult, Purpose, generated_limit, run_job
+from quorate.checker.strategies.auto_bounds.jobs import Job, JobResult, generated_limit, run_job
 from quorate.checker.strategies.bounds import Bounds
 from quorate.checker.strategies.query import SearchQuery
 from quorate.models.language import (
@@ -122,7 +122,7 @@ def ended(job, generated, *, exhaustive):
 
 
 def series(*reigns):
-    first, *later = (Job({"reigns": each}, 0.0, max_generated=1000, purpose=Purpose.THIN) for each in reigns)
+    first, *later = (Job({"reigns": each}, 0.0, any_messages=True, max_generated=1000) for each in reigns)
     return replace(first, later=(*later, replace(first, walks=True, parameters={"reigns": max(reigns)})))
 
 

@@ -79,7 +79,7 @@ class CoverageTracker:
             name: schedule.bounds.increase(base, name)[name] for name in (schedule.raisable() if explored else ())
         }
         tried = {name for changed, _ in partial.values() for name in changed}
-        seen = with_any(base, schedule.bounds.free)
+        seen = with_any(base, (*schedule.bounds.free, *schedule.unlimited))
         others = _highest(schedule.bounds, seen, self._explored)
         simulated = self._simulated_only
         return Coverage(
@@ -101,6 +101,7 @@ class CoverageTracker:
             simulated_only=None if simulated and schedule.bounds.subsumes(seen, simulated) else simulated,
             unraised=schedule.unraised() if explored else (),
             reached=self._reached,
+            unlimited=schedule.unlimited,
         )
 
     def _searches_above(self, base: Parameters) -> list[tuple[Parameters, Result]]:

@@ -41,9 +41,6 @@ REFERENCE_SLOWDOWN = 100
 REFERENCE_WALK_SLOWDOWN = 512
 """The divisor of a job's walks on the reference engine, where a walk computes every successor of each state."""
 
-BOUNDED_SPEEDUP = 8
-"""The factor on a job's `max_generated` for a bounded network, on which a state is that much cheaper."""
-
 
 class Purpose(Enum):
     """The reason for running a job."""
@@ -80,6 +77,8 @@ class Job:
     """Whether the job adds voters, so that a property that fails initially may show a bug and not invalid bounds."""
     max_generated: int = 0
     """If set, the number of generated states after which a search gives up, in place of `seconds`."""
+    bounded_factor: float = 1.0
+    """The factor on `max_generated` for a bounded network."""
     purpose: Purpose = Purpose.SCHEDULE
     fallback: Job | None = None
     """The job to run if this search gives up."""
@@ -87,6 +86,8 @@ class Job:
     """The rest of this job's series."""
     covers: Parameters | None = None
     """The bounds of the search that a simulation stands in for, which have less room for messages."""
+    any_crashes: bool = False
+    """Whether a search on the unbounded network allows any number of each crash that it allows at all, if it can."""
     steps: int = MAX_WALK_STEPS
     """The maximum length of a walk."""
 
@@ -192,12 +193,14 @@ def _run_engine(options: Options, job: Job, deadline: float, problem: CompiledPr
             walks=job.walks,
         ).result()
 
-    return check_unbounded(problem, run, _with_deadline(options, deadline)) if job.any_messages else run(problem)
+    if not job.any_messages:
+        return run(problem)
+    return check_unbounded(problem, run, _with_deadline(options, deadline), any_crashes=job.any_crashes)
 
 
 def generated_limit(job: Job) -> int:
     """Return the number of generated states after which a search gives up on the native engine, or 0."""
-    return job.max_generated * (1 if job.any_messages else BOUNDED_SPEEDUP)
+    return math.ceil(job.max_generated * (1 if job.any_messages else job.bounded_factor))
 
 
 def _stop_after(generated: int, statistics: Statistics) -> None:

@@ -14,17 +14,17 @@ from ...ir import Program, walk
 from ..bounds import Bounds
 from ..query import SearchQuery
 from ..unbounded_network import has_messages
-from .jobs import BOUNDED_SPEEDUP, MAX_WALK_STEPS, Job, JobResult, Purpose, generated_limit
+from .jobs import MAX_WALK_STEPS, Job, JobResult, Purpose
 from .thin import Point, balanced_series, thin_series
 
 MAX_GENERATED_STATES = 1_200_000
-"""Generated states on an unbounded network after which a required search gives up: up to 30 s on one core."""
+"""Generated states on an unbounded network after which a required search gives up."""
 
-THIN_STATES = 100_000
-"""The usual limit for a search at thin bounds."""
+BOUNDED_FACTOR = 8
+"""The factor on that limit for a bounded network, which needs more states for the same bounds."""
 
-GROWTH = 4
-"""The least factor by which the next bounds of a series are expected to multiply the work."""
+GROWTH = 12
+"""The factor by which higher bounds of a series are expected to multiply the work on an unbounded network."""
 
 NEXT_SIZE_STATES = 50_000
 """The limit for each search of a small model one or two sizes above its initial bounds."""
@@ -112,9 +112,6 @@ def _simulations(query: SearchQuery, bounds: Bounds) -> Iterator[Job]:
         for name in bounds.clusters:
             even = bounds.resize(even, [name], even[name] + even[name] % 2)
         yield _walks(even, WALKS // 2)
-    if bounds.rounds is not None:  # faults and long logs would distract the walks from a third leader
-        third = bounds.without_faults(bounds.shorten(bounds.allow_rounds(3, values=2), 1))
-        yield _walks(bounds.add_capacity(third), WALKS)
     yield _walks(bounds.widen(by=2), WALKS)
     # a smaller cluster would answer a reachability query with a degenerate example
     if not any(name.startswith(NEVER_PREFIX) for name in query.properties or ()):
@@ -132,7 +129,7 @@ def _leader_change(query: SearchQuery, bounds: Bounds) -> Iterator[Job]:
     job = replace(_walks(bounds.add_capacity(wanted), WALKS // 2), purpose=Purpose.LEADER_CHANGE)
     for parameters in [shortest] if short == shortest else [shortest, short]:
         search = replace(_search(query, parameters, MAX_GENERATED_STATES), purpose=Purpose.LEADER_CHANGE, fallback=job)
-        if search.any_messages or not _exceeds_preset(bounds, parameters, MAX_GENERATED_STATES * BOUNDED_SPEEDUP):
+        if search.any_messages or not _exceeds_preset(bounds, parameters, MAX_GENERATED_STATES * BOUNDED_FACTOR):
             job = search
     yield job
 
@@ -140,20 +137,21 @@ def _leader_change(query: SearchQuery, bounds: Bounds) -> Iterator[Job]:
 def _series(query: SearchQuery, bounds: Bounds, points: Iterable[Point], purpose: Purpose) -> list[Job]:
     """Return the first job of a series, unless the initial bounds include all its points."""
     jobs: dict[tuple[object, ...], Job] = {}
-    for parameters, effort, walks in points:
-        job = _search(query, parameters, round(effort * THIN_STATES))
+    for parameters, unbounded, bounded, walks in points:
+        job = _search(query, parameters, unbounded, bounded / unbounded)
         ignored = bounds.on_messages if job.any_messages else ()
         if not bounds.subsumes(bounds.given, {**parameters, **{name: bounds.given[name] for name in ignored}}):
             job = _walks(bounds.add_capacity(parameters), WALKS // 2) if walks else job
             is_resized = any(parameters[name] > max(3, bounds.given[name]) for name in bounds.resizable)
             job = replace(job, purpose=purpose, is_trial=is_resized and _is_unusual(bounds, 4), covers=parameters)
+            job = replace(job, any_crashes=job.moves_schedule)
             jobs.setdefault((walks, *parameters.values()), job)
     return [replace(first, later=tuple(jobs.values())[1:]) for first in islice(jobs.values(), 1)]
 
 
 def _is_open(job: Job, earlier: JobResult) -> bool:
     """Return whether a job is still worth running after an earlier one of its series."""
-    if earlier.job.walks or earlier.invalid:
+    if earlier.job.walks or earlier.invalid is not None:
         return True
     result, own, done = earlier.result, job.covers or job.parameters, earlier.job.parameters
     is_complete = result is not None and result.exhaustive
@@ -161,8 +159,10 @@ def _is_open(job: Job, earlier: JobResult) -> bool:
         return False
     if job.walks or not _is_within(done, own):
         return True
-    limit = generated_limit(replace(job, any_messages=earlier.job.any_messages))
-    return result is not None and is_complete and GROWTH * result.generated_states <= limit
+    if result is None or not is_complete:
+        return False
+    # only a bounded network is searched breadth-first, so that even an unfinished search covers all short runs
+    return not earlier.job.any_messages or GROWTH * result.generated_states <= job.max_generated
 
 
 def _is_within(lower: Parameters, higher: Parameters) -> bool:
@@ -214,6 +214,7 @@ def _walks(parameters: Parameters, walks: int) -> Job:
     return Job(parameters, 0.0, walks=True, count=walks, purpose=Purpose.MINIMUM)
 
 
-def _search(query: SearchQuery, parameters: Parameters, generated: int) -> Job:
+def _search(query: SearchQuery, parameters: Parameters, generated: int, factor: float = BOUNDED_FACTOR) -> Job:
     is_unbounded = query.any_messages and has_messages(query.program) and not isinstance(query.program.network, Fifo)
-    return Job(parameters, 0.0, any_messages=is_unbounded, max_generated=generated, purpose=Purpose.MINIMUM)
+    job = Job(parameters, 0.0, any_messages=is_unbounded, max_generated=generated, purpose=Purpose.MINIMUM)
+    return replace(job, bounded_factor=factor)

@@ -23,12 +23,13 @@ class BoundSchedule:
     """A schedule that raises one parameter at a time, starting from the bounds already explored.
 
     `explored` holds the highest bounds explored exhaustively, or None. `initial_pending` is true until the initial
-    bounds are finished or abandoned.
+    bounds are finished or abandoned. `unlimited` names the fault counts of which that search covered every value.
     """
 
     def __init__(self, bounds: Bounds) -> None:
         self.bounds = bounds
         self.explored: Parameters | None = None
+        self.unlimited: tuple[str, ...] = ()
         self._pruning: frozenset[str] = frozenset()
         self._names = list(bounds.order)
         self._sizes = [size for size in type(bounds.protocol).sizes if size.parameters]
@@ -86,12 +87,13 @@ class BoundSchedule:
     def raisable(self) -> list[str]:
         """Return the parameters for which a higher value could add states."""
         current = self.bounds.given if self.explored is None else self.explored
-        candidates = (name for name in self._names if self.bounds.can_be_raised(name, self._pruning))
+        limited = (name for name in self._names if name not in self.unlimited)
+        candidates = (name for name in limited if self.bounds.can_be_raised(name, self._pruning))
         return [name for name in candidates if self.bounds.increase(current, name) != current]
 
     def unraised(self) -> tuple[str, ...]:
         """Return the parameters for which a higher value could add states, but that are fixed or cannot be raised."""
-        return self.bounds.left_unraised(self._pruning, self.raisable())
+        return self.bounds.left_unraised(self._pruning, [*self.raisable(), *self.unlimited])
 
     @property
     def is_complete(self) -> bool:

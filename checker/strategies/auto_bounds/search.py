@@ -15,6 +15,7 @@ from itertools import chain, cycle, repeat
 from random import Random
 
 from ...core import (
+    ANY,
     COMPLETED,
     Coverage,
     LimitExceeded,
@@ -261,7 +262,8 @@ class AutoBoundsSearch:
         any_messages = self._schedule.bounds.any_messages
         count = MAX_UNBOUNDED_STATES if any_messages and self._overtime and self._schedule.initial_pending else 0
         threads = max(1, self._workers // 2)
-        return Job(self._current_bounds, seconds, any_messages=any_messages, threads=threads, count=count)
+        job = Job(self._current_bounds, seconds, any_messages=any_messages, threads=threads, count=count)
+        return replace(job, any_crashes=not self._schedule.initial_pending)
 
     def _next_unscheduled(self, *, is_open: bool) -> Job | None:
         """Return the next required job that any worker can run or, if the budget `is_open`, a timed simulation."""
@@ -344,12 +346,18 @@ class AutoBoundsSearch:
         explored, previous = self._schedule.explored, self.best
         if explored is None or previous is None or job.any_messages != self._schedule.bounds.any_messages:
             return
-        if not self._bounds.subsumes(job.parameters, explored):
+        if not self._bounds.subsumes(result.parameters, previous.parameters):
             if job.purpose is not Purpose.LEADER_CHANGE:
                 return
             self._tracker.record_explored(previous)
         self._schedule.restart_from(job.parameters, result.cut)
+        self._adopt(result)
+
+    def _adopt(self, result: Result) -> None:
+        """Make the result of the schedule's highest bounds the verdict."""
         self.best = result
+        faults = (name for name in self._schedule.bounds.order if result.parameters[name] is ANY)
+        self._schedule.unlimited = tuple(faults)
 
     def _needs_bounded_network(self, outcome: JobResult) -> bool:
         """Return whether to explore the initial bounds again with bounded messages."""
@@ -367,7 +375,7 @@ class AutoBoundsSearch:
         """Make an exhaustive result the verdict if it is not vacuous and subsumes the previous one."""
         is_usable = result.verdict is not Verdict.INCONCLUSIVE or outcome.job.parameters == self._bounds.given
         if is_usable and self._schedule.mark_explored(outcome.job.parameters, result.cut):
-            self.best = result
+            self._adopt(result)
             if self._schedule.is_complete and set(self._schedule.unraised()) <= set(self._bounds.fixed):
                 self._waive_jobs(outcome.job.parameters)
         else:

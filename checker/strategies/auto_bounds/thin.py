@@ -18,8 +18,10 @@ class Point(NamedTuple):
     """The bounds of one search or, if `walks` is set, of the simulation that stands in for it."""
 
     parameters: Parameters
-    effort: float = 1.0
-    """The factor on the usual limit of work."""
+    unbounded: int = 600_000
+    """The generated states after which the search gives up on an unbounded network."""
+    bounded: int = 300_000
+    """The same for a bounded network, on which a state takes longer."""
     walks: bool = False
 
 
@@ -27,42 +29,48 @@ def balanced_series(bounds: Bounds) -> list[Point]:
     """Return bounds that combine faults, rounds and lengths. A pass reports the highest that was explored."""
     if bounds.rounds is None:
         return []
-    second, third = (bounds.raise_to(bounds.allow_rounds(2), _levels(bounds, rounds, length=2)) for rounds in (2, 3))
-    second, third = bounds.shorten(second, 2), bounds.shorten(third, 2)
+    second, third = (
+        bounds.with_faults(bounds.shorten(bounds.raise_to(bounds.allow_rounds(2), _levels(bounds, rounds, 2)), 2))
+        for rounds in (2, 3)
+    )
     return [
-        Point(bounds.add_faults(bounds.shorten(bounds.allow_rounds(1), 1)), 0.5),
-        Point(bounds.with_faults(second)),
-        Point(bounds.with_faults(third), 3.0),
-        Point(bounds.with_faults(_thin(bounds, 2)), 0.5),
-        Point(_thin(bounds, 2, length=2)),
-        Point(_thin(bounds, 3, length=2)),
+        Point(bounds.add_faults(bounds.shorten(bounds.allow_rounds(1), 1))),
+        Point(second),
+        Point(third, 10_000_000),
+        Point(bounds.with_faults(_thin(bounds, 2))),
+        Point(_thin(bounds, 2, length=2), 1_800_000, 600_000),
+        Point(_thin(bounds, 3, length=2), 1_800_000, 1_500_000),
     ]
 
 
 def thin_series(bounds: Bounds) -> Iterator[list[Point]]:
-    """Yield a series for the rounds, the lengths, the voters, each other counter, and the other sizes."""
+    """Yield a series for the rounds, the lengths, the voters, each other counter, and the symbols."""
     if bounds.rounds is not None:
         four = _thin(bounds, 4)
-        yield [Point(_thin(bounds, 3)), Point(four), Point(four, walks=True)]
+        yield [Point(_thin(bounds, 3), 1_200_000, 750_000), Point(four, 3_000_000), Point(four, walks=True)]
     if bounds.raisable_lengths:
         # a bound that no run uses up, such as the size of a batch, matters only for longer sequences
         sizes = {name: 2 for name in bounds.other_ranges if name not in bounds.counters}
         long = bounds.with_faults(_thin(bounds, 1, length=3))
-        yield [Point(long), Point(bounds.raise_to(_thin(bounds, 2, length=3), sizes))]
+        events = {name: max(1, bounds.given[name]) for name in bounds.budgets if name not in bounds.item_counts}
+        two_rounds = bounds.raise_to(_thin(bounds, 2, length=3), sizes)
+        fewer_events = bounds.set_to(long, events)
+        yield [Point(long, 3_600_000), Point(fewer_events), Point(two_rounds), Point(long, walks=True)]
     if bounds.resizable:
         second, third = (bounds.resize(_thin(bounds, rounds), bounds.resizable, 4) for rounds in (2, 3))
         if any(second[name] > bounds.given[name] and second[name] == 4 for name in bounds.resizable):
             yield [Point(second), Point(third), *[Point(third, walks=True)] * (third != second)]
     for name in bounds.other_ranges:
         if name in bounds.counters or not bounds.raisable_lengths:
-            next_value = {name: max(2, bounds.given[name] + 1)}
+            once, twice = ({name: max(1, bounds.given[name]) + by} for by in (1, 2))
             yield [
-                Point(bounds.raise_to(_thin(bounds, 2, length=2), next_value)),
-                Point(bounds.raise_to(_thin(bounds, 2), {name: max(3, bounds.given[name] + 2)}), 0.5),
+                Point(bounds.raise_to(_thin(bounds, 2, length=2), once), 1_800_000),
+                Point(bounds.raise_to(_thin(bounds, 2), twice)),
             ]
     symbols = {name: 2 for name in bounds.order if bounds.roles[name] is ParameterRole.SYMBOLS}
     if bounds.rounds is not None and any(bounds.given[name] < 2 for name in symbols):
-        yield [Point(bounds.raise_to(_thin(bounds, 2, length=2), symbols), 0.5)]
+        third = bounds.raise_to(_thin(bounds, 3), symbols)
+        yield [Point(third), Point(third, walks=True)]
 
 
 def _thin(bounds: Bounds, rounds: int, length: int = 1) -> Parameters:
