@@ -10,6 +10,7 @@ from ...models.language import Bag, Crash, Fifo, MessageSet, Partition
 from ...models.language.arithmetic import names_in
 from ...models.language.domains import Bound
 from ...models.language.fields import StorageClass
+from ...models.language.memo import once_per_check
 from ...models.language.parameters import Derived, dependent_parameters
 from ...models.semantics.lineage import is_bundled_class
 from .callgraph import reachable_functions
@@ -232,6 +233,7 @@ def network_bound_names(network: MessageSet | Bag | Fifo) -> set[str]:
     return set()
 
 
+@once_per_check
 def message_only_bounds(program: Program) -> tuple[str, ...]:
     """Return the parameters that bound messages and nothing else."""
     listed = (node.type for node in walk(*program.functions.values()) if isinstance(node, Domain))

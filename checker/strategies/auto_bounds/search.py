@@ -28,7 +28,6 @@ from ...core import (
     Verdict,
 )
 from ...core.warning import TaggedWarning, WarningKind, select_warnings
-from ...engines.native.reuse import preload
 from ...runtime.deadline import Deadline
 from ...runtime.pool import WorkerPool
 from ..bounds import Bounds
@@ -37,6 +36,7 @@ from ..unbounded_network import has_messages
 from .coverage import CoverageTracker
 from .jobs import UNLIMITED_WALKS, Job, JobResult, Purpose, run_job
 from .minimum import lowest_walks, next_attempt, plan_ceilings, plan_minimum
+from .preparation import prepare_for_jobs
 from .schedule import BoundSchedule
 from .swarm import reproduce_error, run_swarm
 
@@ -141,7 +141,7 @@ class AutoBoundsSearch:
         Raises: `ModelError` if the model is invalid at the initial bounds or a step fails; `SelfCheckFailed`;
         exceptions of `heartbeat`.
         """
-        preload()
+        prepare_for_jobs(self._query)
         with WorkerPool[JobResult](self._spare_slot + 1) as pool:
             if self._query.cluster:
                 remote = Job(self._bounds.given, 0.0, walks=True, on_cluster=True)
