@@ -130,7 +130,7 @@ def series(*reigns):
 def searches_only(monkeypatch):
     """Run only the minimum, and in it only the searches that any model gets."""
     monkeypatch.setattr(driver, "DEFAULT_BUDGET_SECONDS", -60.0)
-    monkeypatch.setattr(search, "lowest_walks", lambda *_: iter(()))
+    monkeypatch.setattr(search, "STALLED_SECONDS", 600.0)
     monkeypatch.setattr(minimum, "_simulations", lambda *_: ())
     monkeypatch.setattr(minimum, "is_small", lambda _: False)
 
@@ -218,7 +218,7 @@ def run_without_end(query, job, end):
 
 @pytest.mark.exhaustive
 def test_a_spare_worker_walks_while_the_initial_search_stalls(monkeypatch):
-    monkeypatch.setattr(driver, "DEFAULT_BUDGET_SECONDS", 0.2)
+    monkeypatch.setattr(search, "STALLED_SECONDS", 0.1)
     monkeypatch.setattr(search, "run_job", run_without_end)
     result = check_for(Stalls(), threads=2)
     assert (result.verdict, label_raised(result.coverage)) == ("violated", "found with")

@@ -104,7 +104,7 @@ def _simulations(query: SearchQuery, bounds: Bounds) -> Iterator[Job]:
         is_larger = size > 3 and all(size > bounds.given[name] for name in bounds.resizable)
         return [replace(_walks(resized, walks), is_trial=_is_unusual(bounds, size), tests_quorums=is_larger)]
 
-    yield _walks(wide, WALKS)
+    yield _walks(wide, WALKS if bounds.rounds is None else WALKS // 4)  # the balanced series has the rest
     four = at_size(narrow, 4, WALKS // 2)
     yield from four
     if not four or bounds.resizable != bounds.clusters:
@@ -137,13 +137,20 @@ def _leader_change(query: SearchQuery, bounds: Bounds) -> Iterator[Job]:
 def _series(query: SearchQuery, bounds: Bounds, points: Iterable[Point], purpose: Purpose) -> list[Job]:
     """Return the first job of a series, unless the initial bounds include all its points."""
     jobs: dict[tuple[object, ...], Job] = {}
-    for parameters, unbounded, bounded, walks in points:
+    for parameters, unbounded, bounded, walks, covers in points:
         job = _search(query, parameters, unbounded, bounded / unbounded)
         ignored = bounds.on_messages if job.any_messages else ()
         if not bounds.subsumes(bounds.given, {**parameters, **{name: bounds.given[name] for name in ignored}}):
-            job = _walks(bounds.add_capacity(parameters), WALKS // 2) if walks else job
+            if walks:
+                job = (
+                    _walks(parameters, 3 * WALKS // 4)
+                    if covers
+                    else _walks(bounds.add_capacity(parameters), WALKS // 2)
+                )
             is_resized = any(parameters[name] > max(3, bounds.given[name]) for name in bounds.resizable)
-            job = replace(job, purpose=purpose, is_trial=is_resized and _is_unusual(bounds, 4), covers=parameters)
+            job = replace(
+                job, purpose=purpose, is_trial=is_resized and _is_unusual(bounds, 4), covers=covers or parameters
+            )
             job = replace(job, any_crashes=job.moves_schedule)
             jobs.setdefault((walks, *parameters.values()), job)
     return [replace(first, later=tuple(jobs.values())[1:]) for first in islice(jobs.values(), 1)]

@@ -64,8 +64,8 @@ REPEATED_SIMULATIONS = 3
 SIMULATION_PER_SETUP = 2
 """Minimum ratio of a simulation's time to the previous job's set-up time, so that compiling does not dominate."""
 
-STALLED_SHARE = 0.5
-"""The part of the budget after which unfinished initial bounds start walks at the lowest bounds, in a spare worker."""
+STALLED_SECONDS = 12.0
+"""Time after which unfinished initial bounds start walks at the lowest bounds, unless half of the budget is less."""
 
 INITIAL_WAIT_SECONDS = 8.0
 """Time for which a violation at other bounds waits for the search at the initial ones, which may have one too."""
@@ -94,6 +94,7 @@ class AutoBoundsSearch:
         self._simulations = self._simulation_jobs(chain(compiled, map(bounds.sample, repeat(Random(seed)))))
         self._lowest = lowest_walks(bounds, seed)
         self._ceilings = plan_ceilings(query, bounds, self._unstarted)
+        self._stall = replace(budget, seconds=min(STALLED_SECONDS, (budget.seconds + overtime) / 2))
         self._spare_slot = max(2, self._workers)
         self._queued: list[Job] = []
         self._started: dict[tuple[bool, Purpose, int], float] = {}
@@ -170,9 +171,8 @@ class AutoBoundsSearch:
             self._started[job.walks, job.purpose, job.seed] = time.monotonic()
             query = replace(self._query, options=replace(self._query.options, ceiling=self._ceilings[job.walks]))
             pool.submit(slot, partial(run_job, query, job, deadline.end), lost=JobResult(job, lost=True))
-        stall = self._budget.share(STALLED_SHARE)
-        is_watching = self._schedule.initial_pending and not stall.is_over and len(pool.idle) <= self._spare_slot
-        finished = pool.collect(stall.end if is_watching else self._final_deadline.end + GRACE_SECONDS, heartbeat)
+        is_watching = self._schedule.initial_pending and not self._stall.is_over and len(pool.idle) <= self._spare_slot
+        finished = pool.collect(self._stall.end if is_watching else self._final_deadline.end + GRACE_SECONDS, heartbeat)
         for outcome in finished:
             # this search has sent no signal yet, so an interrupted job was terminated from outside
             is_terminated = outcome.result is not None and outcome.result.interrupted and not outcome.result.violations
@@ -242,7 +242,7 @@ class AutoBoundsSearch:
         if self._final_deadline.remaining <= MIN_JOB_SECONDS:
             return None
         if slot == self._spare_slot:
-            is_stalled = self._schedule.initial_pending and self._budget.share(STALLED_SHARE).is_over
+            is_stalled = self._schedule.initial_pending and self._stall.is_over
             return next(self._lowest, None) if is_stalled and self._deadline.remaining > MIN_JOB_SECONDS else None
         has_time = self._deadline.remaining > MIN_JOB_SECONDS + self._setup_seconds
         for job in self._queued:

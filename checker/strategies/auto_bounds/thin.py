@@ -23,6 +23,8 @@ class Point(NamedTuple):
     bounded: int = 300_000
     """The same for a bounded network, on which a state takes longer."""
     walks: bool = False
+    covers: Parameters | None = None
+    """The bounds whose complete search makes the walks needless, if they differ from `parameters`."""
 
 
 def balanced_series(bounds: Bounds) -> list[Point]:
@@ -40,6 +42,7 @@ def balanced_series(bounds: Bounds) -> list[Point]:
         Point(bounds.with_faults(_thin(bounds, 2))),
         Point(_thin(bounds, 2, length=2), 1_800_000, 600_000),
         Point(_thin(bounds, 3, length=2), 1_800_000, 1_500_000),
+        Point(bounds.widen(), walks=True, covers=third),
     ]
 
 
