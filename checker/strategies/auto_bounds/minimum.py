@@ -137,22 +137,18 @@ def _leader_change(query: SearchQuery, bounds: Bounds) -> Iterator[Job]:
 def _series(query: SearchQuery, bounds: Bounds, points: Iterable[Point], purpose: Purpose) -> list[Job]:
     """Return the first job of a series, unless the initial bounds include all its points."""
     jobs: dict[tuple[object, ...], Job] = {}
-    for parameters, unbounded, bounded, walks, covers in points:
-        job = _search(query, parameters, unbounded, bounded / unbounded)
-        ignored = bounds.on_messages if job.any_messages else ()
-        if not bounds.subsumes(bounds.given, {**parameters, **{name: bounds.given[name] for name in ignored}}):
-            if walks:
-                job = (
-                    _walks(parameters, 3 * WALKS // 4)
-                    if covers
-                    else _walks(bounds.add_capacity(parameters), WALKS // 2)
-                )
-            is_resized = any(parameters[name] > max(3, bounds.given[name]) for name in bounds.resizable)
-            job = replace(
-                job, purpose=purpose, is_trial=is_resized and _is_unusual(bounds, 4), covers=covers or parameters
-            )
-            job = replace(job, any_crashes=job.moves_schedule)
-            jobs.setdefault((walks, *parameters.values()), job)
+    for point in points:
+        job = _search(query, point.parameters, point.unbounded, point.bounded / point.unbounded)
+        ignored = {name: bounds.given[name] for name in bounds.on_messages if job.any_messages}
+        if bounds.subsumes(bounds.given, {**point.parameters, **ignored}):
+            continue
+        if point.covers is not None:
+            job = replace(_walks(point.parameters, 3 * WALKS // 4), covers=point.covers)
+        elif point.walks:
+            job = replace(_walks(bounds.add_capacity(point.parameters), WALKS // 2), covers=point.parameters)
+        is_resized = any(point.parameters[name] > max(3, bounds.given[name]) for name in bounds.resizable)
+        job = replace(job, purpose=purpose, is_trial=is_resized and _is_unusual(bounds, 4))
+        jobs.setdefault((job.walks, *point.parameters.values()), replace(job, any_crashes=job.moves_schedule))
     return [replace(first, later=tuple(jobs.values())[1:]) for first in islice(jobs.values(), 1)]
 
 
@@ -160,7 +156,9 @@ def _is_open(job: Job, earlier: JobResult) -> bool:
     """Return whether a job is still worth running after an earlier one of its series."""
     if earlier.job.walks or earlier.invalid is not None:
         return True
-    result, own, done = earlier.result, job.covers or job.parameters, earlier.job.parameters
+    result, done, is_unbounded = earlier.result, earlier.job.parameters, earlier.job.any_messages
+    # walks have more room for messages than a search on a bounded network
+    own = job.covers if job.covers is not None and is_unbounded else job.parameters
     is_complete = result is not None and result.exhaustive
     if is_complete and _is_within(own, done):
         return False
@@ -169,7 +167,7 @@ def _is_open(job: Job, earlier: JobResult) -> bool:
     if result is None or not is_complete:
         return False
     # only a bounded network is searched breadth-first, so that even an unfinished search covers all short runs
-    return not earlier.job.any_messages or GROWTH * result.generated_states <= job.max_generated
+    return not is_unbounded or GROWTH * result.generated_states <= job.max_generated
 
 
 def _is_within(lower: Parameters, higher: Parameters) -> bool:
