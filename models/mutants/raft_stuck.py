@@ -164,11 +164,11 @@ class HearsStaleLeader(CheckQuorumServer):
             self.hears_leader = True
 
 
-@source("Ongaro and Ousterhout, 2014, section 5.3: heartbeats carry the commit index too")
-@mutant("raft-commits-only-with-entries", Raft, "catches_up_when_idle", 4, servers=2)
-class CommitsOnlyWithEntries(Server):
-    """A follower ignores the commit index of a heartbeat, so it learns of a commit only with the next request."""
+@source("Ongaro and Ousterhout, 2014, section 5.3: the leader retries until all followers store all entries")
+@mutant("raft-stops-at-a-quorum", Raft, "catches_up_when_idle", 7, terms=1)
+class StopsAtAQuorum(Server):
+    """A leader stops sending entries once they are committed, so a follower that lags waits for the next request."""
 
-    def follow_commit(self, m: AppendEntries) -> None:
-        if len(m.entries) > 0:
-            super().follow_commit(m)
+    def send_entries(self, to: Ref[Server], count: int) -> None:
+        require(count == 0 or self.commit < self.last_index())
+        super().send_entries(to, count)

@@ -13,15 +13,11 @@ from quorate.models.mutants import STUCK_MUTANTS
 from quorate.models.raft import Raft, Server
 
 
-@pytest.mark.parametrize(
-    ("model", "goal", "verdict"),
-    [
-        (STUCK_MUTANTS["raft-commits-only-with-entries"].protocol, "catches_up_when_idle", "violated"),
-        (Raft, "catches_up_when_idle", "holds"),
-    ],
-)
-def test_a_follower_must_not_wait_for_the_next_request(model, goal, verdict):
-    assert check(model(servers=2, terms=1), properties=[goal], engine="reference").verdict == verdict
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(("goal", "verdict"), [("catches_up_when_idle", "violated"), ("commits_again", "holds")])
+def test_only_the_idle_goal_sees_a_follower_that_waits_for_the_next_request(goal, verdict):
+    protocol = STUCK_MUTANTS["raft-stops-at-a-quorum"].instance()
+    assert check(protocol, properties=[goal], symmetry=True, engine="reference").verdict == verdict
 
 
 class Exempts(Raft):

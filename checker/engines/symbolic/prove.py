@@ -61,6 +61,8 @@ class ProofOptions:
     progress: Progress = lambda done, total, obligation: None
     gives_up: Callable[[str], bool] = lambda name: False
     """Called with the property of each failed obligation of a large proof. If it returns true, the induction ends."""
+    suspects: frozenset[str] = frozenset()
+    """The steps whose obligations come first. For `gives_up`, one of these has failed if it is merely hard."""
 
 
 @dataclass(frozen=True)
@@ -72,7 +74,14 @@ class ProofPlan:
     weakened: tuple[str, ...] = ()
 
 
-Event = ProofPlan | ProgressEvent | DecisionEvent
+@dataclass(frozen=True)
+class HardSuspect:
+    """A notice that an obligation of a suspect step has to wait for its full attempt."""
+
+    postponed: DecisionEvent
+
+
+Event = HardSuspect | ProofPlan | ProgressEvent | DecisionEvent
 """A message from the solver subprocess."""
 
 
@@ -140,9 +149,10 @@ class Prover:
             with closing(run_forked(lambda: self._events(context, invariants, lemmas), collector.heartbeat)) as events:
                 for event in events:
                     collector.record(event)
-                    has_failed = isinstance(event, DecisionEvent) and event.decision.answer is not Answer.PROVED
-                    is_large = len(collector.plan.work) >= LARGE_PROOF
-                    if has_failed and is_large and self.options.gives_up(collector.outcomes[-1].obligation.property):
+                    failed = _failed_obligation(event) if len(collector.plan.work) >= LARGE_PROOF else None
+                    if failed is not None and self.options.gives_up(failed.property):
+                        if isinstance(event, HardSuspect):
+                            collector.record(event.postponed)
                         break
         except KeyboardInterrupt:
             interrupted = True
@@ -234,9 +244,12 @@ class Prover:
     ) -> Iterator[Event]:
         """Give every obligation a short try, and the hard ones more time only as long as none has failed."""
         hard, is_refuted = list[DecisionEvent](), False
-        for event in decide_all(lambda obligation: decide(obligation, True), work, self.options.jobs):
+        ordered = sorted(work, key=lambda obligation: obligation.action not in self.options.suspects)
+        for event in decide_all(lambda obligation: decide(obligation, True), ordered, self.options.jobs):
             if isinstance(event, DecisionEvent) and event.decision.reason == POSTPONED:
                 hard.append(event)
+                if event.obligation.action in self.options.suspects:
+                    yield HardSuspect(event)
                 continue
             is_refuted |= isinstance(event, DecisionEvent) and bool(event.decision.states)
             yield event
@@ -380,6 +393,13 @@ class _ProofCollector:
         """The outcomes in plan order, regardless of completion order."""
         place = {obligation: number for number, obligation in enumerate(self.plan.work)}
         return tuple(sorted(self.outcomes, key=lambda each: (place.get(each.obligation, -1), each.obligation.property)))
+
+
+def _failed_obligation(event: Event) -> Obligation | None:
+    if isinstance(event, HardSuspect):
+        return event.postponed.obligation
+    is_failure = isinstance(event, DecisionEvent) and event.decision.answer is not Answer.PROVED
+    return event.obligation if isinstance(event, DecisionEvent) and is_failure else None
 
 
 def _undecided(obligation: Obligation, reason: str) -> DecisionEvent:

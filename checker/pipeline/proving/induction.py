@@ -16,6 +16,7 @@ from ...core.proof import Answer, Obligation, ObligationResult, Proof
 from ...engines.reference.sampling import survey
 from ...engines.symbolic.houdini import drop_reasons, prove_with_candidates
 from ...engines.symbolic.prove import ProofOptions, Prover
+from ...strategies.changes import Change
 from ...strategies.problem import build_problem
 from ..api import check
 from .checks import check_above_bounds
@@ -51,7 +52,8 @@ class ProofAttempt:
         def is_refuted(name: str) -> bool:
             return name not in dispensable and isinstance(self.search.thorough, Violation)
 
-        prover = replace(self._prover, options=replace(self.options, gives_up=is_refuted))
+        changed = Change(self.goal.plain.program, self.goal.plain.protocol).focus().titles
+        prover = replace(self._prover, options=replace(self.options, gives_up=is_refuted, suspects=changed))
         proof = prove_with_candidates(prover, self.goal.invariants, fixed, houdini, refuted)
         try:
             if lemmas is None:
