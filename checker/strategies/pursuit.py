@@ -24,6 +24,7 @@ from ...traces.branches import Arm
 from ...traces.show import format_source_path
 from ..core import (
     COMPLETED,
+    Ceiling,
     LimitExceeded,
     Parameters,
     Result,
@@ -215,7 +216,9 @@ class Pursuit:
 
     def _run(self, rounds: Iterator[list[_Task]], progress: _Progress, deadline: Deadline) -> Stop:
         """Run the jobs until one finds a violation. Return the reason if they could not finish."""
-        query, seeds = replace(self.query, options=worker_options(self.query.options)), count((self.seed << 32) + 2**14)
+        # With no bounds planned, the ceiling only lets jobs at equal bounds share their code.
+        options = replace(worker_options(self.query.options), ceiling=Ceiling(self.query.program, ()))
+        query, seeds = replace(self.query, options=options), count((self.seed << 32) + 2**14)
         statistics = Statistics(within="high bounds")
         heartbeat = partial(self.query.options.progress, statistics)
 
