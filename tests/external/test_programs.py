@@ -40,6 +40,7 @@ def program_of(tmp_path, *edits):
     return with_node(Election, command(tmp_path / "node.py", ELECTION, *edits))()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("statement", "code"),
     [
@@ -104,6 +105,7 @@ def test_silence_is_an_error(tmp_path, monkeypatch):
     assert request in raised.value.because
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", ["no-such-program-anywhere", "./missing", "./text.txt"])
 def test_a_command_that_cannot_run_is_an_error(tmp_path, name):
     (tmp_path / "text.txt").write_text("not a program")
@@ -125,6 +127,7 @@ def test_a_command_does_not_pass_through_a_shell(tmp_path):
     assert not (tmp_path / "out").exists()
 
 
+@pytest.mark.exhaustive
 def test_full_pipes_block_neither_side(tmp_path):
     chatty = (RETURN, f'    print("log" * 30_000, file=sys.stderr); answer["hidden"] = "x" * 100_000\n{RETURN}')
     with closing(Executable(command(tmp_path / "n.py", ELECTION, chatty)).connect()) as node:
@@ -179,6 +182,7 @@ def test_a_hanging_node_ends_with_the_command(tmp_path, stop, status):
     wait_until(lambda: not any(is_running(int(pid)) for pid in pids.read_text().split()))
 
 
+@pytest.mark.exhaustive
 def test_requests_and_replies_match_the_schema():
     schema = json.loads(resources.files("quorate.checker.nodes").joinpath("node-1.json").read_text())
     Draft202012Validator.check_schema(schema)

@@ -47,17 +47,20 @@ def test_other_messages_with_the_same_effect_still_reproduce_it(saved, edits):
     assert outcome(saved, ALWAYS_YES, *edits) is Replay.REPRODUCED
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("edits", [RENAMED, [ALWAYS_YES, *NEW_ROUND]])
 def test_a_trace_that_renamed_messages_do_not_reproduce_is_stale(saved, edits):
     assert outcome(saved, *edits) is Replay.STALE
 
 
+@pytest.mark.exhaustive
 def test_a_panic_is_reproduced_after_a_renaming_and_fixed_without_it():
     panics = ('won = won or each["body"]["yes"]', "1 / 0")
     trace = check(election(panics), threads=1).violation.trace.export("json")
     assert [outcome(trace, panics, *RENAMED), outcome(trace)] == [Replay.REPRODUCED, Replay.FIXED]
 
 
+@pytest.mark.exhaustive
 def test_a_trace_with_an_input_that_the_node_now_declines_is_stale():
     panics = ('elif kind == "crash":\n            pass', 'elif kind == "resign":\n            1 / 0')
     opts_in = (RETURN, f'    answer["inputs"] = ["resign"]; answer["fields"]["resigned"] = False\n{RETURN}')
@@ -65,6 +68,7 @@ def test_a_trace_with_an_input_that_the_node_now_declines_is_stale():
     assert [outcome(trace, panics), outcome(trace, opts_in)] == [Replay.STALE, Replay.FIXED]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "body", ["0", "[me]", '"text"', '{"type": 7}', '{"type": "Packet"}', '{"type": "A", "\\n": 1.5}']
 )
@@ -74,12 +78,14 @@ def test_any_body_survives_a_trace_file(body):
     assert outcome(trace.export("json"), *node) is Replay.REPRODUCED
 
 
+@pytest.mark.exhaustive
 def test_shrinking_lowers_the_bounds(saved):
     wide = replay(saved, with_node(Election, function(ELECTION, ALWAYS_YES)), {"tries": 3, "crashes": 2}).trace
     shrunk = shrink(wide)
     assert (shrunk.takes, shrunk.length, shrunk.shortest) == ({}, 6, False)
 
 
+@pytest.mark.exhaustive
 def test_the_pytest_assertions_check_and_replay(tmp_path):
     with pytest.raises(AssertionError, match="one_winner"):
         testing.assert_holds(election(ALWAYS_YES), exactly=True, keep=tmp_path)
@@ -119,6 +125,7 @@ def test_commands_that_read_a_model_say_so(quorate, name):
     assert "error[external-model]" in result.stderr
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "arguments", [["compare", "raft.external", "raft"], ["follow", "l.jsonl", "--model", "raft.external"]]
 )

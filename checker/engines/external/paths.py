@@ -67,7 +67,7 @@ def _follow(tables: Tables, name: str, events: Sequence[int]) -> list[int] | Non
 
     A deletion may change a later message, such as its term, so the newest similar one stands in for a missing one.
     """
-    state, taken, newest = tables.first, [], {}
+    state, taken, newest = tables.first, list[int](), dict[tuple[Any, ...], int]()
     assert state is not None
     for event in events:
         given = tables.events[event]

@@ -106,7 +106,7 @@ class ExactPool(Pool):
             events = tables.network_events(self._network)
             events = [each for each in events if tables.events[each].step.kind is not Kind.RECEIVE]
         else:
-            heads = tables.network.deliverable(self._network)
+            heads: Sequence[Any] = tables.network.deliverable(self._network)
             events = [each.message for each in heads if each[:2] not in style.blocked]
         return events[int(len(events) * random())] if events else NOTHING
 

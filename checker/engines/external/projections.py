@@ -44,7 +44,7 @@ class _Absent(NamedTuple):
 
 
 @lru_cache(64)
-def _without_fields(cls: type[Any]) -> type[Any]:
+def _without_fields(cls: Any) -> type[Any]:
     absent = {name: _Absent(name) for name in cls._declared}
     return type(cls.__name__, (cls,), {**absent, "__module__": cls.__module__})
 
@@ -67,6 +67,8 @@ class Projections(dict[frozenset[str], "Projection"]):
         self.shape = system.shape
         self.views: Numbering[NodeView] = Numbering()
         self.ghosts: Numbering[Locals] = Numbering()
+        declared: dict[str, Any] = {"": type(system.protocol), **self.shape.classes}
+        self.classes = {name: _without_fields(cls) for name, cls in declared.items()}
         template = system.new_view()
         self.settings = {**vars(template.protocol), "_sent": _NoMessages(), "_held": _NoMessages()}
         self.seats = [(replace(each._seat, is_down=bool), each._seat) for each in template.processes]
@@ -129,7 +131,7 @@ class Projection(dict[Observation, int]):
         """Return a process for a method that may change it."""
         shape, (number, fields, is_down) = self._owner.shape, self._owner.views.listed[view]
         cluster = shape.refs[number].cluster
-        process: Process = object.__new__(_without_fields(shape.classes[cluster]))
+        process: Process = object.__new__(self._owner.classes[cluster])
         fields = shape.converters[cluster].thaw(fields)
         vars(process).update([(name, fields[at]) for at, name in self._kept[number]])
         process._seat = self._owner.seats[number][is_down]
@@ -138,7 +140,7 @@ class Projection(dict[Observation, int]):
     def protocol(self, processes: list[Process], ghosts: int) -> Protocol:
         """Return a protocol with these processes and ghost fields."""
         owner = self._owner
-        protocol: Protocol = object.__new__(_without_fields(type(owner.shape.protocol)))
+        protocol: Protocol = object.__new__(owner.classes[""])
         fields = owner.shape.converters[""].thaw(owner.ghosts.listed[ghosts])
         members = protocol.__dict__ = owner.settings.copy()
         for name, numbers in owner.clusters.items():

@@ -44,6 +44,8 @@ PAUSE_WALKS = 50
 STYLES, NEW_STYLES = 64, 8
 """The number of styles in use, and of those replaced in each pause. Drawing one takes as long as a stretch."""
 
+_UNKNOWN = Move(-1, -1, ())
+
 
 class _Start(NamedTuple):
     locals: tuple[int, ...]
@@ -91,14 +93,15 @@ class Walker:
         """Take this many walks. Yield each violation, and None for a pause."""
         nodes, running = self._tables.nodes, list[Iterator[Question | Found]]()
         while running or self.walks < walks:
-            waiting, questions = [], []
+            waiting, questions = list[Iterator[Question | Found]](), list[Question]()
             while running or (len(waiting) < BATCH and self.walks < walks):
                 if not running:
                     self.walks += 1
                     running.append(self._walk())
                     if not self.walks % PAUSE_WALKS:
                         self._styles = self._styles[NEW_STYLES:] + self._draw_styles(NEW_STYLES)
-                        yield self._count()
+                        self._count()
+                        yield None
                 walk = running.pop()
                 for item in walk:
                     if isinstance(item, Question):
@@ -109,7 +112,8 @@ class Walker:
             if questions:
                 nodes.fetch(questions)
             running = waiting
-        yield self._count()
+        self._count()
+        yield None
 
     def _draw_styles(self, count: int) -> list[Style]:
         return [draw_style(self._tables, self._random) for _ in range(count)]
@@ -159,8 +163,8 @@ class Walker:
                     pool.put_back(event)
                     continue
                 local = states[number]
-                move = moves[local].get(event, False) if number >= 0 else Move(local, -1, ())
-                if move is False:
+                move = moves[local].get(event, _UNKNOWN) if number >= 0 else Move(local, -1, ())
+                if move is _UNKNOWN:
                     if question := tables.fill(local, event):
                         yield question
                         tables.fill(local, event)

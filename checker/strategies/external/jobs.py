@@ -104,9 +104,9 @@ class Search:
             reporter = _Reporter(status)
             try:
                 for found in explore(tables, statistics) if _can_leave_start(tables) else ():
+                    yield from [_confirm(tables, found)] if found else reporter.now_and_then(tables)
                     if not tables.nodes.has_keys:  # every history is a new state, so the search cannot end
                         break
-                    yield from [_confirm(tables, found)] if found else reporter.now_and_then(tables)
                     limits.check(statistics)
                     if limits.depth is not None and statistics.depth >= limits.depth:
                         raise LimitExceeded(Stop.at_depth(limits.depth))

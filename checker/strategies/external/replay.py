@@ -23,6 +23,7 @@ MAX_ATTEMPTS = 3000
 """The number of steps after which the search for other messages gives up, and the trace is stale."""
 
 RecordedStep = dict[str, Any]
+Channel = tuple[str, str]
 
 
 def replay_on_nodes(recording: Recording, system: System) -> Replayed:
@@ -82,28 +83,36 @@ class _Renaming:
 
     def same_behaviour(self) -> Iterator[list[RecordedStep]]:
         """Yield versions of the steps that keep the recorded fields until the last one."""
-        pending: list[tuple[State | None, list[RecordedStep]]] = [(None, [])]
+        pending: list[tuple[State | None, list[RecordedStep], frozenset[Channel]]] = [(None, [], frozenset())]
         while pending and self.attempts <= MAX_ATTEMPTS:
-            state, taken = pending.pop()
-            rest = self.steps[len(taken) + 1 :]
-            for step in self._candidates(state, self.steps[len(taken)]):
+            state, taken, changed = pending.pop()
+            is_last = len(taken) + 1 == len(self.steps)
+            for step in self._candidates(state, self.steps[len(taken)], changed):
                 self.attempts += 1
                 tried = _take(self.system, state, step)
-                if isinstance(tried, Outcome) and rest:
+                if isinstance(tried, Outcome) and not is_last:
                     if _has_recorded_fields(self.system, tried.state, step):
-                        pending.append((tried.state, [*taken, step]))
+                        old, new = _by_channel(step["sent"]), _by_channel(encode_sent(self.system, tried.sent))
+                        differing = {channel for channel in old | new if old.get(channel) != new.get(channel)}
+                        pending.append((tried.state, [*taken, step], changed | differing))
                 elif isinstance(tried, Outcome) or (isinstance(tried, StepFailed) and step["state"] is None):
                     yield [*taken, step]
 
-    def _candidates(self, state: State | None, step: RecordedStep) -> list[RecordedStep]:
-        """Return the step with each message on its channel. The recorded one, if it is there, is tried first."""
+    def _candidates(self, state: State | None, step: RecordedStep, changed: frozenset[Channel]) -> list[RecordedStep]:
+        """Return the step with each message on its channel, if that has `changed`. The recorded one comes last."""
         recorded = step["message"]
-        if state is None or recorded is None:
+        if state is None or recorded is None or (channel := (recorded["src"], recorded["dst"])) not in changed:
             return [step]
         in_flight = dict.fromkeys(self.system.network_semantics.contents(state.network))
-        messages = [encode_envelope(self.system, each) for each in in_flight]
-        messages = [each for each in messages if (each["src"], each["dst"]) == (recorded["src"], recorded["dst"])]
+        messages = _by_channel([encode_envelope(self.system, each) for each in in_flight]).get(channel, [])
         return [{**step, "message": each} for each in sorted(messages, key=lambda each: each == recorded)]
+
+
+def _by_channel(messages: list[Any]) -> dict[Channel, list[Any]]:
+    grouped: dict[Channel, list[Any]] = {}
+    for each in messages:
+        grouped.setdefault((each["src"], each["dst"]), []).append(each)
+    return grouped
 
 
 def _match_by_position(system: System, steps: list[RecordedStep]) -> tuple[list[RecordedStep], str]:
@@ -120,10 +129,10 @@ def _match_by_position(system: System, steps: list[RecordedStep]) -> tuple[list[
         matched.append(step)
         if not isinstance(tried := _take(system, state, step), Outcome):
             break
-        state, sent = tried.state, encode_sent(system, tried.sent)
-        types.update(each["type"] for each in sent)
-        for target in dict.fromkeys(each["dst"] for each in step["sent"]):
-            old, new = ([each for each in some if each["dst"] == target] for some in (step["sent"], sent))
+        state, sent = tried.state, _by_channel(encode_sent(system, tried.sent))
+        types.update(each["type"] for messages in sent.values() for each in messages)
+        for channel, old in _by_channel(step["sent"]).items():
+            new = sent.get(channel, [])
             stand_ins += zip(old, new, strict=False)
             if new and _has_recorded_fields(system, state, step):
                 changed += old
