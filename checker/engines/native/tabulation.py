@@ -112,7 +112,16 @@ def _link(program: ir.Program, problem: Problem, options: Options) -> _Loaded:
 
 @contextmanager
 def _optimising(linked: _Loaded, options: Options) -> Iterator[None]:
+    """Optimise the builds one after the other. The kernels come first, because they gain most."""
+
+    def start() -> None:
+        if linked.baseline and not options.brief:
+            stack.enter_context(BackgroundOptimiser(linked.baseline[-1][0], finish))
+
+    def finish(machine: MachineCode) -> None:
+        linked.baseline.pop()[1](machine)
+        start()  # The stack waits for this thread before it ends, and so also ends the next one.
+
     with ExitStack() as stack:
-        for build, use in [] if options.brief else linked.baseline:
-            stack.enter_context(BackgroundOptimiser(build, use))
+        start()
         yield

@@ -64,6 +64,8 @@ UNSEEN, KNOWN, KNOWN_STEPS, STATE_LIMIT = range(88, 92)
 """Masks of the witnesses to look for, and of the invariants and step invariants that have been reported."""
 KEY_AT, MOVED_AT, IMAGE_AT, LEAST_AT, LOADED_AT, COUNTERS_AT, SCRATCH_AT, LOCAL_SCRATCH_AT = range(93, 101)
 TODO_AT, TRIED_AT, NEXT_AT, STACK_AT, GATHERED_AT, WAITING_AT, RENAMED_AT, SENDING_AT = range(101, 109)
+PATTERNS_AT, PATTERN_SLOTS = 109, 256
+"""A cache of the lists of permutations that sort each pattern of signatures."""
 HEADER = 128
 
 # A row of PROCESS_TABLE. Interchangeable processes share the analysis of their representative.

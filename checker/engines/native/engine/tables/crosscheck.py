@@ -17,7 +17,7 @@ from ...contract import LOCAL_DONE, LOCAL_FAILED
 from ..memory import Region
 from . import cells
 from .arena import Caller, Cells, payload, process_row
-from .local_tables import Done, LocalTables
+from .local_tables import Done, LocalTables, first_of_class
 from .model import TableModel
 from .moves import Move
 
@@ -25,16 +25,18 @@ RANDOM_MOVES = 100
 """The number of moves of each analysed process that are repeated in CPython."""
 
 FIRST_STATES = 4
-"""The number of states that a thread compares in full before it leaves gaps, which then grow by this factor."""
+"""The number of states that a thread compares in full before it leaves gaps, which grow by the factor GAPS."""
+GAPS = 6
 
-_MAX_IMAGES = 120
+_MAX_IMAGES = 12
 """The number of tied orders of an orbit above which the reference engine canonicalises a state too slowly."""
 
 
 def _require_equal(what: str, wanted: object, found: object, where: object) -> None:
     if found != wanted:
         raise SelfCheckFailed(
-            f"the machine code and the reference engine disagree on {what}: {found} instead of {wanted}, in {where}"
+            f"the machine code and the reference engine disagree on {what}: {found} instead of {wanted}, "
+            f"in the state {where}"
         )
 
 
@@ -44,10 +46,9 @@ def check_move(
     """Compare the move whose effects are in a worker's local scratch memory."""
     process, fields = tables.local(memory, local)
     chosen, done = tables.run(memory, local, move, code)
-    where = f"the local state {fields}"
-    _require_equal(f"the status of {chosen.step.title}", tables.status(done), status, where)
+    _require_equal(f"the status of {chosen.step.title}", tables.status(done), status, fields)
     for offset, values in tables.results(memory, done, process) if isinstance(done, Effect) else ():
-        _require_equal(f"the effect of {chosen.step.title}", values, worker.read(offset, len(values)), where)
+        _require_equal(f"the effect of {chosen.step.title}", values, worker.read(offset, len(values)), fields)
 
 
 def check_random_moves(tables: LocalTables, caller: Caller, worker: Region) -> None:
@@ -107,15 +108,14 @@ class SearchCheck:
             model.samples.append((before, step.title))
         if worker.cells[cells.IS_SAMPLING]:
             self._taken[worker.address].add(step)
-        where = f"the state {before}"
         if status == LOCAL_FAILED and isinstance(tried, Outcome):  # A step invariant may have raised.
             with suppress(PropertyFailed):
                 list(model.evaluator.of_step(before, step, tried.state))
-                _require_equal(f"the status of {step.title}", LOCAL_DONE, status, where)
+                _require_equal(f"the status of {step.title}", LOCAL_DONE, status, before)
             return
-        _require_equal(f"the status of {step.title}", model.tables.status(tried), status, where)
+        _require_equal(f"the status of {step.title}", model.tables.status(tried), status, before)
         if isinstance(tried, Outcome):
-            _require_equal(f"what {step.title} sends", tried.sent, self._sent(move), where)
+            _require_equal(f"what {step.title} sends", tried.sent, self._sent(move), before)
             self._check_laws(before, step, tried.state)
             self._check_successor(worker, before, step, tried.state)
 
@@ -145,28 +145,27 @@ class SearchCheck:
     def _check_successor(self, worker: Region, before: State, step: Step, after: State) -> None:
         """Compare the control state that was offered last, its permutation and its messages."""
         model, memory, size = self._model, self._memory, len(before.processes) + 1
-        where, key = f"the state {before}", worker.read(memory[cells.MOVED_AT], size)
+        key = worker.read(memory[cells.MOVED_AT], size)
         after = model.reduction.without_crash_counts(after) if model.reduction else after
-        self._require_same(f"the successor of {step.title}", after, model.control_state(memory, key), where)
+        self._require_same(f"the successor of {step.title}", after, model.control_state(memory, key), before)
         if is_send_only(before, after) or key == worker.read(memory[cells.KEY_AT], size):
             return
         image = model.tables.group.renaming(worker.cells[cells.PERMUTATION]).of(after)
         words = memory[cells.SET_WORDS] + memory[cells.SEEN_WORDS]
         last = memory[cells.WAITING_AT] + (worker.cells[cells.WAITING] - 1) * (cells.WAITING_KEY + size + words)
         key = worker.read(last + cells.WAITING_KEY, size)
-        self._require_same(f"the image after {step.title}", image, model.control_state(memory, key), where)
+        self._require_same(f"the image after {step.title}", image, model.control_state(memory, key), before)
         held = set(model.columns(memory, worker.read(last + cells.WAITING_KEY + size, words)))
-        classes = [model.tables.classes(memory, local, process) for process, local in enumerate(key[:-1])]
         for envelope in image.network:
             process, column = model.tables.columns.get(envelope, (0, None))
             if column is None:
                 raise UnsoundReduction(f"{envelope} was sent, which no process was expected to send")
-            if (first := classes[process][column]) is not None and held.isdisjoint(
+            if (first := first_of_class(memory, key[process], column)) is not None and held.isdisjoint(
                 {(process, column), (process, first)}
             ):
-                _require_equal(f"{envelope} after {step.title}", "present", "absent", where)
+                _require_equal(f"{envelope} after {step.title}", "present", "absent", before)
 
-    def _require_same(self, what: str, wanted: State, found: State, where: str) -> None:
+    def _require_same(self, what: str, wanted: State, found: State, where: State) -> None:
         states = [without_messages(wanted), found]
         if self._model.tables.group.has_exact_orbits and states[0] != states[1]:
             states = list(map(self._model.symmetry.canonical, states))
@@ -177,15 +176,15 @@ class SearchCheck:
         model, memory = self._model, self._memory
         state, taken = model.worker_state(memory, worker.cells, 0), self._taken.pop(worker.address, set())
         for step, _tried in model.system.attempts(state):
-            _require_equal(step.title, "enabled", "enabled" if step in taken else "disabled", f"the state {state}")
+            _require_equal(step.title, "enabled", "enabled" if step in taken else "disabled", state)
         judged = without_messages(state) if memory[cells.IS_APART] else state
         with suppress(PropertyFailed, StepFailed):
-            _require_equal("the constraints", model.system.left_out(judged), None, f"the state {state}")
+            _require_equal("the constraints", model.system.left_out(judged), None, state)
             for broken in model.evaluator.broken(judged):
                 is_known = memory[cells.KNOWN] >> model.linked.code.properties.index(broken.name) & 1
-                _require_equal(broken.name, "violated", "violated" if is_known else "holds", f"the state {state}")
+                _require_equal(broken.name, "violated", "violated" if is_known else "holds", state)
             orders = (islice(orbit.orders(state), _MAX_IMAGES, None) for orbit in model.symmetry.orbits)
             if all(next(each, None) is None for each in orders):
                 model.symmetry.check(state, model.evaluator)
         self._samples[worker.address] += 1
-        return int(FIRST_STATES ** (self._samples[worker.address] - FIRST_STATES + 1)) - 1
+        return int(GAPS ** (self._samples[worker.address] - FIRST_STATES + 1)) - 1

@@ -20,6 +20,14 @@ from .moves import Move, run_move
 Done = Effect | Cut | StepFailed | None
 
 
+def first_of_class(memory: Cells, local: int, column: int) -> int | None:
+    """Return the first column of a message's class in a local state, or None if the message is dead."""
+    if not (classes := memory[local + cells.CLASSES]):
+        return column
+    entry = memory[classes + cells.PAYLOAD + column // 4] >> column % 4 * 16 & 0xFFFF
+    return entry >> 1 if entry & 1 else None
+
+
 @dataclass(eq=False)
 class LocalTables:
     """The result of the per-process analysis. `content` is the arena that every search starts from.
@@ -72,13 +80,9 @@ class LocalTables:
         return self.system.same(cluster, self.linked.layout.records[cluster].unflatten(values))
 
     def classes(self, memory: Cells, local: int, process: int) -> list[int | None]:
-        """Return the first column of each message's class in a local state, or None for a dead message."""
+        """Return `first_of_class` for each message to a process."""
         columns = range(memory[process_row(memory, process) + cells.COLUMNS])
-        if not memory[local + cells.CLASSES]:
-            return list(columns)
-        first = memory[local + cells.CLASSES] + cells.PAYLOAD
-        entries = (memory[first + column // 4] >> column % 4 * 16 & 0xFFFF for column in columns)
-        return [entry >> 1 if entry & 1 else None for entry in entries]
+        return [first_of_class(memory, local, column) for column in columns]
 
     def run(self, memory: Cells, local: int, move: int, code: int) -> tuple[Move, Done]:
         """Run a move in CPython, given the arguments of `run_locally`."""

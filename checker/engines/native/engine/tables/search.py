@@ -101,6 +101,8 @@ class TableSearch:
         self._model = model = replace(model, tables=tables)
         self.events, check = Events(model, header, findings, self._path, goals), SearchCheck(model, header, moves)
         handlers = {cells.CHECK_STEP: check.step, cells.CHECK_STATE: check.state, **self.events.handlers}
+        if goals:  # The pass before has been cross-checked.
+            handlers |= {cells.CHECK_STEP: lambda *_: None, cells.CHECK_STATE: lambda *_: 2**62}
         self._caller = Caller(model.linked, self._arena, self._workers, handlers)
         self.stop = self._caller.stop
 

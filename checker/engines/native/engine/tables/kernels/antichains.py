@@ -122,7 +122,7 @@ def flush(a: Words, w: Words) -> Word:
     for i in range(w[WAITING]):
         waiting = at(w, waiting_at(a, i))
         table = load(a, waiting[WAITING_BUCKET] + SLOTS)
-        control = a[(table >> SIZE_BITS) + (lshr(waiting[WAITING_HASH], ADDRESS_BITS) & slot_mask(table))] & ADDRESS
+        control = a[(table >> SIZE_BITS) + home_slot(waiting[WAITING_HASH], slot_mask(table))] & ADDRESS
         for line in range(size + 15 >> 3 if size < 56 else 8):
             prefetch(a, control + 8 * line)
     for i in range(w[WAITING]):

@@ -5,7 +5,7 @@ Images are computed on first use. Every thread finds the same one, so they are c
 
 from __future__ import annotations
 
-from ....dialect.intrinsics import Word, Words, at, copy, invoke, kernel, load, store
+from ....dialect.intrinsics import Word, Words, at, copy, invoke, kernel, load, lshr, mul, store
 from ..cells import (
     COLUMN,
     COLUMNS,
@@ -24,7 +24,9 @@ from ..cells import (
     OBSERVED_COUNT,
     ORBIT_FIRST,
     ORBIT_SIZE,
+    PATTERN_SLOTS,
     PATTERN_TAG,
+    PATTERNS_AT,
     PAYLOAD,
     PERMUTATION_BITS,
     PROCESSES,
@@ -39,7 +41,17 @@ from ..cells import (
     TARGETS,
     UNFORESEEN,
 )
-from .interning import allocate, halt, intern, intern_letter, intern_local, intern_shared, process_at, process_of
+from .interning import (
+    SPREAD,
+    allocate,
+    halt,
+    intern,
+    intern_letter,
+    intern_local,
+    intern_shared,
+    process_at,
+    process_of,
+)
 
 
 @kernel
@@ -122,11 +134,14 @@ def sorting_permutations(a: Words, w: Words, key: Words) -> Word:
             place += a[key[q] + SIGNATURE] < signature
         places[p] = place
         pattern = pattern * a[process + ORBIT_SIZE] + place
-    w[a[RENAMED_AT]] = pattern
-    value = intern(a, w, PATTERN_TAG, at(w, a[RENAMED_AT]), 1, 1)
-    if load(a, value + NOTE) == 0:
-        store(a, value + NOTE, list_sorting(a, w, places))
-    return load(a, value + NOTE)
+    recent = at(w, a[PATTERNS_AT] + 2 * (lshr(mul(pattern, SPREAD), 40) & PATTERN_SLOTS - 1))
+    if recent[0] != pattern + 1:
+        recent[0] = pattern + 1
+        value = intern(a, w, PATTERN_TAG, recent, 1, 1)
+        if load(a, value + NOTE) == 0:
+            store(a, value + NOTE, list_sorting(a, w, places))
+        recent[1] = load(a, value + NOTE)
+    return recent[1]
 
 
 @kernel

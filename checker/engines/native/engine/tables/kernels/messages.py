@@ -60,53 +60,69 @@ def note_faults(a: Words, w: Words, shared: Word) -> Word:
 
 
 @kernel
-def arrive(a: Words, w: Words, p: Word, column: Word, replies: Word) -> Word:
-    """Add the class of a message to an inbox, unless it is dead. If `replies`, stack the reply that it triggers."""
-    local = w[a[MOVED_AT] + p]
-    entry = entry_of(a, w, local, a[local + ROW], column)
-    first = entry >> CLASS_SHIFT & MAX_COLUMNS - 1
-    word = p * a[INBOX_WORDS] + (first >> 6)
-    new = (entry >> 1 & 1) << (first & 63) & ~w[a[NEXT_AT] + word]
-    w[a[NEXT_AT] + word] |= new
-    if entry & replies and new and (w[NOW_OPEN] == 0 or a[w[NOW_OPEN] + word] & new):
-        w[a[STACK_AT] + w[STACK]] = lshr(entry, MOVE_SHIFT)
-        w[STACK] += 1
-    return 0
-
-
-@kernel
 def refill(a: Words, w: Words, p: Word, messages: Words, replies: Word) -> Word:
-    """Rebuild a process's inbox from `messages` for its new local state. If `replies`, stack its send-only steps."""
+    """Rebuild a process's inbox for its new local state, with the first of the class of each live message.
+
+    If `replies`, stack its send-only steps.
+    """
     words = a[INBOX_WORDS]
-    clear(at(w, a[NEXT_AT] + p * words), words)
+    local = w[a[MOVED_AT] + p]
+    row = a[local + ROW]
+    old = at(messages, p * words)
+    inbox = at(w, a[NEXT_AT] + p * words)
+    stack = at(w, a[STACK_AT])
+    height = w[STACK]
+    passing = w[NOW_OPEN]
     for i in range(words):
-        left = messages[p * words + i]
+        left = old[i]
+        inbox[i] = 0  # The first of a class is never in a later word.
         while left != 0:
-            arrive(a, w, p, i << 6 | ctz(left), replies)
+            entry = entry_of(a, w, local, row, i << 6 | ctz(left))
             left &= left - 1
+            first = entry >> CLASS_SHIFT & MAX_COLUMNS - 1
+            new = (entry >> 1 & 1) << (first & 63) & ~inbox[first >> 6]
+            inbox[first >> 6] |= new
+            if passing:
+                new &= a[passing + p * words + (first >> 6)]
+            stack[height] = lshr(entry, MOVE_SHIFT)
+            height += (new != 0) & (entry & replies != 0)
     if lshr(w[NOW_DOWN], p & 63) & 1 == 0:
-        row = a[w[a[MOVED_AT] + p] + ROW]
         own = at(a, row + 1 + a[process_at(a, p) + COLUMNS])
         for i in range(a[row]):
-            if own[2 * i] & replies:
-                w[a[STACK_AT] + w[STACK]] = lshr(own[2 * i], MOVE_SHIFT)
-                w[STACK] += 1
+            stack[height] = lshr(own[2 * i], MOVE_SHIFT)
+            height += own[2 * i] & replies != 0
+    w[STACK] = height
     return 0
 
 
 @kernel
 def send_stacked(a: Words, w: Words, replies: Word) -> Word:
     """Send the messages of the stacked moves, and if `replies` those of every send-only step that they enable."""
-    seen = at(w, a[NEXT_AT] + a[SET_WORDS])
-    while w[STACK] != 0:
-        w[STACK] -= 1
-        move = w[a[STACK_AT] + w[STACK]]
+    words = a[INBOX_WORDS]
+    key = at(w, a[MOVED_AT])
+    inboxes = at(w, a[NEXT_AT])
+    seen = at(inboxes, a[SET_WORDS])
+    stack = at(w, a[STACK_AT])
+    height = w[STACK]
+    passing = w[NOW_OPEN]
+    while height != 0:
+        height -= 1
+        move = stack[height]
         for cell in range(move + LETTERS, move + PAYLOAD + (a[move + TAG] >> SIZE_AT)):
             letter = a[cell]
             bit = (letter >> SEEN_SHIFT & (1 << RECEIVER_SHIFT - SEEN_SHIFT) - 1) - 1
-            if bit >= 0:
-                seen[bit >> 6] |= 1 << (bit & 63)
-            arrive(a, w, letter >> RECEIVER_SHIFT, letter & MAX_COLUMNS - 1, replies)
+            seen[bit >> 6 if bit >= 0 else 0] |= (bit >= 0) << (bit & 63)
+            p = letter >> RECEIVER_SHIFT
+            entry = entry_of(a, w, key[p], a[key[p] + ROW], letter & MAX_COLUMNS - 1)
+            first = entry >> CLASS_SHIFT & MAX_COLUMNS - 1
+            word = p * words + (first >> 6)
+            new = (entry >> 1 & 1) << (first & 63) & ~inboxes[word]
+            inboxes[word] |= new
+            if passing:
+                new &= a[passing + word]
+            stack[height] = lshr(entry, MOVE_SHIFT)
+            height += (new != 0) & (entry & replies != 0)
+    w[STACK] = 0
     return 0
 
 
@@ -174,10 +190,11 @@ def permute_messages(a: Words, w: Words, image: Words) -> Word:
                 left &= left - 1
     new = at(image, a[SET_WORDS])
     clear(new, a[SEEN_WORDS])
+    bits = at(a, a[frame + n])
     for i in range(a[SEEN_WORDS]):
         left = w[a[NEXT_AT] + a[SET_WORDS] + i]
         while left != 0:
-            bit = a[a[frame + n] + (i << 6 | ctz(left))]
+            bit = bits[i << 6 | ctz(left)]
             new[bit >> 6] |= 1 << (bit & 63)
             left &= left - 1
     return 0
