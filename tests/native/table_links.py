@@ -12,7 +12,7 @@ from quorate.checker.engines.native import tabulation
 from quorate.checker.engines.native.dialect import interpret
 from quorate.checker.engines.native.dialect.intrinsics import pointer, wrap
 from quorate.checker.engines.native.dialect.signatures import POINTER, functions_of, signatures_of
-from quorate.checker.engines.native.engine.tables.linking import KERNEL_EXPORTS, Linked, Module, kernel_source
+from quorate.checker.engines.native.engine.tables.linking import Linked, Module, kernel_source
 from quorate.checker.engines.native.engine.tables.model import TableModel
 from quorate.checker.engines.native.lower.tabulated import lower_tables
 from quorate.checker.engines.native.reuse import load_code
@@ -49,12 +49,12 @@ class Interpreted:
 
 @cache
 def compiled_kernels() -> Module:
-    return load_code(*kernel_source(), {}, KERNEL_EXPORTS, Options()).machine
+    return load_code(*kernel_source(), Options()).machine
 
 
 def mutated_kernels(right: str, wrong: str) -> Module:
     """Return the kernels with one piece of their source replaced."""
-    text, constants = kernel_source()
+    text, constants, *_ = kernel_source()
     if text.count(right) != 1:
         raise LookupError(f"stale mutation: {right}")  # an AssertionError would count as detection
     return Interpreted(text.replace(right, wrong), constants, {})

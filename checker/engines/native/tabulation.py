@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, ExitStack, contextmanager
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from ....models.language.garbage import gc_disabled
 from ....models.semantics import System
@@ -13,10 +13,11 @@ from ...core import Options, Problem
 from ...ir.instance import Instance
 from ...ir.routes import find_routes
 from .contract import TableCode
-from .dialect import Build, MachineCode
-from .engine.tables.linking import KERNEL_EXPORTS, MODEL_EXPORTS, Linked, kernel_source
+from .dialect import Build, Cache, MachineCode, default_folder
+from .engine.tables.linking import MODEL_EXPORTS, Linked, kernel_source
 from .engine.tables.local_tables import LocalTables
 from .engine.tables.model import TableModel
+from .engine.tables.shape import Shape
 from .layout.state import StateLayout
 from .reuse import load_code, lowered
 from .tiering import BackgroundOptimiser
@@ -53,7 +54,21 @@ def compile_tables(
         tables = _analyse(program, problem, linked, options)
     given = problem.system, problem.evaluator, problem.symmetry, problem.reduction
     model = TableModel(*given, samples=problem.samples, tables=tables, linked=linked)
-    return model, _optimising(linked, options)
+    if options.ceiling is None:  # The many searches under a ceiling are too short to pay for builds of their own.
+        linked = _specialised(linked, model.shape, options)
+    return replace(model, linked=linked), _optimising(linked, options)
+
+
+def _specialised(general: _Loaded, shape: Shape, options: Options) -> _Loaded:
+    """Return a copy that uses the kernels for one shape, as soon as they are optimised."""
+    linked = replace(general, baseline=[])
+    linked.baseline += [(build, linked.use_model) for build, use in general.baseline if use == general.use_model]
+    build = Build(*kernel_source(shape), Cache(default_folder() if options.cached else None))
+    if machine := build.load_cached("full"):
+        linked.use_search(machine)
+    else:
+        linked.baseline.append((build, linked.use_search))
+    return linked
 
 
 def _fits(tables: LocalTables, linked: Linked, problem: Problem) -> bool:
@@ -102,7 +117,7 @@ def _link(program: ir.Program, problem: Problem, options: Options) -> _Loaded:
         linked = _Loaded(code, _layout(system, program), recipe=(_recipe(problem), options.room))
         for source, use in (
             ((code.text, {}, {**code.tables, **bounds}, MODEL_EXPORTS), linked.use_model),
-            ((*kernel_source(), {}, KERNEL_EXPORTS), linked.use_kernels),
+            (kernel_source(), linked.use_kernels),
         ):
             build, machine, is_best = load_code(*source, options)
             use(machine)

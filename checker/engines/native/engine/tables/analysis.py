@@ -23,6 +23,7 @@ from .group import Group
 from .linking import Linked
 from .local_tables import LocalTables
 from .moves import own_moves
+from .shape import Shape
 
 MAX_MOVES = 30_000_000
 """The budget for all processes, which amounts to a few seconds."""
@@ -88,7 +89,7 @@ class _Analysis:
         sizes = dict.fromkeys((cells.EFFECTS, cells.CURRENT, cells.OTHER, cells.LABELS), width)
         sizes |= {cells.MARKS: 2 * cells.MAX_COLUMNS, cells.ORDER: MAX_STATES * len(representatives)}
         self._graphs.set({cell: self._graphs.allocate(size) for cell, size in sizes.items()})
-        self._worker = memory.take(self._arena.lay_out_workers(linked), "desks")
+        self._worker = memory.take(self._arena.lay_out_workers(linked, Shape(len(system.refs))), "desks")
         handlers = {cells.DECIDE: self._decide, cells.CHECK_MOVE: partial(check_move, tables, self._arena.cells)}
         self._caller = Caller(linked, self._arena, [self._worker], handlers)
         self.stop = self._caller.stop

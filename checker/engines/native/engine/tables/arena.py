@@ -12,6 +12,7 @@ from ...contract import MAX_SENT
 from ..memory import Region
 from . import cells
 from .linking import Linked
+from .shape import Shape
 
 Cells = memoryview
 Handler = Callable[[Region, int, int, int], int | None]
@@ -72,30 +73,22 @@ class Arena:
         for offset, value in values.items():
             self.cells[base + offset] = value
 
-    def lay_out_workers(self, linked: Linked, counters: int = 0) -> int:
-        """Choose the offsets of a worker's arrays from the sizes in the header, and return the size of its region."""
-        header, layout = self.cells, linked.layout
-        key, words = header[cells.PROCESSES] + 1, header[cells.SET_WORDS] + header[cells.SEEN_WORDS]
-        rows = [process_row(header, process) for process in range(key - 1)]
+    def lay_out_workers(self, linked: Linked, shape: Shape) -> int:
+        """Put a shape and the offsets of a worker's arrays in the header, and return the size of a worker's region."""
+        header = self.cells
+        self.set({getattr(cells, name): value for name, value in shape.header.items()})
+        rows = [process_row(header, process) for process in range(shape.processes)]
         own, columns = (max(header[row + cell] for row in rows) for cell in (cells.OWN_MOVES, cells.COLUMNS))
         scratch = linked.code.addresses["network"] + 1
         sizes = {
-            **dict.fromkeys((cells.KEY_AT, cells.MOVED_AT, cells.IMAGE_AT, cells.LEAST_AT), key),
-            cells.LOADED_AT: 2 * key,
-            cells.PATTERNS_AT: 2 * cells.PATTERN_SLOTS,
-            cells.TRIED_AT: words,
-            cells.NEXT_AT: words + 1,
-            cells.COUNTERS_AT: counters,
-            cells.TODO_AT: cells.MAX_TODO * words,
-            cells.WAITING_AT: cells.MAX_WAITING * (cells.WAITING_KEY + key + words),
-            cells.RENAMED_AT: 1 + 2 * layout.cells,
+            cells.STACK_AT: 2 + max(header[cells.GROUP], shape.processes * (own + columns)),
+            cells.RENAMED_AT: 1 + 2 * linked.layout.cells,
             cells.SENDING_AT: cells.MAX_SENDING + 2 * own + 2,
-            cells.STACK_AT: 2 + max(header[cells.GROUP], key * (own + columns)),
             cells.GATHERED_AT: cells.GATHERED_CELLS * (1 + own + cells.MAX_TODO * columns),
             cells.SCRATCH_AT: scratch + header[cells.OBSERVED_COUNT],
             cells.LOCAL_SCRATCH_AT: scratch + MAX_SENT,
         }
-        *offsets, size = accumulate(sizes.values(), initial=cells.WORKER_HEAD)
+        *offsets, size = accumulate(sizes.values(), initial=header[cells.STACK_AT])
         self.set(dict(zip(sizes, offsets, strict=True)))
         return size
 

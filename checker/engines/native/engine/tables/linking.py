@@ -2,42 +2,30 @@
 
 from __future__ import annotations
 
-import inspect
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from functools import cache
-from typing import Protocol
+from typing import NamedTuple, Protocol
 
+from ......models.semantics.traversal import BreadthFirst
 from ...contract import TableCode
 from ...dialect import collect_globals, source_of
 from ...dialect.intrinsics import KERNELS
 from ...layout.state import StateLayout
 from . import cells
+from .shape import Shape
 
-_ENTRY_POINTS = {
-    **{"start_locally": 4, "explore_locally": 4, "run_locally": 5, "analyse_graphs": 3},
-    **{"enter": 2, "next_rank": 1, "queued": 2, "sweep": 3, "visit_items": 4, "retire": 4},
-}
+_ANALYSIS = {"start_locally": 4, "explore_locally": 4, "run_locally": 5, "analyse_graphs": 3}
+_SEARCH = {"enter": 2, "next_rank": 1, "queued": 2, "sweep": 3, "visit_items": 4, "retire": 4}
 """The number of arguments of each kernel that Python calls."""
 
-_NOT_INLINED = (
-    *(
-        "allocate_chunk",
-        "intern",
-        "add_value",
-        "halt",
-        "ask",
-        "acquire",
-        "run_locally",
-        "took_new_branch",
-        "route_letters",
-    ),
+_NOT_INLINED = {
+    *("allocate_chunk", "intern", "add_value", "halt", "ask", "acquire", "run_locally", "took_new_branch"),
     *("build_row", "fill_entry", "describe_shared", "compute_image", "build_frame", "list_sorting", "is_fresh"),
     *("intern_shared", "intern_letter", "grow_bucket", "remember_tried", "saturate", "flush", "take_shared_move"),
-    *("load_state", "judge", "conclude", "send_stacked", "refill", "evaluate", "expand", "merge"),
-)
-KERNEL_EXPORTS = frozenset((*_ENTRY_POINTS, *_NOT_INLINED))
-"""An exported kernel is never inlined. Copies of the slow paths would multiply the time to compile."""
+    *("load_state", "judge", "conclude", "send_stacked", "refill", "evaluate", "expand", "merge", "route_letters"),
+}
+"""These are exported, which keeps them from being inlined. Copies of them would multiply the time to compile."""
 
 MODEL_EXPORTS = {
     "local_move": cells.LOCAL_MOVE,
@@ -52,18 +40,34 @@ MODEL_EXPORTS = {
 """The header cell that holds the address of each of the model's functions."""
 
 
+class KernelSource(NamedTuple):
+    """The arguments of a `Build`."""
+
+    text: str
+    constants: Mapping[str, int]
+    tables: Mapping[str, tuple[int, ...]]
+    exports: frozenset[str]
+
+
 @cache
-def kernel_source() -> tuple[str, Mapping[str, int]]:
-    """Return the text and the constants of the kernels."""
+def kernel_source(shape: Shape | None = None) -> KernelSource:
+    """Return all kernels, or those of a search with the sizes of one shape as constants."""
     from .kernels import analysis, antichains, closure, expansion, images, interning, messages, rows, traversal
 
-    kernels = [
-        each
-        for module in (interning, images, closure, analysis, rows, antichains, messages, expansion, traversal)
-        for each in vars(module).values()
-        if inspect.isfunction(each) and each in KERNELS and each.__module__ == module.__name__
-    ]
-    return source_of(*kernels), collect_globals(*kernels).constants
+    modules = interning, images, closure, analysis, rows, antichains, messages, expansion, traversal
+    known = {
+        name: each for module in modules for name, each in vars(module).items() if callable(each) and each in KERNELS
+    }
+    roots = _SEARCH if shape else _ANALYSIS | _SEARCH
+    names = list(BreadthFirst(roots, lambda name: filter(known.__contains__, known[name].__code__.co_names)))
+    text = "\n".join(_text_of(known[name]) for name in names)
+    for name, value in shape.header.items() if shape else ():
+        text = text.replace(f"a[{name}]", str(value))
+    exports = frozenset(roots) | _NOT_INLINED.intersection(names)
+    return KernelSource(text, collect_globals(*map(known.__getitem__, names)).constants, {}, exports)
+
+
+_text_of = cache(source_of)
 
 
 class Module(Protocol):
@@ -87,8 +91,12 @@ class Linked:
     _in_use: list[Module] = field(default_factory=list)
 
     def use_kernels(self, module: Module) -> None:
-        """Switch to a build of the kernels."""
-        self.kernels = {name: module.function(name, count) for name, count in _ENTRY_POINTS.items()}
+        """Switch to a build of all kernels."""
+        self.kernels = {name: module.function(name, count) for name, count in (_ANALYSIS | _SEARCH).items()}
+
+    def use_search(self, module: Module) -> None:
+        """Switch to a build for the shape of all later searches."""
+        self.kernels = {**self.kernels, **{name: module.function(name, count) for name, count in _SEARCH.items()}}
 
     def use_model(self, module: Module) -> None:
         """Switch to a build of the model's code."""

@@ -11,6 +11,7 @@ from . import cells
 from .arena import Cells, payload
 from .linking import Linked
 from .local_tables import LocalTables
+from .shape import Shape
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -21,6 +22,12 @@ class TableModel(Problem):
     linked: Linked
     on_fallback: Callable[[int, bool], None] = lambda site, fails: None
     """Called when the machine code gives up on a step, with the number of that point and whether the step fails."""
+
+    @property
+    def shape(self) -> Shape:
+        """The shape of every pass."""
+        observed = self.reduction.observed.bit_count() if self.reduction else 0
+        return Shape(len(self.system.refs), -(-max(1, *map(len, self.tables.inboxes)) // 64), -(-observed // 64))
 
     def control_state(self, memory: Cells, key: Sequence[int]) -> State:
         """Decode a key."""

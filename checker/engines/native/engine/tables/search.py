@@ -94,7 +94,7 @@ class TableSearch:
         self._describe_steps([(move.number, self._titles.index(move.step.title)) for move in moves])
         self._describe_messages(mode)
         self._describe_ranks()
-        size = self._arena.lay_out_workers(model.linked, len(self._titles) + len(self._bounds))
+        size = self._arena.lay_out_workers(model.linked, model.shape)
         self._workers = [memory.take(size, "desks") for _ in range(self._pool.threads)]
         header = self._arena.cells
         tables = replace(model.tables, bounds=self._bounds) if self._bounds != model.tables.bounds else model.tables
@@ -154,12 +154,8 @@ class TableSearch:
             if envelope in observed:
                 codes.append(header[letter + cells.PAYLOAD])
                 header[letter + cells.SEEN_BIT] = len(codes)
-        words = -(-max(1, *map(len, model.tables.inboxes)) // 64)
         self._arena.set(
             {
-                cells.INBOX_WORDS: words,
-                cells.SET_WORDS: words * len(model.system.refs),
-                cells.SEEN_WORDS: -(-len(codes) // 64) if mode is Mode.UNION else 0,
                 cells.OBSERVED: self._arena.add(codes),
                 cells.OBSERVED_COUNT: len(codes),
                 cells.IS_APART: mode is Mode.UNION,
