@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from ...models.language import Bag, Crash, Protocol
+from ...models.language.memo import once_per_check
 from ...models.language.protocol import try_parameters
 from ...models.semantics import Kind, System
 from ...traces import Trace
@@ -14,6 +15,7 @@ from ..ir.roles import constrained_parameters, message_only_bounds, network_boun
 _MANY = 10**6
 
 
+@once_per_check
 def unlimited_crash_bounds(program: ir.Program) -> tuple[str, ...]:
     """Return the parameters that limit crashes with a restart, and that nothing else depends on."""
     excluded = constrained_parameters(program) | network_bound_names(program.network)

@@ -44,6 +44,8 @@ def count_idle_handlers(result: Result, unbounded: CompiledProblem, options: Opt
 
 def _may_accept_dead(system: System, reduction: Reduction, mask: int) -> bool:
     """Return whether the guards of a handler may accept one of these messages in a local state where it is dead."""
+    if mask & reduction.observed:  # The native engine may have kept them for the properties alone.
+        return True
     deliveries = _dead_deliveries(system, reduction, mask)
     accepts = any(system.moves.execute(*each) is not None for each in islice(deliveries, MAX_DELIVERIES))
     return accepts or next(deliveries, None) is not None

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import random
 import tempfile
+from collections import Counter
 from collections.abc import Callable
 from pathlib import Path
 from typing import Annotated, Any
@@ -69,7 +70,7 @@ from quorate.models.language import (
 )
 
 from ..examples import examples
-from ..reduction.searching import problem_of, run_search
+from ..reduction.searching import control_states, problem_of, run_search
 from ..reduction.tables import tables
 from ..reduction.test_subsumption import SMALL as BUNDLED
 from .table_links import compiled_model, interpreted_model
@@ -100,12 +101,19 @@ def require_agreement(problem: Problem, link: Link = interpreted_model, **option
     assert {f.name for f in explorer.findings} == {f.name for f in reference.findings}
     if reference.statistics.complete:
         assert problem.evaluator.vacuous() == again.evaluator.vacuous()
-        assert explorer.statistics.distinct == reference.statistics.distinct
+        # The reference engine breaks ties by messages before faults, so it can store two images of a control state.
+        orbits = Counter(map(again.system.left_out, set(map(again.symmetry.canonical, control_states(reference)))))
+        assert explorer.statistics.distinct == orbits[None]
         # A pruned step counts once for a class of messages, and a pruned state once.
         assert explorer.statistics.cut.keys() == reference.statistics.cut.keys()
         for name in problem.system.shape.constraints:
-            assert explorer.statistics.cut[name] == reference.statistics.cut[name]
-        assert explorer.statistics.actions.keys() == reference.statistics.actions.keys()
+            assert explorer.statistics.cut[name] == orbits[name]
+        # A handler that only ignores observed messages is left to `count_idle_handlers`.
+        assert again.reduction is not None
+        observed = again.reduction.messages(again.reduction.observed)
+        idle = {again.system.moves.delivery_step(again.system.number(each.target), each).title for each in observed}
+        taken, wanted = explorer.statistics.actions.keys(), reference.statistics.actions.keys()
+        assert wanted - idle <= taken <= wanted
     for finding in explorer.findings:
         assert reconstruct_trace(finding, problem).violated == finding.name
     return explorer.statistics.generated

@@ -99,34 +99,6 @@ IS_PLAIN = 47
 """Nonzero if no step of the batch is an event, and its states cannot reach STATE_LIMIT."""
 HEAD = 48
 
-# Sizes and cells of the archive that steers a family of walks.
-FAMILY = 4096
-"""Number of walks that share an archive."""
-KINDS = 256
-MAX_KINDS_LISTED = 32
-MAX_REPEATS = 3
-"""Number of steps of one kind after which further ones are not told apart."""
-FEATURES = 2**16
-FEATURE_STRIDE = 40503
-"""Multiplier that spreads the features of different kinds over the table."""
-FRESH_SHARE = 8
-"""One walk in this many begins in an initial state."""
-CONTENDERS = 4
-"""Number of saved walks from which the rarest is continued."""
-NODE_HEAD = 3
-NODE_COUNT = 0
-GOAL_COUNT = 1
-KINDS_LISTED = 2
-KIND_LIST = 3
-"""The kinds of step in the current walk. KIND_COUNTS has their counts, by kind."""
-KIND_COUNTS = KIND_LIST + MAX_KINDS_LISTED
-HITS = KIND_COUNTS + KINDS
-"""Per feature, the length of the shortest walk that showed it and, from bit HITS_AT, a counter."""
-HITS_AT = 24
-SHORTEST = (1 << HITS_AT) - 1
-GOALS = HITS + FEATURES
-"""The last node and the feature of each saved walk."""
-
 # A control state in a shard: a state without its messages, on an unbounded network.
 ANTICHAIN = 0
 """Head of the linked list of message sets, or LOCKED. A node is a next pointer followed by the set."""
@@ -175,11 +147,6 @@ HAS_MOVES = 0
 """Whether the model's code can attempt single moves. ACTIONS counts the fixed ones."""
 ACTIONS = 0
 TITLES = 1
-MAX_NODES = 1
-NODES = 1
-"""The archive's saved states."""
-MARKS = 1
-"""For each state of the current walk, the kind of its step and the address of its node, or 0."""
 
 # Model-dependent offsets of the arrays in a worker's region.
 COUNTS = HEAD

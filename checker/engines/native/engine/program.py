@@ -78,8 +78,6 @@ _STUBS = {
     )
 }
 """No-op definitions of the functions that are generated only for symmetry, an unbounded network or walks."""
-_MAX_NODES = 2**15
-_MAX_NODE_CELLS = 2**20
 _PREFIX = "engine_"
 """Prefix that keeps the engine's symbols distinct from the model's."""
 
@@ -212,15 +210,12 @@ def program_source(code: CodeText, sharded: bool = False) -> ProgramSource:
 def sizes(code: CodeText) -> dict[str, int]:
     """Return the model-dependent sizes declared in `control`."""
     messages_at, messages = code.messages_at, code.words - code.messages_at
-    nodes = min(_MAX_NODES, _MAX_NODE_CELLS // (control.NODE_HEAD + code.words)) if "def attempt(" in code.text else 0
     return {
         **{
             "HAS_MOVES": "def attempt(" in code.text,
             "ACTIONS": _actions(code),
             "TITLES": len(code.titles),
-            "MAX_NODES": nodes,
         },
-        **{"NODES": control.GOALS + 2 * nodes, "MARKS": control.GOALS + nodes * (2 + control.NODE_HEAD + code.words)},
         **{"WORDS": code.words, "MESSAGES_AT": messages_at, "MESSAGE_WORDS": messages, "MAX_ENTRIES": code.out},
         "SET": 1 + messages,
         "OBSERVES": code.observes,

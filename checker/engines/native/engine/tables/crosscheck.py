@@ -84,6 +84,11 @@ def _check_classes(tables: LocalTables, local: int, column: int | None, move: Mo
             raise UnsoundReduction(f"{title} revives messages that were pruned or merged, in the local state {fields}")
 
 
+def _with_budgets(state: State, changes: list[int], sign: int) -> State:
+    pairs = zip(state.faults, changes, strict=True)
+    return state._replace(faults=tuple((left + sign * change, affected) for (left, affected), change in pairs))
+
+
 class SearchCheck:
     """Compares the first step that takes each branch, and all steps of ever rarer states."""
 
@@ -99,11 +104,7 @@ class SearchCheck:
         model, memory, status = self._model, self._memory, worker.cells[cells.STEP_STATUS]
         before = model.worker_state(memory, worker.cells, number)
         step, move = self._step_of(worker, process, origin)
-        tried: Tried | StepFailed | None
-        try:
-            tried = model.system.take(before, step)
-        except StepFailed as failed:
-            tried = failed
+        tried = self._take(before, step, memory[move + cells.FAULT] if move else -1)
         if worker.cells[cells.IS_NEW_BRANCH]:
             model.samples.append((before, step.title))
         if worker.cells[cells.IS_SAMPLING]:
@@ -117,7 +118,16 @@ class SearchCheck:
         if isinstance(tried, Outcome):
             _require_equal(f"what {step.title} sends", tried.sent, self._sent(move), before)
             self._check_laws(before, step, tried.state)
-            self._check_successor(worker, before, step, tried.state)
+            self._check_successor(worker, number, before, step, tried.state)
+
+    def _take(self, before: State, step: Step, fault: int) -> Tried | StepFailed | None:
+        """Take a step on the reference engine. Crashes of two faults can be equal steps, so hide the other budgets."""
+        hidden = [left if 0 <= fault != number else 0 for number, (left, _) in enumerate(before.faults)]
+        try:
+            tried = self._model.system.take(_with_budgets(before, hidden, -1), step)
+        except StepFailed as failed:
+            return failed
+        return tried._replace(state=_with_budgets(tried.state, hidden, 1)) if isinstance(tried, Outcome) else tried
 
     def _step_of(self, worker: Region, process: int, origin: int) -> tuple[Step, int]:
         """Return a step, and the address of its move if a process takes it."""
@@ -142,7 +152,7 @@ class SearchCheck:
             is_known = self._memory[cells.KNOWN_STEPS] >> names.index(broken.name) & 1
             _require_equal(f"{broken.name} for {step.title}", "violated", "violated" if is_known else "holds", before)
 
-    def _check_successor(self, worker: Region, before: State, step: Step, after: State) -> None:
+    def _check_successor(self, worker: Region, number: int, before: State, step: Step, after: State) -> None:
         """Compare the control state that was offered last, its permutation and its messages."""
         model, memory, size = self._model, self._memory, len(before.processes) + 1
         key = worker.read(memory[cells.MOVED_AT], size)
@@ -150,12 +160,19 @@ class SearchCheck:
         self._require_same(f"the successor of {step.title}", after, model.control_state(memory, key), before)
         if is_send_only(before, after) or key == worker.read(memory[cells.KEY_AT], size):
             return
-        image = model.tables.group.renaming(worker.cells[cells.PERMUTATION]).of(after)
+        renaming = model.tables.group.renaming(worker.cells[cells.PERMUTATION])
+        image = renaming.of(after)
         words = memory[cells.SET_WORDS] + memory[cells.SEEN_WORDS]
         last = memory[cells.WAITING_AT] + (worker.cells[cells.WAITING] - 1) * (cells.WAITING_KEY + size + words)
         key = worker.read(last + cells.WAITING_KEY, size)
         self._require_same(f"the image after {step.title}", image, model.control_state(memory, key), before)
-        held = set(model.columns(memory, worker.read(last + cells.WAITING_KEY + size, words)))
+        messages = worker.read(last + cells.WAITING_KEY + size, words)
+        held = set(model.columns(memory, messages))
+        if memory[cells.IS_APART]:
+            old = model.observed(memory, worker.read(memory[cells.TODO_AT] + number * words, words))
+            sent = (each for each in after.network if each not in before.network and model.is_observed(each))
+            lost = set(map(renaming.envelope, (*old, *sent))) - model.observed(memory, messages)
+            _require_equal(f"the observed messages lost in {step.title}", set(), lost, before)
         for envelope in image.network:
             process, column = model.tables.columns.get(envelope, (0, None))
             if column is None:

@@ -50,6 +50,16 @@ class TableModel(Problem):
                 yield process, 64 * first + (word & -word).bit_length() - 1
                 word &= word - 1
 
+    def is_observed(self, envelope: Envelope) -> bool:
+        """Return whether a property reads a message."""
+        return bool(self.reduction and self.reduction.mask([envelope]) & self.reduction.observed)
+
+    def observed(self, memory: Cells, words: Sequence[int]) -> set[Envelope]:
+        """Return the union of observed messages that follows a message set."""
+        union, codec = words[memory[cells.SET_WORDS] :], self.linked.layout.envelopes
+        bits = (bit for bit in range(memory[cells.OBSERVED_COUNT]) if union[bit >> 6] >> (bit & 63) & 1)
+        return {codec.envelope(memory[memory[cells.OBSERVED] + bit]) for bit in bits}
+
     def envelope(self, process: int, column: int) -> Envelope:
         """Return a message to a process."""
         return self.tables.letters[self.tables.inboxes[process][column]]
