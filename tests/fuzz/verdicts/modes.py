@@ -7,11 +7,12 @@ from functools import partial
 from itertools import islice
 
 from quorate.checker import check, check_for, prove
-from quorate.checker.core import Ceiling, Limits, Options, Verdict
+from quorate.checker.core import Ceiling, Limits, NotReducible, Options, Verdict
 from quorate.checker.core.proof import Answer
 from quorate.checker.frontend import compile_model
 from quorate.checker.strategies.exhaustive import explore
 from quorate.checker.strategies.problem import build_problem
+from quorate.checker.strategies.unbounded_network import check_unbounded
 
 from ...budgets import AMPLE
 from ...native.interning import tuned
@@ -45,6 +46,41 @@ def unbounded(case, bounds, engine="reference"):
     free = [name for name, value in result.parameters.items() if type(value) is not int]
     if result.verdict is Verdict.HOLDS and free:
         case.confirm_pass(case.raised(bounds, free, 1))
+    return result.verdict.value
+
+
+def sweep(case, bounds):
+    """Repeat a search without the state limit, which would keep the native engine from merging messages."""
+    ordered = _check(case, bounds, "native", any_messages=True)
+    if ordered.any_messages and (ordered.exhaustive or ordered.violations):
+        result = check(case.model(**bounds), exactly=True, engine="native", threads=2, any_messages=True)
+        case.confirm(result)
+        found = [
+            (each.verdict, each.exhaustive and each.distinct_states, each.properties) for each in (ordered, result)
+        ]
+        if found[0] != found[1]:
+            raise MismatchError("the sweep differs", f"breadth-first {found[0]}, sweep {found[1]}")
+    return ordered.verdict.value
+
+
+def any_crashes(case, bounds, engine="reference"):
+    """Search without counting crashes. A pass must hold for more of them."""
+    options = Options(Limits(states=2 * MAX_STATES), threads=1)
+    problem = build_problem(compile_model(case.model), case.model(**bounds), None)
+
+    def run(limited):
+        search = partial(explore, engine, options=options if limited else Options(threads=2))
+        return check_unbounded(problem, search, options, native=engine == "native", any_crashes=True)
+
+    try:
+        result = run(limited=True)
+        result = run(limited=False) if engine == "native" and result.exhaustive else result
+    except NotReducible:
+        return "bounded"
+    case.confirm(result)
+    free = [name for name, value in result.parameters.items() if type(value) is not int]
+    if result.verdict is Verdict.HOLDS:
+        case.confirm_pass(case.raised(bounds, free, 2))
     return result.verdict.value
 
 
@@ -124,6 +160,10 @@ def _has_messages(case):
     return "network" in vars(case.plain.Model)
 
 
+def _has_crash_bound(case):
+    return _has_messages(case) and any(isinstance(each.times, str) for each in case.model.faults)
+
+
 def _stays_small(case):
     """Return whether a mode that raises bounds ends soon: its search finds a bug, or the states grow slowly."""
     truth = case.truth(case.raised({}, case.numbers, 1))
@@ -143,6 +183,7 @@ MODES = {
     "exactly": (exactly, _always),
     "symmetry": (symmetry, _has_groups),
     "unbounded": (unbounded, _has_messages),
+    "any-crashes": (any_crashes, _has_crash_bound),
     "recovery": (recovery, lambda case: bool(case.goals)),
     "automatic": (automatic, _stays_small),
     "prove": (proof, _is_provable),
@@ -151,6 +192,8 @@ MODES = {
     "native-symmetry": (partial(symmetry, engine="native"), _has_groups),
     "native-unbounded": (partial(unbounded, engine="native"), _has_messages),
     "native-interned": (interned, _has_messages),
+    "native-sweep": (sweep, _has_messages),
+    "native-any-crashes": (partial(any_crashes, engine="native"), _has_crash_bound),
     "native-ceiling": (ceiling, lambda case: bool(case.numbers)),
 }
 """Each mode, and the models to which it applies."""
