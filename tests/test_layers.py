@@ -25,6 +25,7 @@ FACADES = {"checker/__init__.py": "checker/pipeline", "checker/__main__.py": "ch
 ENGINE_IMPORTS = {
     "reference": [],
     "symbolic": [],
+    "external": [],
     "distributed": ["native"],
     "native": [],
     "native/dialect": [],

@@ -9,6 +9,7 @@ import click
 
 from ...logs import Followed, Reader, follow, reader_in
 from ...models.language import Protocol
+from ...models.language.external import reject_external
 from ...models.language.protocol import cluster_classes
 from ..core import LimitExceeded
 from ..loading.importing import import_with_siblings
@@ -68,6 +69,7 @@ def command(
     require_not_input(map(Path, logs), report["output"], report["trace"])
 
     def validate(protocol: Protocol, progress: ProgressMeter) -> Followed:
+        reject_external(protocol)
         return follow(
             logs,
             protocol,

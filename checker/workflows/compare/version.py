@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from ....models.language import ModelError, Protocol
+from ....models.language.external import reject_external
 from ....models.language.parameters import format_parameter_value, without_derived
 from ....models.semantics.retransmissions import takes_retransmissions, with_retransmissions
 from ...frontend import ModelErrors, compile_model
@@ -57,6 +58,8 @@ class Versions:
         """
         base, own = self._load(self.base, (), "base")
         candidate, others = self._load(self.candidate, self.candidates, "candidate")
+        reject_external(base.model)
+        reject_external(candidate.model)
         sized = base.model.size_named(self.size).parameters if self.size else {}
         given = {**sized, **base.parameters, **candidate.parameters, **self.parameters}
         old, new = defaults(base.model), defaults(candidate.model)
