@@ -9,6 +9,7 @@ from typing import Any
 
 from ..models.language.decorators import Disabled
 from ..models.semantics import OutOfDomainError
+from ..models.semantics.mutable import freezing
 from ..models.semantics.properties import properties
 from ..models.semantics.shape import Shape
 from .budget import FREE_SIZE, Budget, OverBudget, size_of
@@ -58,6 +59,7 @@ class PropertyMonitor:
         self._shape = shape
         self._before = before = TrackingView(shape, network, messages)
         self._after = after = TrackingView(shape, network, messages, before.end_bit)
+        self._freeze = [freezing(field.domain) for field in shape.fields]
         self._field_checks = [update_check(field.domain) for field in shape.fields]
         self._equivalents = {name: equivalent_history(type(shape.protocol), name) for name in shape.histories}
         self._histories = [_Computation(n, partial(self._run_history, n), "history") for n in shape.histories]
@@ -184,7 +186,7 @@ class PropertyMonitor:
 
     def _update(self, index: int, value: Any) -> Any:
         """Return the checked new value of a history variable, or `DROPPED` if it exceeds its budget."""
-        old = self._after.state.shared[index]
+        old, value = self._after.state.shared[index], self._freeze[index](value)
         if old is DROPPED or value == old:
             return old
         size = size_of(value)

@@ -10,6 +10,8 @@ from typing import Any, NamedTuple
 from ..models.language import Process
 from ..models.language.protocol import Sent
 from ..models.semantics import Domain, View
+from ..models.semantics.domains import NamedDomain
+from ..models.semantics.mutable import Converter
 from ..models.semantics.shape import Shape
 from ..models.semantics.state import Locals
 from .budget import FREE_SIZE, OverBudget, size_of
@@ -40,11 +42,14 @@ class Query(NamedTuple):
 class _LazyField:
     """A non-data descriptor: the first read is recorded, and later ones hit the instance dictionary at full speed."""
 
-    __slots__ = ("_bit", "_index", "_place", "_row", "_size", "_value", "_view")
+    __slots__ = ("_bit", "_converter", "_index", "_place", "_row", "_size", "_value", "_view")
 
-    def __init__(self, view: TrackingView, owner: object, name: str, row: int, index: int, bit: int) -> None:
+    def __init__(self, view: TrackingView, owner: object, field: NamedDomain, row: int, index: int, bit: int) -> None:
         self._view = view
-        self._place = vars(owner), name
+        self._place = vars(owner), field.name
+        # A history method may change the protocol's maps in place, and must not change the state with them.
+        converter = Converter([field], maps=not isinstance(owner, Process))
+        self._converter = converter if converter.is_needed else None
         self._row = row
         self._index = index
         self._bit = bit
@@ -63,6 +68,8 @@ class _LazyField:
         view.fields_read |= self._bit
         if value is DROPPED:
             raise OverBudget
+        if self._converter:
+            (value,) = self._converter.thaw((value,))
         attributes, name = place = self._place
         attributes[name] = value
         view.loaded.append(place)
@@ -103,7 +110,7 @@ class TrackingView(View):
         self.end_bit, self.shared_fields = next(bits), sum(self._bits[-1])
         self.rows: tuple[Locals, ...] = tuple((_UNSEEN,) * len(fields) for fields in declared)
         for row, (owner, fields) in enumerate(zip(owners, declared, strict=True)):
-            lazy = {f.name: _LazyField(self, owner, f.name, row, i, self._bits[row][i]) for i, f in enumerate(fields)}
+            lazy = {f.name: _LazyField(self, owner, f, row, i, self._bits[row][i]) for i, f in enumerate(fields)}
             _override(owner, lazy | ({"id": owner.id} if isinstance(owner, Process) else {}))
         vars(self.protocol).update(sent=self._read_sent, under_way=self._read_in_flight, domain=self._read_domain)
 
@@ -176,9 +183,12 @@ class TrackingView(View):
         packets = set(self._query(get, is_history=True))
         earlier, sent = self._packets.get(query, (set(), frozenset()))
         if packets != earlier:
-            sent = sent.difference(map(_as_sent, earlier - packets)).union(map(_as_sent, packets - earlier))
+            sent = sent.difference(map(self._as_sent, earlier - packets)).union(map(self._as_sent, packets - earlier))
             self._packets[query] = packets, sent
         return sent
+
+    def _as_sent(self, packet: Packet) -> Sent[Any]:
+        return Sent(packet.source, packet.target, self._shape.message_converter.thaw_hashable(packet.message))
 
     def _read_domain(self, of: Any) -> tuple[Any, ...]:
         """Enumerate a type, including the values by which the log has exceeded the model's bounds."""
@@ -197,10 +207,6 @@ class TrackingView(View):
             raise OverflowError(f"a domain has more than {MAX_DOMAIN:,} values")
         self.admit(len(values))
         return values
-
-
-def _as_sent(packet: Packet) -> Sent[Any]:
-    return Sent(packet.source, packet.target, packet.message)
 
 
 def _override(instance: object, attributes: dict[str, Any]) -> None:
