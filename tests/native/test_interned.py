@@ -8,12 +8,16 @@ import pytest
 
 from quorate.checker import Limits, SelfCheckFailed, Verdict
 from quorate.checker import check as check_by
+from quorate.checker.core import Ceiling, Options
 from quorate.checker.engines.native.engine.interned import shape
 from quorate.checker.engines.native.engine.interned.choice import remaining_states
-from quorate.checker.engines.native.engine.interned.tuning import Widths
+from quorate.checker.engines.native.engine.interned.tuning import Tuning, Widths
 from quorate.checker.engines.native.engine.selfcheck import SelfCheck
 from quorate.checker.engines.native.lower.kernel.frame import InlineFrame
 from quorate.checker.engines.native.lower.steps import isolated
+from quorate.checker.frontend import compile_model
+from quorate.checker.strategies.exhaustive import explore
+from quorate.checker.strategies.problem import build_problem
 from quorate.models.language import (
     Bag,
     Cluster,
@@ -44,7 +48,7 @@ from quorate.models.language import (
 
 from ..crosscheck.planted import SITES, Deep, mistranslate
 from ..zoo import ZOO
-from ..zoo.agreement import check
+from ..zoo.agreement import check, comparable_fields
 from .interning import FORCED, tuned
 from .test_differential import MODELS, QUICK, model
 
@@ -152,6 +156,7 @@ def agree(protocol, settings=FORCED, **options):
         return check(protocol, **options), searches
 
 
+@pytest.mark.long_except("duplicating", "single-copies", "disconnecting")
 @pytest.mark.represented_by("lossy-fifo")
 @pytest.mark.parametrize("name", VARIANTS)
 def test_networks_and_faults(name):
@@ -159,7 +164,7 @@ def test_networks_and_faults(name):
     assert set(searches) == {"interned"}
 
 
-@pytest.mark.long_except("lossy-fifo", "duplicating")
+@pytest.mark.long_except("lossy-fifo")
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("name", VARIANTS)
 def test_symmetry(name):
@@ -217,10 +222,31 @@ def test_the_second_pass_under_symmetry_is_on_packed_states():
     assert (result.verdict, searches) == (Verdict.VIOLATED, ["interned", "packed"])
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("limits", [Limits(depth=3), Limits(states=7)], ids=["depth", "states"])
 def test_limits_and_deadlocks(limits):
     result, searches = agree(Gossip(), limits=limits, deadlock=True)
     assert (result.verdict, searches) == (Verdict.INCONCLUSIVE, ["interned"])
+
+
+class Narrow(Gossip):
+    messages: int = 3
+    duplicates: int = 1
+    crashes: int = 1
+    network: Network = Bag(capacity="messages", duplicates="duplicates")
+    faults: Faults = (Crash(times="crashes"),)
+
+
+@pytest.mark.exhaustive
+def test_code_for_higher_bounds_keeps_to_those_of_the_search():
+    protocols = [Narrow(), Narrow(messages=1, duplicates=0, crashes=0), Narrow(askers=1, messages=2)]
+    program = compile_model(Narrow)
+    options = Options(threads=1, ceiling=Ceiling(program, [each.parameters for each in protocols]))
+    for protocol in protocols:
+        with tuned() as searches:
+            found = explore("native", build_problem(program, protocol, None), options)
+        wanted = explore("reference", build_problem(program, protocol, None), options)
+        assert (comparable_fields(found), searches) == (comparable_fields(wanted), ["interned"])
 
 
 class Watchful(Gossip):
@@ -229,6 +255,7 @@ class Watchful(Gossip):
         return len(after.under_way(Tell)) < 2
 
 
+@pytest.mark.exhaustive
 def test_a_step_invariant_on_messages_keeps_states_packed():
     result, searches = agree(Watchful())
     assert (result.verdict, set(searches)) == (Verdict.VIOLATED, {"packed"})
@@ -280,8 +307,9 @@ def test_a_search_changes_to_cached_kernels_and_back_if_they_do_not_pay():
     assert agree(Counting(), EAGER._replace(trial_states=50))[1] == ["packed", "interned", "packed"]
 
 
+@pytest.mark.exhaustive
 def test_a_small_search_stays_packed():
-    with tuned(type(FORCED)()) as searches:
+    with tuned(Tuning()) as searches:
         assert check_by(Gossip(), engine="native", exactly=True).exhaustive
     assert searches == ["packed"]
 
@@ -296,7 +324,7 @@ def test_the_estimate_of_remaining_states_follows_the_levels():
 # Planted faults
 
 
-@pytest.mark.long_except("handler", "branch")
+@pytest.mark.long_except("handler")
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("site", SITES)
 def test_a_deep_mistranslation_is_caught_through_the_tables(site, monkeypatch):
@@ -316,6 +344,7 @@ KERNEL_FAULTS = {
 }
 
 
+@pytest.mark.long_except("a disconnection*", "a message*")
 @pytest.mark.represented_by("a partition blocks nothing")
 @pytest.mark.parametrize("fault", KERNEL_FAULTS)
 def test_a_fault_in_the_kernels_is_caught(fault, monkeypatch):
@@ -344,8 +373,7 @@ def test_the_zoo(name, symmetry):
     agree(ZOO[name].model(), symmetry=symmetry, go_on=True, deadlock=True)
 
 
-@pytest.mark.long_except("raft-symmetric")
-@pytest.mark.exhaustive
+@pytest.mark.long
 @pytest.mark.parametrize("symmetry", [False, True], ids=["plain", "symmetric"])
 @pytest.mark.parametrize("name", MODELS)
 def test_bundled_models(name, symmetry):

@@ -146,11 +146,11 @@ class EncodingChoice:
             self._is_compiling = True
             self._background.enter_context(kernels.in_background())
 
-    def _review_interned(self, statistics: Statistics, effects: int) -> None:
-        """Return to packed states if local transitions are still rarely used twice at the end of the trial."""
+    def _review_interned(self, statistics: Statistics, entries: int) -> None:
+        """Return to packed states if, after the trial, the tables have too many entries per state."""
         done = sum(level.frontier for level in statistics.levels)
-        if not self._has_passed_trial and done >= self._tuning.trial_states:
-            self._is_possible = self._has_passed_trial = effects <= self._tuning.max_effects * done
+        if not self._tuning.always and done >= self._tuning.trial_states:
+            self._is_possible = self._has_passed_trial = entries <= self._tuning.max_entries * done
             if not self._is_possible:
                 raise Restart
 

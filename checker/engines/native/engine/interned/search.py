@@ -49,7 +49,7 @@ class _LaterCheck(SelfCheck):
 class InternedSearch(BreadthFirstSearch):
     """The search of `BreadthFirstSearch` on the model of some tables.
 
-    `review` is called before each level with the number of local transitions so far, and may raise `Restart`.
+    `review` is called before each level with `Tables.entries`, and may raise `Restart`.
     `overflow` is called with `TablesFull.lacks_ids` before a restart for lack of room.
     """
 
@@ -109,7 +109,7 @@ class InternedSearch(BreadthFirstSearch):
             super().run()
 
     def _check(self, level: list[WorkItem]) -> None:
-        self._review(self._tables.effects)
+        self._review(self._tables.entries)
         super()._check(level)
 
     def _has_new_successor(self, level: list[WorkItem]) -> bool:

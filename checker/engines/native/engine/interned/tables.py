@@ -115,9 +115,9 @@ class Tables:
             raise SelfCheckFailed("the tables of local transitions and the model's machine code disagree on a step")
 
     @property
-    def effects(self) -> int:
-        """The number of local transitions that have been tabulated."""
-        return self._region.cells[control.EFFECT_COUNT]
+    def entries(self) -> int:
+        """The number of local transitions, local states and rests."""
+        return sum(self._region.cells[n] for n in (control.EFFECT_COUNT, control.LOCAL_COUNT, control.REST_COUNT))
 
     def deflate(self, packed: list[int]) -> list[int]:
         """Convert a packed state to ids. Raises: as `check`."""

@@ -24,8 +24,8 @@ class Tuning(NamedTuple):
         min_states: The number of states from which the levels are extrapolated.
         load_work: The remaining work for which it pays to load the kernels from the cache and start again.
         compile_work: The remaining work for which it pays to compile them.
-        trial_states: The number of states after which the tables are judged.
-        max_effects: The most new local transitions per state with which they pass.
+        trial_states: The number of states from which the tables are judged.
+        max_entries: The most local transitions, local states and rests per state with which they pass.
     """
 
     always: bool = False
@@ -35,7 +35,7 @@ class Tuning(NamedTuple):
     load_work: int = 100_000
     compile_work: int = 500_000
     trial_states: int = 30_000
-    max_effects: float = 0.25
+    max_entries: float = 0.25
 
 
 TUNING = Tuning()
