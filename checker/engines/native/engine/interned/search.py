@@ -73,8 +73,9 @@ class InternedSearch(BreadthFirstSearch):
         self._thread = threading.local()
         super().__init__(tables.model, options, memory, statistics, findings, logged=logged)
         program = self._model.program
-        kernels = {name: self._in_worker(getattr(program, name)) for name in ("step", "state_verdict", "canon")}
-        self._selfcheck = check = _LaterCheck(replace(self._model, program=replace(program, **kernels)), memory)
+        step, verdict, canon = map(self._in_worker, (program.step, program.state_verdict, program.canon))
+        program = replace(program, step=step, state_verdict=verdict, canon=canon)
+        self._selfcheck = check = _LaterCheck(replace(self._model, program=program), memory)
         if earlier:
             check.follow(earlier)
 

@@ -168,7 +168,7 @@ def _part_tables(isolation: Isolation) -> dict[str, Sequence[int]]:
 
 def _network_tables(isolation: Isolation) -> dict[str, Sequence[int]]:
     by_rank = [(0, 0), *reversed(isolation.channels)]
-    ranks = {ends: rank for rank, ends in enumerate(by_rank)}
+    ranks: dict[tuple[int, ...], int] = {ends: rank for rank, ends in enumerate(by_rank)}
     return {
         "QUEUE_LENGTH": [_place(queue.length) for queue in isolation.queues],
         "QUEUE_SLOT": [_place(slot) for queue in isolation.queues for slot in queue.slots],
@@ -221,7 +221,7 @@ def _symmetry_tables(model: NativeModel) -> dict[str, Sequence[int]]:
         new_numbers += (moved.get(process, process) for process in range(count))
         for parts in itertools.product(*(_patterns([digit[each] for each in order]) for order in sorted_members)):
             sorting.setdefault(sum(parts), []).append(r)
-    firsts, listed = [0] * patterns, []
+    firsts, listed = [0] * patterns, list[int]()
     for pattern, permutations in sorting.items():
         firsts[pattern] = len(listed)
         listed += (*permutations, -1)
