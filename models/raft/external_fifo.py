@@ -13,6 +13,6 @@ class ExternalFifoRaft(ExternalRaft):
         messages: The maximum number of messages in flight from one node to another.
     """
 
-    messages: int = 2
+    messages: int = 1
 
     network: Network = Fifo(loses=True, capacity="messages")

@@ -92,7 +92,8 @@ class Search:
         yield from self._explore(self.protocol, first, self.limits)
         faults = {name for name in self.larger for fault in type(self.protocol).faults if name in str(fault.times)}
         for number, (name, protocol) in enumerate(self.larger.items(), job + 1):
-            if first.is_done and (name in first.statistics.cut or name in faults):
+            has_room = first.is_done and first.statistics.distinct < self.optional_states
+            if has_room and (name in first.statistics.cut or name in faults):
                 limits = replace(self.limits, states=self.optional_states)
                 yield from self._explore(protocol, Status(number, True, protocol.parameters), limits)
 
