@@ -30,8 +30,8 @@ ENGINE_IMPORTS = {
     "native": [],
     "native/dialect": [],
     "native/layout": [],
-    "native/lower": ["native/contract", "native/dialect", "native/layout"],
-    "native/engine": ["native/contract", "native/dialect"],
+    "native/lower": ["native/contract", "native/isolation", "native/dialect", "native/layout"],
+    "native/engine": ["native/contract", "native/isolation", "native/dialect", "native/tiering"],
 }
 
 
