@@ -17,7 +17,5 @@ class Focus:
     """The `Arm`s to list in `Result.reached` if a step takes them."""
     phased: bool = False
     """Whether walks go through phases in which some processes sleep, so that messages arrive late."""
-    laggard: int | None = None
-    """The index of a process that only reacts in phased walks, and whose messages are held back for many phases."""
     skips_errors: bool = False
     """Whether walks treat a step that raises as disabled, because that error is already known."""

@@ -19,7 +19,7 @@ from ..ir import Program
 from ..ir.roles import ParameterRole, history_only_bounds
 from .bounds import Bounds
 
-ROUNDS = 8
+ROUNDS = 15
 LENGTHS = (5, 3, 2, 1)
 """The lengths of sequences to try. Long ones may make states too large, or a message too wide for the native engine."""
 
@@ -43,7 +43,7 @@ class DeepBounds(NamedTuple):
 def deep_bounds(program: Program, bounds: Bounds, base: Parameters, *, is_varied: bool) -> DeepBounds | None:
     """Return bounds of at least `base` with its cluster sizes, or None if none suit the native engine.
 
-    Unless `is_varied`, the symbols and the other ranges stay as they are, since more choices dilute the walks.
+    Unless `is_varied`, the faults, the symbols and the other ranges stay as they are, since more choices dilute the walks.
     """
     totals = history_only_bounds(program)
 
@@ -53,7 +53,7 @@ def deep_bounds(program: Program, bounds: Bounds, base: Parameters, *, is_varied
                 return ROUNDS
             return length if name in bounds.lengths else EVENTS if name in totals else bounds.given[name] + is_varied
 
-        return _raise_all(program, bounds, base, {name: least(name) for name in _ranges(bounds)}, 1 + is_varied)
+        return _raise_all(program, bounds, base, {name: least(name) for name in _ranges(bounds)}, 2 * is_varied)
 
     found = None
     for length in LENGTHS:

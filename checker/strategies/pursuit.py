@@ -49,10 +49,10 @@ from .query import SearchQuery
 LARGE_CLUSTER = 5
 """The least number of voters with which an entry can be on two of them and still be lost."""
 
-DEEP_WALKS = 24_576
+DEEP_WALKS = 32_768
 """The number of walks of a job on a large cluster. Other jobs get a fraction of it."""
 
-DEEP_STEPS = 150
+DEEP_STEPS = 250
 
 RAISES = (6, 16)
 """The least and the greatest amount by which bounds are raised for code that no search has reached."""
@@ -166,9 +166,9 @@ class Pursuit:
             sizes = [usual, *(self._with_sizes_of(each) for each in broken())]
             others = {tuple(each.values()): each for each in sizes if each != large}.values()
             smaller = (task for each in others for task in self._deep(each, DEEP_WALKS // 4, focus()))
-            yield [*self._from_lead(focus()), *self._large(large, focus()), *smaller]
+            yield [*self._from_lead(focus()), *self._deep(large, DEEP_WALKS, focus()), *smaller]
         if engine == "native" and (self.lead or broken()) and large != usual:
-            yield 2 * self._large(large, focus())
+            yield 6 * self._deep(large, DEEP_WALKS, focus())
         if missing := self._missing(progress.reached):
             yield [self._far(base, self.focus(missing)) for base in (usual, self._with_larger_clusters())]
 
@@ -196,13 +196,6 @@ class Pursuit:
         deep = deep_bounds(self.query.program, self._bounds, base, is_varied=is_small)
         return [_Task(self._job(deep.parameters, math.ceil(deep.share * walks), DEEP_STEPS), focus)] if deep else []
 
-    def _large(self, base: Parameters, focus: Focus) -> list[_Task]:
-        """Return two jobs on a large cluster, in one of which the last voter lags."""
-        tasks = self._deep(base, DEEP_WALKS, focus)
-        refs = System(type(self.query.protocol)(**base)).refs if tasks else ()
-        voters = [number for number, ref in enumerate(refs) if ref.cluster in self._bounds.majorities]
-        return [*tasks, *(task._replace(focus=replace(focus, laggard=voters[-1])) for task in tasks if voters)]
-
     def _far(self, base: Parameters, focus: Focus) -> _Task:
         by = min(max(RAISES[0], self._change.largest_number + 2), RAISES[1])
         parameters = far_bounds(self.query.program, self._bounds, base, by)
@@ -226,13 +219,14 @@ class Pursuit:
 
         def submit(pool: WorkerPool[JobResult], slot: int, task: _Task) -> None:
             own = replace(query, options=replace(query.options, focus=task.focus), begin=task.begin)
-            started[(job := replace(task.job, seed=next(seeds))).seed] = task
-            pool.submit(slot, partial(run_job, own, job, deadline.end), lost=JobResult(job, lost=True))
+            started[task.job.seed] = task
+            pool.submit(slot, partial(run_job, own, task.job, deadline.end), lost=JobResult(task.job, lost=True))
 
         def run_all() -> None:
             with WorkerPool[JobResult](query.options.workers) as pool:
                 for tasks in rounds:
-                    waiting, unfinished = tasks[::-1], len(tasks)
+                    seeded = [task._replace(job=replace(task.job, seed=next(seeds))) for task in tasks]
+                    waiting, unfinished = seeded[::-1], len(tasks)
                     while unfinished:
                         for slot in pool.idle[: len(waiting)]:
                             submit(pool, slot, waiting.pop())

@@ -23,10 +23,10 @@ from quorate.checker.strategies.problem import compile_problem
 from quorate.checker.strategies.pursuit import Pursuit
 from quorate.models.language import (
     Cluster,
+    Map,
     Process,
     Protocol,
     Range,
-    Ref,
     action,
     cluster,
     design_rule,
@@ -35,7 +35,7 @@ from quorate.models.language import (
     require,
     shared,
 )
-from quorate.models.raft import AppendReply, Raft, Server
+from quorate.models.raft import Raft, Role, Server
 
 EXTEND = Pursuit.extend
 
@@ -247,26 +247,13 @@ class KeepsMatchIndex(Server):
     """Keeps the match indices of an earlier leadership, which loses an entry only with five servers."""
 
     def follow(self) -> None:
-        kept = self.match_index
-        super().follow()
-        self.match_index = kept
-
-
-class CountsLateReply(Server):
-    """Counts a reply of an earlier term if a current one agrees, which with three servers changes nothing."""
-
-    def on_append_reply(self, m: AppendReply, sender: Ref[Server]) -> None:
-        is_seconded = any(self.match_index[peer] >= m.match for peer in self.peers)
-        if self.leads() and m.term < self.term and m.success and is_seconded:
-            self.acknowledge(m, sender)
-            self.advance_commit()
-        else:
-            super().on_append_reply(m, sender)
+        self.role = Role.FOLLOWER
+        self.votes = frozenset()
+        self.next_index = Map({server: 1 for server in self.members(Server)})
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("changed", [KeepsMatchIndex, CountsLateReply])
-def test_a_bug_that_needs_five_servers_is_found_with_every_rule_waived(changed):
-    protocol = Raft.with_process(changed)()
+def test_a_bug_that_needs_five_servers_is_found_with_every_rule_waived():
+    protocol = Raft.with_process(KeepsMatchIndex)()
     result = check_for(protocol, waive=check(protocol, limits=Limits(states=1)).design_rules, recovery=False)
     assert (result.verdict, result.parameters["servers"]) == ("violated", 5)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ....core.focus import Focus
-from ..contract import MAX_SECTION, STATES_AT, STEPS_AT, CodeText, names_in
+from ..contract import STATES_AT, STEPS_AT, CodeText, names_in
 from . import walk_layout as layout
 from .memory import RegionAllocator
 
@@ -41,7 +41,6 @@ class WalkArchive:
         cells[layout.STATE_GUIDES] = _mask(code.properties, focus) << STATES_AT
         cells[layout.STEP_GUIDES] = _mask(code.step_properties, focus) << STEPS_AT
         cells[layout.SKIPS_ERRORS], cells[layout.PHASED] = focus.skips_errors, focus.phased
-        cells[layout.LAGGARD] = 0 if focus.laggard is None else 1 << min(focus.laggard + 1, MAX_SECTION)
 
     def broken_guides(self) -> list[str]:
         """Return the guides that some walk has broken."""

@@ -23,8 +23,6 @@ PHASE_STEPS = 10
 """Mean number of steps after which a phased walk draws new weights."""
 PATIENCE = 16
 """Number of steps without a new feature after which a phased walk ends."""
-LAG_PHASES = 4
-"""One phase in this many delivers the messages of the laggard."""
 PROMPTNESS = 5
 """Base 2 logarithm of the factor on the weight of a delivery, in a phase that delivers promptly."""
 
@@ -53,26 +51,22 @@ STATE_GUIDES = 7
 STEP_GUIDES = 8
 SKIPS_ERRORS = 9
 PHASED = 10
-LAGGARD = 11
-"""The bit of the process whose messages are held back, or 0."""
 
 # Cells that the kernels set.
-STATE_GUIDES_BROKEN = 12
-STEP_GUIDES_BROKEN = 13
-ASLEEP = 14
+STATE_GUIDES_BROKEN = 11
+STEP_GUIDES_BROKEN = 12
+ASLEEP = 13
 """Mask of the processes that take no step in this phase."""
-MUTED = 15
+MUTED = 14
 """Mask of the processes whose messages are held back in this phase."""
-DELIVERY_SHIFT = 16
-IDLE_STEPS = 17
-NODE_COUNT = 18
-TOP_STAGE = 19
-KINDS_LISTED = 20
-OMITTED = 21
+DELIVERY_SHIFT = 15
+IDLE_STEPS = 16
+NODE_COUNT = 17
+TOP_STAGE = 18
+KINDS_LISTED = 19
+OMITTED = 20
 """Mask of the titles of the actions and faults that this phase does not take."""
-RELEASED = 22
-"""Whether the current walk has had a phase that delivers the messages of the laggard."""
-GOAL_COUNTS = 23
+GOAL_COUNTS = 21
 KIND_LIST = GOAL_COUNTS + STAGES
 """The kinds of step in the current walk. KIND_COUNTS has their counts, by kind."""
 KIND_COUNTS = KIND_LIST + MAX_KINDS_LISTED

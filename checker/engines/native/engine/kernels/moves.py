@@ -24,18 +24,7 @@ from ..control import (
     TOTALS,
     WEIGHTS,
 )
-from ..walk_layout import (
-    ASLEEP,
-    DELIVERY_SHIFT,
-    FAVOURED_AT,
-    LAG_PHASES,
-    LAGGARD,
-    MUTED,
-    OMITTED,
-    PHASED,
-    PROMPTNESS,
-    RELEASED,
-)
+from ..walk_layout import ASLEEP, DELIVERY_SHIFT, FAVOURED_AT, MUTED, OMITTED, PHASED, PROMPTNESS
 from .table import mix
 
 
@@ -83,11 +72,6 @@ def draw_phase(worker: Words, archive: Words) -> Word:
     archive[ASLEEP] = draw(worker, 1 << 62) & ~1 if draw(worker, 8) else 0
     archive[OMITTED] = draw(worker, 1 << 62)
     archive[MUTED] = archive[ASLEEP] if draw(worker, 2) else 0
-    if draw(worker, LAG_PHASES):
-        archive[MUTED] |= archive[LAGGARD]
-    else:
-        archive[MUTED] &= ~archive[LAGGARD]
-        archive[RELEASED] = archive[LAGGARD]
     archive[DELIVERY_SHIFT] = PROMPTNESS if draw(worker, 4) else 0
     return 0
 
@@ -102,7 +86,7 @@ def weigh_move(worker: Words, archive: Words, move: Word) -> Word:
             return 0
         if sender:
             return weight << archive[DELIVERY_SHIFT]
-        if (lshr(archive[OMITTED], urem(move & MOVE_TITLE, 62)) | lshr(archive[LAGGARD], (move >> ACTOR_AT) & 63)) & 1:
+        if lshr(archive[OMITTED], urem(move & MOVE_TITLE, 62)) & 1:
             return 0
     return weight
 

@@ -14,7 +14,7 @@ The archive belongs to a family of consecutive walks, which one thread runs in o
 
 from __future__ import annotations
 
-from ...dialect.intrinsics import Word, Words, at, copy, ctz, kernel, lshr, popcount, urem
+from ...dialect.intrinsics import Word, Words, at, copy, kernel, lshr, popcount, urem
 from ..control import LENGTH, WORDS
 from ..walk_layout import (
     CONTENDERS,
@@ -31,7 +31,6 @@ from ..walk_layout import (
     KINDS,
     KINDS_BY_ACTOR,
     KINDS_LISTED,
-    LAGGARD,
     MARK_ACTOR_AT,
     MARK_CELLS,
     MARKS_AT,
@@ -46,7 +45,6 @@ from ..walk_layout import (
     NODE_PARENT,
     NODES_AT,
     PHASED,
-    RELEASED,
     SAME_PROCESS,
     SHORTEST,
     STAGES,
@@ -100,9 +98,7 @@ def record_step(worker: Words, archive: Words, path: Words, mark: Word, broken: 
     archive[marks + 2] = earlier | broken
     archive[IDLE_STEPS] += 1
     own_kinds = archive[KINDS_BY_ACTOR + (mark >> MARK_ACTOR_AT)]
-    is_counted = count_kind(archive, mark) or broken & ~earlier or archive[PHASED]
-    # A saved walk keeps the laggard's messages in flight until they have done some damage.
-    if is_counted and (archive[RELEASED] == 0 or earlier | broken):
+    if count_kind(archive, mark) or broken & ~earlier or archive[PHASED]:
         stage = popcount(earlier | broken)
         if stage >= archive[STAGES_USED]:
             stage = archive[STAGES_USED] - 1
@@ -130,9 +126,7 @@ def count_features(archive: Words, table: Word, kind: Word, own_kinds: Word, len
             number += SAME_PROCESS * (lshr(own_kinds, urem(other, 61)) & 1)
         new = count_feature(archive, table + (number & (FEATURES - 1)), length, new)
     if own_kinds:
-        lagging = archive[KINDS_BY_ACTOR + ctz(archive[LAGGARD])] if archive[LAGGARD] else 0
-        history = mix(mix(mix(own_kinds) + lagging) + kind)
-        new = count_feature(archive, table + (history & (FEATURES - 1)), length, new)
+        new = count_feature(archive, table + (mix(mix(own_kinds) + kind) & (FEATURES - 1)), length, new)
     return new
 
 

@@ -76,12 +76,10 @@ from ..walk_layout import (
     FAMILY_SIZE,
     IDLE_STEPS,
     KINDS,
-    LAGGARD,
     MARK_ACTOR_AT,
     PATIENCE,
     PHASE_STEPS,
     PHASED,
-    RELEASED,
     SKIPS_ERRORS,
     STATE_GUIDES,
     STATE_GUIDES_BROKEN,
@@ -156,7 +154,6 @@ def start_walk(worker: Words, starts: Words, path: Words, archive: Words, table:
         return DONE
     if urem(worker[WALK], archive[FAMILY_SIZE]) == 0:
         clear_archive(archive)
-    archive[RELEASED] = 0
     draw_weights(worker, archive)
     if HAS_MOVES and resume_walk(worker, archive, path):
         return DONE
@@ -193,8 +190,6 @@ def advance_walk(worker: Words, path: Words, archive: Words, table: Words, mask:
         archive[STATE_GUIDES_BROKEN] |= verdict & archive[STATE_GUIDES]
         archive[STEP_GUIDES_BROKEN] |= tag & archive[STEP_GUIDES]
         step_kind = ((tag >> NUMBER_AT) & NUMBER) + (((tag >> BRANCHES_AT) & 15) << STEPS_AT)
-        if sections & archive[LAGGARD]:
-            step_kind = ~step_kind
         kind = mix(mix(changed_fields(here, after)) + step_kind) & (KINDS - 1)
         broken = (verdict & archive[STATE_GUIDES]) | (tag & archive[STEP_GUIDES])
         record_step(worker, archive, path, kind | (ctz(sections) if sections else 0) << MARK_ACTOR_AT, broken)
