@@ -108,6 +108,7 @@ class Caller:
         self._failure: BaseException | None = None
         self._callback = _CALLBACK(self._handle)
         arena.cells[cells.ASK] = ctypes.cast(self._callback, ctypes.c_void_p).value or 0
+        arena.cells[cells.YIELD] = ctypes.cast(ctypes.CDLL(None).sched_yield, ctypes.c_void_p).value or 0
         for number, worker in enumerate(workers):
             worker.cells[cells.NUMBER] = number
 

@@ -41,12 +41,15 @@ KINDS, PAYLOAD_BITS = 39, 40
 GROUP, GROUP_TABLE, GROUP_CELLS, GENERATORS, IMAGE_SLOTS = range(41, 46)
 """The number of permutations, their rows and the width of one, a list of swaps, and the size of a cache of images."""
 AFTER, OUTBOX, SENT, PROBES, PROBES_END, NETWORK = range(46, 52)
-FIRST_PROBE = 69
 """Addresses in the model's scratch memory."""
 LOCAL_MOVE, SHARED_MOVE, AFTER_STEP, IN_STATE, RENAME_LOCAL, RENAME_SHARED, RENAME_CODE, SORT_SHARED = range(52, 60)
 """The addresses of the model's functions."""
 ASK = 60
 """The address of the driver's callback."""
+YIELD = 70
+"""The address of `sched_yield`."""
+FIRST_PROBE = 69
+"""The address in scratch memory of the first mask of branches. The masks end at PROBES_END."""
 SHARED_MOVES, SHARED_MOVE_TABLE, HAS_EXACT_ORBITS = range(61, 64)
 
 # Header cells that the per-process analysis fills.

@@ -218,7 +218,10 @@ class TableSearch:
                 worker.write(header[cells.SCRATCH_AT], self._model.linked.layout.flatten(state))
                 self._call("enter", worker.address)
             with self._pool:
-                self._descend(root) if self._is_ordered else self._sweep()
+                if self._is_ordered:
+                    self._descend(root)
+                else:
+                    self._sweep()
         finally:
             self._count()
         if not self._statistics.distinct and not self._findings.found:
@@ -261,14 +264,15 @@ class TableSearch:
             statistics.start_level(waiting, before)
             while waiting:
                 header[cells.PAUSE] = 0
-                self._pool.all(
-                    lambda n: self._call("sweep", self._workers[n].address, ROUND) and None, 1 + waiting // MIN_SHARED
-                )
+                self._pool.all(self._sweep_round, 1 + waiting // MIN_SHARED)
                 self._end_round()
                 waiting = self._call("queued", header[cells.RANK])
             if header[cells.RETIRES]:
                 self._retire(statistics.distinct - before)
         statistics.frontier = 0
+
+    def _sweep_round(self, number: int) -> None:
+        self._call("sweep", self._workers[number].address, ROUND)
 
     def _retire(self, states: int) -> None:
         """Free the current rank. Every worker gets a share, because each reuses only what it has freed."""

@@ -34,9 +34,11 @@ from ..cells import (
     STOP,
     TAG,
     USED,
+    YIELD,
 )
 
 SPREAD = 0x9E3779B97F4A7C15 - 2**64
+MAX_SPINS = 4000
 
 
 @kernel
@@ -54,9 +56,12 @@ def ask(a: Words, w: Words, event: Word, x: Word, y: Word, z: Word) -> Word:
 
 @kernel
 def acquire(a: Words, lock: Word) -> Word:
-    """Take a spin lock."""
+    """Take a spin lock. If that takes long, its holder is probably waiting for a processor."""
+    spins = 0
     while load(a, lock) != 0 or cas(a, lock, 0, 1) != 0:
-        pass
+        spins += 1
+        if spins > MAX_SPINS:
+            invoke(a[YIELD])
     return 0
 
 
