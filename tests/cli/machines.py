@@ -12,7 +12,7 @@ from contextlib import contextmanager
 from typing import Any
 from unittest.mock import patch
 
-from quorate.checker.engines.distributed.cluster.connection import DEFAULTS
+from quorate.checker.engines.distributed.cluster.connection import DEFAULTS, without_cloud_detection
 
 NODE = {"num_cpus": 1, "object_store_memory": 2**28}
 
@@ -59,4 +59,5 @@ def serve() -> None:
 
 
 if __name__ == "__main__":
-    serve()
+    with without_cloud_detection():
+        serve()

@@ -6,9 +6,10 @@ import logging
 import os
 import socket
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext, suppress
 from importlib.util import find_spec
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import Any, NamedTuple
 from urllib.parse import urlsplit
 
@@ -48,11 +49,34 @@ def ray_connection(address: str, sources: Path | None = None) -> Iterator[None]:
     _silence()
     import ray
 
-    try:
-        _connect(address, sources)
-        yield
-    finally:
-        ray.shutdown()
+    with without_cloud_detection() if address == "local" else nullcontext():
+        try:
+            _connect(address, sources)
+            yield
+        finally:
+            ray.shutdown()
+
+
+@contextmanager
+def without_cloud_detection() -> Iterator[None]:
+    """Keep a head that starts here from querying the cloud providers' metadata addresses.
+
+    It does so even without usage statistics, unless it finds `~/ray_bootstrap_config.yaml`. So that the user's home
+    needs no such file, Ray gets a temporary one with links to everything in it.
+    """
+    real = Path.home()
+    with TemporaryDirectory(prefix="quorate-ray-") as home:
+        Path(home, "ray_bootstrap_config.yaml").write_text("{}\n", "utf-8")
+        with suppress(OSError):
+            (real / ".ray").mkdir(mode=0o700, exist_ok=True)  # for the token
+        with suppress(OSError):
+            for name in {*os.listdir(real)} - {*os.listdir(home)}:
+                Path(home, name).symlink_to(real / name)
+        os.environ["HOME"] = home
+        try:
+            yield
+        finally:
+            os.environ["HOME"] = str(real)
 
 
 def _silence() -> None:
