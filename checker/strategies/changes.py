@@ -92,8 +92,8 @@ class Change:
 
 def _always_stops(statement: ir.Stmt) -> bool:
     """Return whether a statement is `require(False)`, `assert False` or `raise`."""
-    is_test = isinstance(statement, ir.Require | ir.Assert)
-    return is_test and isinstance(statement.condition, ir.Literal) and not statement.condition.value
+    condition = statement.condition if isinstance(statement, ir.Require | ir.Assert) else None
+    return isinstance(condition, ir.Literal) and not condition.value
 
 
 def taken_branches(system: System, samples: Iterable[tuple[State, str]], wanted: Collection[object]) -> Iterator[Arm]:

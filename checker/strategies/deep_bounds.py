@@ -43,7 +43,7 @@ class DeepBounds(NamedTuple):
 def deep_bounds(program: Program, bounds: Bounds, base: Parameters, *, is_varied: bool) -> DeepBounds | None:
     """Return bounds of at least `base` with its cluster sizes, or None if none suit the native engine.
 
-    Unless `is_varied`, the faults, the symbols and the other ranges stay as they are, since more choices dilute the walks.
+    Unless `is_varied`, the faults, symbols and other ranges stay as they are, since more choices dilute the walks.
     """
     totals = history_only_bounds(program)
 

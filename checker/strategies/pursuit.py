@@ -96,8 +96,9 @@ class Pursuit:
 
     @cached_property
     def _guides(self) -> tuple[str, ...]:
-        checked = self.query.properties
-        declared = () if checked is None else properties(System(self.query.protocol).shape)
+        if (checked := self.query.properties) is None:
+            return ()
+        declared = properties(System(self.query.protocol).shape)
         return tuple(each.name for each in declared if each.is_rule and not each.lemma and each.name not in checked)
 
     def focus(self, missing: Sequence[object] = ()) -> Focus:
