@@ -135,7 +135,7 @@ class EncodingChoice:
         if sum(levels) < settings.min_states or (limits.depth is not None and limits.depth < len(levels) + _WINDOW):
             return
         remaining = min(remaining_states(levels), _MAX_FORESIGHT * sum(levels), (limits.states or math.inf) - done)
-        work = remaining * (1 + self._model.code.words / 32)
+        work = remaining * (1 + self._model.code.words / 64)
         if work < settings.load_work or remaining < done:
             return
         kernels = self._loaded()

@@ -33,7 +33,7 @@ class Tuning(NamedTuple):
     optimise: Optimise = "full"
     min_states: int = 3_000
     load_work: int = 100_000
-    compile_work: int = 500_000
+    compile_work: int = 750_000
     trial_states: int = 30_000
     max_entries: float = 0.25
 
