@@ -31,7 +31,9 @@ def summarise_others(coverage: Coverage) -> str:
         for each in coverage.also_explored
     ]
     pairs = list(zip(higher, coverage.also_explored, strict=True))
-    text = "; ".join(dict.fromkeys(format_bounds(raised or each.changed) for raised, each in pairs))
+    named = [raised or each.changed for raised, each in pairs]
+    kept = (each for each in named if not any(each.items() < other.items() for other in named))
+    text = "; ".join(dict.fromkeys(map(format_bounds, kept)))
     return text + " (with other bounds lower)" * any(raised and raised != each.changed for raised, each in pairs)
 
 

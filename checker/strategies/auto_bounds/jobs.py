@@ -41,6 +41,9 @@ REFERENCE_SLOWDOWN = 100
 REFERENCE_WALK_SLOWDOWN = 512
 """The divisor of a job's walks on the reference engine, where a walk computes every successor of each state."""
 
+MOVES_PER_STATE = 8
+"""The local moves that the analysis before a search of a series may try, for each state that it may generate."""
+
 
 class Purpose(Enum):
     """The reason for running a job."""
@@ -195,7 +198,8 @@ def _run_engine(options: Options, job: Job, deadline: float, problem: CompiledPr
 
     if not job.any_messages:
         return run(problem)
-    return check_unbounded(problem, run, _with_deadline(options, deadline), any_crashes=job.any_crashes)
+    moves = MOVES_PER_STATE * job.max_generated if job.later or job.purpose is Purpose.THIN else None
+    return check_unbounded(problem, run, _with_deadline(options, deadline), moves=moves, any_crashes=job.any_crashes)
 
 
 def generated_limit(job: Job) -> int:

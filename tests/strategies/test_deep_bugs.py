@@ -1,0 +1,43 @@
+"""The minimum for a pass finds the deepest bundled bugs by their guarantees alone."""
+
+import pytest
+
+from quorate.checker import check_for
+from quorate.checker.core import ANY
+from quorate.checker.strategies.auto_bounds import driver
+from quorate.models.mutants import MUTANTS
+from quorate.models.raft import Raft
+from quorate.models.semantics import System
+from quorate.models.semantics.properties import properties
+
+pytestmark = pytest.mark.long
+
+
+@pytest.fixture(autouse=True)
+def minimum_only(monkeypatch):
+    monkeypatch.setattr(driver, "DEFAULT_BUDGET_SECONDS", 0.0)
+
+
+@pytest.mark.parametrize(
+    "name",
+    [
+        "raft-loses-old-entries",
+        "raft-membership-changes-at-once",
+        "raft-clocks-drift",
+        "raft-stands-by-nobody",
+        "raft-counts-earlier-round",
+        "zab-compares-zxids",
+    ],
+)
+def test_a_guarantee_is_violated(name):
+    protocol = MUTANTS[name].protocol()
+    guarantees = [each.name for each in properties(System(protocol).shape) if not (each.is_rule or each.lemma)]
+    assert check_for(protocol, properties=guarantees).violation.name in guarantees
+
+
+def test_raft_is_explored_with_three_terms_two_entries_and_any_crashes():
+    result = check_for(Raft())
+    assert result.verdict == "holds"
+    assert [result.parameters[name] for name in ("terms", "entries", "crashes")] == [3, 2, ANY]
+    others = [{**result.parameters, **each.changed} for each in result.coverage.also_explored]
+    assert [max(each[name] for each in others) for name in ("terms", "entries", "servers")] == [4, 3, 4]
