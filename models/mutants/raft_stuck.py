@@ -165,10 +165,18 @@ class HearsStaleLeader(CheckQuorumServer):
 
 
 @source("Ongaro and Ousterhout, 2014, section 5.3: the leader retries until all followers store all entries")
-@mutant("raft-stops-at-a-quorum", Raft, "catches_up_when_idle", 7, terms=1)
-class StopsAtAQuorum(Server):
-    """A leader stops sending entries once they are committed, so a follower that lags waits for the next request."""
+@mutant("raft-sends-entries-once", Raft, "catches_up_when_idle", 8, terms=1)
+class SendsEntriesOnce(Server):
+    """A leader does not repeat the end of its log, so a follower that missed it waits for the next request."""
+
+    unsent: frozenset[Ref[Server]] = volatile(frozenset())
+
+    def client_request(self, value: Value) -> None:
+        super().client_request(value)
+        self.unsent = self.peers
 
     def send_entries(self, to: Ref[Server], count: int) -> None:
-        require(count == 0 or self.commit < self.last_index())
+        require(count == 0 or to in self.unsent)
+        if count > 0 and self.next_index[to] + count > self.last_index():
+            self.unsent -= {to}
         super().send_entries(to, count)
