@@ -13,6 +13,7 @@ from hypothesis import strategies as st
 
 from quorate.checker import Limits, Scale, SelfCheckFailed, Verdict, check
 from quorate.checker.core import Stop
+from quorate.checker.core.warning import WarningKind
 from quorate.checker.engines.distributed import search, shard
 from quorate.checker.engines.native.dialect import source_of
 from quorate.checker.engines.native.engine import program
@@ -98,7 +99,9 @@ def summarise_unbounded(protocol: Protocol, **options: Any) -> object:
     found = summarise_check(protocol, any_messages=True, go_on=True, **options)
     if "model_error" in found:
         return "model_error"
-    return found["distinct"], found["properties"], found["warnings"], sorted(found["cut"])
+    # The reference engine has nothing to fall back to.
+    warnings = [each for each in found["warnings"] if getattr(each, "kind", None) is not WarningKind.ENGINE_FALLBACK]
+    return found["distinct"], found["properties"], warnings, sorted(found["cut"])
 
 
 class Crowded(Crowd):

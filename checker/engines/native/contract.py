@@ -17,7 +17,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, fields
 from typing import Any, Protocol
 
-from ....models.semantics import State
+from ....models.semantics import State, System
 from .dialect.intrinsics import Word, Words
 from .isolation import Isolation
 
@@ -291,6 +291,24 @@ class TableCode:
     viewed: frozenset[str]
     sites: tuple[Any, ...]
     """The points at which the code defers to the reference engine."""
+
+
+class CellLayout(Protocol):
+    """What a search over tables needs of `layout.StateLayout`: the cells of each part of a state."""
+
+    system: System
+    cells: int
+    shared: int
+
+    @property
+    def records(self) -> Mapping[str, Any]: ...
+    @property
+    def faults(self) -> Sequence[Any]: ...
+    @property
+    def envelopes(self) -> Any: ...
+    def base(self, number: int) -> int: ...
+    def flatten(self, state: State) -> list[int]: ...
+    def cell_ranges(self) -> list[tuple[int, int]]: ...
 
 
 class ModelCode(CodeText, Protocol):

@@ -14,7 +14,7 @@ from ...ir.instance import Instance
 from ...ir.routes import find_routes
 from .contract import TableCode
 from .dialect import Build, Cache, MachineCode, default_folder
-from .engine.tables.linking import MODEL_EXPORTS, Linked, kernel_source
+from .engine.tables.linking import MODEL_EXPORTS, KernelSource, Linked, kernel_source
 from .engine.tables.local_tables import LocalTables
 from .engine.tables.model import TableModel
 from .engine.tables.shape import Shape
@@ -116,7 +116,7 @@ def _link(program: ir.Program, problem: Problem, options: Options) -> _Loaded:
         code, system, bounds = lowered(program, problem.system, options, _recipe(problem), lower)
         linked = _Loaded(code, _layout(system, program), recipe=(_recipe(problem), options.room))
         for source, use in (
-            ((code.text, {}, {**code.tables, **bounds}, MODEL_EXPORTS), linked.use_model),
+            (KernelSource(code.text, {}, {**code.tables, **bounds}, frozenset(MODEL_EXPORTS)), linked.use_model),
             (kernel_source(), linked.use_kernels),
         ):
             build, machine, is_best = load_code(*source, options)

@@ -188,9 +188,8 @@ def load_program(machine: MachineCode, code: CodeText, sharded: bool = False) ->
 def interpret_program(code: CodeText) -> NativeProgram:
     """Link a program that runs as Python, for comparison with the machine code."""
     functions = interpret(*program_source(code)[:3])
-    return NativeProgram(
-        _offsets(code), **{n: _on_words(functions[label]) for n, (label, _) in _entry_points(code).items()}
-    )
+    kernels = {name: _on_words(functions[label]) for name, (label, _) in _entry_points(code).items()}
+    return NativeProgram(_offsets(code), machine=None, **kernels)
 
 
 def program_source(code: CodeText, sharded: bool = False) -> ProgramSource:

@@ -70,18 +70,15 @@ def lower_tables(
         raise NotNative(_TOO_DEEP, program.place)
     after_step = (*program.histories, *(each.function for each in (*program.assumptions, *asked.on_steps)))
     addresses = {"after": context.after, "outbox": context.outbox, "sent": sent, "network": network}
+    addresses |= {"probes": context.probes.fresh, "first_probe": context.probes._masks, "probes_end": sent}
     return TableCode(
         "\n".join(lines) + "\n",
         context.tables,
-        addresses
-        | {
-            "probes": context.probes.fresh,
-            "first_probe": context.probes._masks,
-            "probes_end": sent,
-            "site": context.site,
-        },
+        addresses | {"site": context.site},
         tuple(context.bounds),
-        *(tuple(p.name for p in each) for each in (asked.on_states, asked.on_steps, asked.witnesses)),
+        tuple(p.name for p in asked.on_states),
+        tuple(p.name for p in asked.on_steps),
+        tuple(p.name for p in asked.witnesses),
         fields_read(program, *(program.functions[name] for name in after_step)),
         tuple(context.sites),
     )

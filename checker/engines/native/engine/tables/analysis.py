@@ -9,15 +9,14 @@ from functools import partial
 from itertools import chain
 from typing import Any
 
-from ......models.language import Ref
+from ......models.language import Crash, Partition, Ref
 from ......models.semantics import System
 from .....core import Options, Statistics, Symmetry
 from .....core.reduction import MAX_SILENT_DELIVERIES, LocalStateLimit
-from ...layout.faults import CrashLayout, PartitionLayout
 from ..memory import RegionAllocator
 from ..watch import run_cancellable
 from . import cells
-from .arena import Arena, Caller, linked_list, process_row
+from .arena import Arena, Caller, Handler, linked_list, process_row
 from .crosscheck import check_move, check_random_moves
 from .group import Group
 from .linking import Linked
@@ -90,7 +89,10 @@ class _Analysis:
         sizes |= {cells.MARKS: 2 * cells.MAX_COLUMNS, cells.ORDER: MAX_STATES * len(representatives)}
         self._graphs.set({cell: self._graphs.allocate(size) for cell, size in sizes.items()})
         self._worker = memory.take(self._arena.lay_out_workers(linked, Shape(len(system.refs))), "desks")
-        handlers = {cells.DECIDE: self._decide, cells.CHECK_MOVE: partial(check_move, tables, self._arena.cells)}
+        handlers: dict[int, Handler] = {
+            cells.DECIDE: self._decide,
+            cells.CHECK_MOVE: partial(check_move, tables, self._arena.cells),
+        }
         self._caller = Caller(linked, self._arena, [self._worker], handlers)
         self.stop = self._caller.stop
 
@@ -215,7 +217,9 @@ def _process_rows(arena: Arena, tables: LocalTables) -> Iterator[list[int]]:
 
 
 def _fault_rows(tables: LocalTables) -> Iterator[list[int]]:
-    layout = tables.linked.layout
-    for fault, semantics in zip(layout.faults, tables.system.fault_semantics, strict=True):
-        stays_down = isinstance(fault, CrashLayout) and fault.stays_down
-        yield [fault.left - layout.shared, semantics.fresh()[0], 1, stays_down, isinstance(fault, PartitionLayout)]
+    layout, system = tables.linked.layout, tables.system
+    for fault, place, semantics in zip(
+        type(system.protocol).faults, layout.faults, system.fault_semantics, strict=True
+    ):
+        stays_down = isinstance(fault, Crash) and fault.stays_down
+        yield [place.left - layout.shared, semantics.fresh()[0], 1, stays_down, isinstance(fault, Partition)]

@@ -186,7 +186,7 @@ class SearchCheck:
         states = [without_messages(wanted), found]
         if self._model.tables.group.has_exact_orbits and states[0] != states[1]:
             states = list(map(self._model.symmetry.canonical, states))
-        _require_equal(what, *states, where)
+        _require_equal(what, states[0], states[1], where)
 
     def state(self, worker: Region, *_: int) -> int:
         """Check that a sampled expansion missed no step or violation. Return the number of states to skip."""

@@ -8,10 +8,9 @@ from functools import cache
 from typing import NamedTuple, Protocol
 
 from ......models.semantics.traversal import BreadthFirst
-from ...contract import TableCode
+from ...contract import CellLayout, TableCode
 from ...dialect import collect_globals, source_of
 from ...dialect.intrinsics import KERNELS
-from ...layout.state import StateLayout
 from . import cells
 from .shape import Shape
 
@@ -85,7 +84,7 @@ class Linked:
     """
 
     code: TableCode
-    layout: StateLayout
+    layout: CellLayout
     kernels: Mapping[str, Callable[..., int]] = field(default_factory=dict)
     addresses: Mapping[int, int] = field(default_factory=dict)
     _in_use: list[Module] = field(default_factory=list)

@@ -27,7 +27,7 @@ from ..memory import Region, RegionAllocator
 from ..pool import ThreadPool
 from ..watch import run_cancellable
 from . import cells
-from .arena import Arena, Caller, linked_list, process_row
+from .arena import Arena, Caller, Handler, linked_list, process_row
 from .crosscheck import SearchCheck
 from .events import Events
 from .model import TableModel
@@ -100,7 +100,11 @@ class TableSearch:
         tables = replace(model.tables, bounds=self._bounds) if self._bounds != model.tables.bounds else model.tables
         self._model = model = replace(model, tables=tables)
         self.events, check = Events(model, header, findings, self._path, goals), SearchCheck(model, header, moves)
-        handlers = {cells.CHECK_STEP: check.step, cells.CHECK_STATE: check.state, **self.events.handlers}
+        handlers: dict[int, Handler] = {
+            cells.CHECK_STEP: check.step,
+            cells.CHECK_STATE: check.state,
+            **self.events.handlers,
+        }
         if goals:  # The pass before has been cross-checked.
             handlers |= {cells.CHECK_STEP: lambda *_: None, cells.CHECK_STATE: lambda *_: 2**62}
         self._caller = Caller(model.linked, self._arena, self._workers, handlers)
