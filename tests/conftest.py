@@ -32,7 +32,9 @@ def pytest_configure(config):
     config.addinivalue_line("markers", "pinned: stays in its tier, whatever the time budget")
     if config.getoption("record_durations"):
         config.pluginmanager.register(tiers.Recorder())
-    os.environ["QUORATE_CACHE_DIR"] = str(config.rootpath / ".pytest_cache" / "compiled")
+    os.environ["QUORATE_CACHE_DIR"] = os.environ.get(
+        "QUORATE_TEST_CACHE", str(config.rootpath / ".pytest_cache/compiled")
+    )
     selection = config.getoption("markexpr")
     profile = "quick" if selection == QUICK else "ci" if "not long" in selection else "exhaustive"
     settings.load_profile(profile)

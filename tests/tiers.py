@@ -1,6 +1,7 @@
 """Fit the quick and exhaustive tiers into their time budgets by recorded durations. See README.md in this folder."""
 
 import json
+import math
 import os
 from collections import defaultdict
 from itertools import accumulate
@@ -26,7 +27,7 @@ def read():
     recorded = defaultdict(dict)
     for function, tiers in (json.loads(FILE.read_text("utf-8")) if FILE.exists() else {}).items():
         for tier, cases in tiers.items():
-            recorded[tier] |= {f"tests/{function}{case}": seconds for case, seconds in cases.items()}
+            recorded[tier] |= {f"tests/{function}{case}": seconds or math.inf for case, seconds in cases.items()}
     return recorded
 
 
@@ -36,7 +37,7 @@ def write(recorded):
     for tier, cases in sorted(recorded.items()):
         for node, seconds in sorted(cases.items()):
             function, bracket, case = node.removeprefix("tests/").partition("[")
-            functions[function].setdefault(tier, {})[bracket + case] = seconds
+            functions[function].setdefault(tier, {})[bracket + case] = None if seconds == math.inf else seconds
     lines = [f"{json.dumps(name)}: {json.dumps(tiers)}" for name, tiers in sorted(functions.items()) if _exists(name)]
     FILE.write_text("{\n" + ",\n".join(lines) + "\n}\n", "utf-8")
 
