@@ -212,9 +212,11 @@ def expand(a: Words, w: Words, is_first: Word) -> Word:
     for i in range(a[SHARED_MOVES]):
         if load(a, STOP) == 0:
             take_shared_move(a, w, i, is_first)
-    for p in range(n):
+    # Of equally long traces, the one that delivers first needs the fewest messages in flight.
+    for turn in range(2 * n if a[IS_ORDERED] else n):
+        p = turn - n if turn >= n else turn
         if lshr(a[key[n] + DOWN], p & 63) & 1 == 0:
-            for i in range(gather(a, w, p, is_first)):
+            for i in range(gather(a, w, p, is_first, turn >= n or not a[IS_ORDERED], turn < n)):
                 if load(a, STOP) == 0:
                     take_local_move(a, w, p, at(w, a[GATHERED_AT] + i * GATHERED_CELLS))
     if w[IS_SAMPLING] and load(a, STOP) == 0:
@@ -223,8 +225,11 @@ def expand(a: Words, w: Words, is_first: Word) -> Word:
 
 
 @kernel
-def gather(a: Words, w: Words, p: Word, is_first: Word) -> Word:
-    """List the enabled steps of a process that need work, count the others, and return the length of the list."""
+def gather(a: Words, w: Words, p: Word, is_first: Word, acts: Word, delivers: Word) -> Word:
+    """List a process's own moves if `acts`, and its deliveries if `delivers`. Return the length of the list.
+
+    Enabled steps that need no work are only counted.
+    """
     local = w[a[KEY_AT] + p]
     row = a[local + ROW]
     words = a[INBOX_WORDS]
@@ -234,12 +239,12 @@ def gather(a: Words, w: Words, p: Word, is_first: Word) -> Word:
     own = at(a, row + 1 + a[process_at(a, p) + COLUMNS])
     wanted = ACTS | FRESH | COUNTS if w[IS_SAMPLING] else ACTS | FRESH
     count = 0
-    for i in range(a[row]):
+    for i in range(a[row] if acts else 0):
         if own[2 * i] & wanted:
             count = add_gathered(a, w, count, own[2 * i], (1 << w[TODO]) - 1, is_first, ~i)
         else:
             counters[own[2 * i] >> COUNTER_SHIFT & MAX_COUNTERS - 1] += is_first
-    for j in range(w[TODO]):
+    for j in range(w[TODO] if delivers else 0):
         inbox = at(w, todo_at(a, j) + p * words)
         for i in range(words):
             left = inbox[i] & a[passing + p * words + i] if passing else inbox[i]
