@@ -19,6 +19,9 @@ FRESH_RATE = 0.03
 LEVEL_DECAY = 0.7
 """The weight of a level of the corpus, relative to the one below."""
 
+TOURNAMENTS = (1, 3, 12)
+"""The numbers of kinds of step among which a draw takes the one that follows the most kinds of message."""
+
 FULL_LEVEL = 1000
 """A level with fewer starting points than this is drawn less often in proportion."""
 
@@ -112,6 +115,7 @@ class Corpus(Generic[S]):
         self._by_kind: dict[tuple[int, int, int], list[Key]] = {}
         self._levels: defaultdict[int, list[list[Key]]] = defaultdict(list)
         self._sizes: Counter[int] = Counter()
+        self._by_counts: Counter[int] = Counter()
 
     def save(self, key: Key, level: int, depth: int, start: S) -> None:
         """Keep a starting point in place of a similar one."""
@@ -120,6 +124,7 @@ class Corpus(Generic[S]):
                 self._levels[level].append(self._by_kind.setdefault(kind, []))
             self._by_kind[kind].append(key)
             self._sizes[level] += 1
+            self._by_counts[key[2]] += 1
         self.depths[key], self._starts[key] = min(depth, self.depths.get(key, depth)), start
 
     def draw(self, random: Random) -> S | None:
@@ -128,8 +133,9 @@ class Corpus(Generic[S]):
             return None
         weights = [min(size, FULL_LEVEL) * LEVEL_DECAY**level for level, size in self._sizes.items()]
         kinds = self._levels[random.choices([*self._sizes], weights)[0]]
-        keys = max(random.choice(kinds), random.choice(kinds), key=lambda each: each[0][1].bit_count())
-        return self._starts[random.choice(keys)]
+        keys = max(random.choices(kinds, k=random.choice(TOURNAMENTS)), key=lambda each: each[0][1].bit_count())
+        # Equal counts of actions lead to many states if the actions conflict, as elections do; the others are cheaper.
+        return self._starts[min(random.choices(keys, k=3), key=lambda each: self._by_counts[each[2]])]
 
 
 def _relate(one: Any, other: Any) -> int:

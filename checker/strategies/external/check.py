@@ -25,10 +25,10 @@ from .verdict import Evidence
 WIDENINGS = (3, 4)
 """The amount by which each series of walks raises every bound."""
 
-WALK_STEPS = 250_000
+WALK_STEPS = 350_000
 """The steps that each series takes for a pass."""
 
-WALK_TRANSITIONS = 120_000
+WALK_TRANSITIONS = 145_000
 """The number of real transitions that ends a series sooner. Without a state key, almost every step is one."""
 
 AUDIT_STEPS = 20_000
