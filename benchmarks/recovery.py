@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import argparse
 import sys
+from pathlib import Path
 
 from .baseline import Case, run_case
 
@@ -18,12 +19,12 @@ MODELS = ("paxos", "multi_paxos", "raft", "raft.membership", "viewstamped_stable
 
 def measure(model: str) -> str:
     """Return the table row of a model. Raises: `SystemExit` if its default check does not check recovery."""
-    quorate = [sys.executable, "-m", "quorate.checker"]
-    whole = run_case(quorate, Case(model, f"check {model}")).result
+    python = Path(sys.executable)
+    whole = run_case(python, Case(model, f"check {model}")).cold.result
     if not whole["recovery"]:
         raise SystemExit(f"the default check of {model} does not check recovery")
     goals = " ".join(f"--property {each['goal']}" for each in whole["recovery"])
-    alone = run_case(quorate, Case(model, f"check {model} {goals}")).result
+    alone = run_case(python, Case(model, f"check {model} {goals}")).cold.result
     total, part = whole["elapsed_seconds"], alone["elapsed_seconds"]
     states = sum(each["states"] + each["sampled"] for each in whole["recovery"])
     return f"| `{model}` | {whole['verdict']} | {states:,} | {total:.1f} | {part:.1f} | {part / total:.0%} |"

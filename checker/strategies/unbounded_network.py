@@ -63,11 +63,6 @@ def has_messages(program: Program) -> bool:
     return any(process.handlers for process in program.processes)
 
 
-def describe_fallback(protocol: Protocol, cause: str) -> str:
-    """Return the reason for bounding messages."""
-    return cause
-
-
 def check_unbounded_with_fallback(
     compiled: CompiledProblem,
     run: Callable[[CompiledProblem, str], Result],

@@ -224,6 +224,9 @@ class Zab(Protocol):
         """Return whether the servers that store the transaction form a quorum, by any server's rule."""
         at = committed.index
         storing = frozenset(server.id for server in self.servers if server.log[at - 1 : at] == (committed.entry,))
+        counted = self.holders(committed)
+        if counted != len(storing):  # a subclass has its own way to count them
+            return 2 * counted > len(self.servers)
         return any(server.is_quorum(storing) for server in self.servers)
 
     @recovery_goal(

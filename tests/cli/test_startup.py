@@ -28,7 +28,8 @@ FORBIDDEN = {
         "quorate.checker.engines.symbolic.obligations",
         "quorate.models.mutants",
     ),
-    "check die-hard": (*THIRD_PARTY, "quorate.checker.engines.symbolic.obligations", "quorate.models.mutants"),
+    # It loads LLVM once, for all the workers that it forks.
+    "check die-hard": (*NOT_NATIVE, "quorate.checker.engines.symbolic.obligations", "quorate.models.mutants"),
     "simulate die-hard": (*NOT_NATIVE, "quorate.checker.engines.symbolic.obligations", "quorate.models.mutants"),
     "layout die-hard": (*THIRD_PARTY, "quorate.checker.engines.native.engine", "quorate.models.mutants"),
     "ir die-hard": (*THIRD_PARTY, "quorate.checker.engines.native", "quorate.models.mutants"),
