@@ -14,7 +14,6 @@ import pytest
 from quorate.checker import Limits
 from quorate.checker.cli import check, watchdog
 from quorate.checker.core import LimitExceeded, report
-from quorate.checker.engines.native.engine import explorer
 from quorate.checker.engines.native.engine.search import BreadthFirstSearch
 from quorate.checker.runtime.stop import Stop
 
@@ -28,12 +27,14 @@ REASONS = ["80 MiB", "interrupted"]
 def aborted_reconstruction(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> str:
     """Abort the search that reconstructs the trace, and return the expected stop reason."""
 
-    def search(*given: Any, logged: bool) -> BreadthFirstSearch:
+    start = BreadthFirstSearch.__init__
+
+    def start_unless_logged(*given: Any, logged: bool) -> None:
         if logged:
             raise request.param
-        return BreadthFirstSearch(*given, logged=logged)
+        start(*given, logged=logged)
 
-    monkeypatch.setattr(explorer, "BreadthFirstSearch", search)
+    monkeypatch.setattr(BreadthFirstSearch, "__init__", start_unless_logged)
     return REASONS[STOPS.index(request.param)]
 
 

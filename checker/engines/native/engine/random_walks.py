@@ -198,8 +198,10 @@ class RandomWalks:
         else:
             step, outcome = self._model.step(before, number, Outcome)
             after = outcome.state
-        checked = [each.name for each in self._model.evaluator.properties if each.name not in self._guides]
-        problem = replace(self._model, evaluator=PropertyEvaluator(self._model.system, checked))
+        problem = self._model
+        if self._guides:
+            checked = [each.name for each in problem.evaluator.properties if each.name not in self._guides]
+            problem = replace(problem, evaluator=PropertyEvaluator(problem.system, checked))
         finding = first_violation(problem, before, step, after)
         if finding is None and self._guides:
             raise FallbackRequired("a design rule that guides the walks raised an error")
