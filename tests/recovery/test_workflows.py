@@ -142,9 +142,10 @@ def test_candidate_that_changes_a_goal_gets_a_warning_and_is_a_reported_change()
             return False
 
     base, lenient = (compile_model(model) for model in (Raft, Lenient))
-    assert ["commits_again" in warning for warning in specification_warnings(lenient)] == [True]
+    goals = ["commits_again", "catches_up_when_idle"]
+    assert [goal in warning for goal, warning in zip(goals, specification_warnings(lenient), strict=True)] == [True] * 2
     old, new = (Definitions(program, Raft().parameters) for program in (base, lenient))
-    assert [change[:3] for change in new.changes_since(old)] == [("recovery goal", "commits_again", "changed")]
+    assert {change[:3] for change in new.changes_since(old)} == {("recovery goal", goal, "changed") for goal in goals}
 
 
 @pytest.mark.exhaustive
