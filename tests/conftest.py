@@ -66,7 +66,11 @@ def pytest_collection_modifyitems(config, items):
         quick, in_ci = matches(item, "represented_by"), matches(item, "long_except")
         if in_ci is False and not quick:
             item.add_marker("long")
-        if quick is False or item.get_closest_marker("long") or item.path.parent == BROWSER:
+        if (
+            (not quick and (quick, in_ci) != (None, None))
+            or item.get_closest_marker("long")
+            or item.path.parent == BROWSER
+        ):
             item.add_marker("exhaustive")
     tiers.apply_budgets(items)
     config.stash[UNMATCHED_PATTERNS] = set() if any("::" in argument for argument in config.args) else named - matched

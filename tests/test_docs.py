@@ -280,7 +280,7 @@ def test_proof_keys_are_documented() -> None:
 
 
 def test_readme_has_install_command_and_ci_marker() -> None:
-    install, test = blocks("README.md", "sh")
+    install, test, _ = blocks("README.md", "sh")
     assert install.startswith("python3 -m venv .venv && .venv/bin/pip install . && .venv/bin/quorate check raft")
     assert "<!-- the test command -->\n```sh\n" + test in (ROOT / "README.md").read_text()
 

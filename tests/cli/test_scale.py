@@ -124,6 +124,7 @@ def cluster() -> Iterator[Machines]:
 
 
 @pytest.mark.exhaustive
+@pytest.mark.pinned
 def test_result_is_independent_of_shard_count_and_address_kind(quorate: Quorate, cluster: Machines) -> None:
     arguments = ("check", "paxos", "-p", "ballots=2", "--format", "json")
     expected = comparable(quorate(*arguments, "--disk", "here").stdout)

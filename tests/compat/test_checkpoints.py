@@ -136,6 +136,7 @@ def test_a_later_format_is_refused(work):
 
 @pytest.mark.represented_by("Raft", "Paxos")
 @pytest.mark.parametrize("name", BUNDLED)
+@pytest.mark.pinned
 def test_a_bundled_protocol_keeps_its_digests(name):
     """See "Compatibility" in CONTRIBUTING.md if this fails."""
     module, *digests = BUNDLED[name]

@@ -44,6 +44,7 @@ def small_searches():
 @pytest.mark.long_except("*-least")
 @pytest.mark.represented_by("paxos-small-least", "two_phase_commit-*")
 @pytest.mark.parametrize(("model", "size", "symmetry"), list(small_searches()))
+@pytest.mark.pinned
 def test_state_counts_match_the_recorded_size(model, size, symmetry):
     result = check_size(model, size.name, symmetry=symmetry)
     assert result.verdict is Verdict.HOLDS

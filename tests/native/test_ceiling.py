@@ -266,7 +266,7 @@ WITH_BOUNDS = {name: entry.model for name, entry in ZOO.items() if int in map(ty
 
 
 @pytest.mark.exhaustive
-@pytest.mark.long_except("Crashing")
+@pytest.mark.long_except("Lossy", "Breaking", "Counter")
 @pytest.mark.parametrize("model", WITH_BOUNDS.values(), ids=WITH_BOUNDS)
 def test_zoo_at_neighbouring_bounds(model):
     protocols = neighbours(model)

@@ -35,6 +35,7 @@ def with_all_proofs(model):
 
 @pytest.mark.long_except("Paxos")
 @pytest.mark.parametrize("model", [Paxos, Raft, Zab])
+@pytest.mark.pinned
 def test_default_proof_bounds_only_the_clusters(model):
     found = prove(model(), **UNHURRIED)
     assert (found.answer, found.invariants) == (Answer.PROVED, declared_proof(model).invariants)

@@ -1,0 +1,38 @@
+"""The default check as users run it: in its own process, with none of the budgets that other tests patch."""
+
+import json
+import subprocess
+import sys
+
+import pytest
+
+pytestmark = [pytest.mark.exhaustive, pytest.mark.pinned]
+
+FIGURE_8 = """
+from quorate.models.raft import Index, Server
+
+
+class Counting(Server):
+    def is_replicated(self, index: Index) -> bool:
+        return self.is_quorum(self.holders(index))
+"""
+
+
+def check(folder, *words):
+    command = [sys.executable, "-m", "quorate.checker", "check", *words, "--format", "json"]
+    done = subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
+    return done.returncode, json.loads(done.stdout)
+
+
+def test_raft_holds_for_three_terms_two_entries_and_crashes(tmp_path):
+    status, result = check(tmp_path, "raft")
+    assert (status, result["verdict"], result["warnings"], result["any_messages"]) == (0, "holds", [], True)
+    least = {"servers": 3, "terms": 3, "entries": 2, "crashes": 1}
+    assert {name: min(value, result["parameters"][name]) for name, value in least.items()} == least
+    assert {each["goal"] for each in result["recovery"]} == {"commits_again", "catches_up_when_idle"}
+
+
+def test_figure_8_is_reported_as_the_loss_of_an_entry(tmp_path):
+    (tmp_path / "counting.py").write_text(FIGURE_8)
+    status, result = check(tmp_path, "raft", "--with", "counting.py")
+    assert (status, result["violation"]["property"]) == (1, "leader_completeness")
