@@ -137,7 +137,7 @@ def test_model_error_beyond_the_search_does_not_change_the_result():
 
 @pytest.mark.exhaustive
 def test_limit_before_the_first_state_is_diagnosed_under_automatic_bounds(monkeypatch):
-    def give_up(*_):
+    def give_up(*_, **__):
         raise LimitExceeded(Stop.at_time(1))
 
     monkeypatch.setattr(unbounded_network, "build_reduction", give_up)
