@@ -81,5 +81,6 @@ def pytest_collection_finish():
     sys.dont_write_bytecode = True
     os.environ["PYTHONDONTWRITEBYTECODE"] = "1"
     os.environ.pop("COLUMNS", None)  # reports would be wrapped to it
+    os.unsetenv("COLUMNS")  # readline sets it behind Python's back
     # Spare later collections, and forked workers, from visiting everything that was imported.
     gc.freeze()

@@ -170,7 +170,9 @@ def test_no_process_outlives_a_check(tmp_path, threads):
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize(("stop", "status"), [(signal.SIGINT, 130), (signal.SIGKILL, -signal.SIGKILL)])
-def test_a_hanging_node_ends_with_the_command(tmp_path, stop, status):
+def test_a_hanging_node_ends_with_the_command(tmp_path, stop, status, request):
+    before = signal.signal(signal.SIGINT, signal.default_int_handler)  # background jobs inherit SIG_IGN
+    request.addfinalizer(lambda: signal.signal(signal.SIGINT, before))
     pids = tmp_path / "pids"
     node = command(tmp_path / "node.py", ELECTION, with_child(pids, "signal.pause()"))
     arguments = [sys.executable, "-m", "quorate.checker", "check", "raft.external", "--node", node]
