@@ -157,6 +157,7 @@ def test_language_guide_preset_has_documented_counts() -> None:
     assert run("check", "sized.py", "--size", "huge")[0] == 2
 
 
+@pytest.mark.pinned
 @pytest.mark.exhaustive
 def test_readme_examples_match() -> None:
     (candidate, api) = blocks("README.md", "python")

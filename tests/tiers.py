@@ -50,8 +50,8 @@ def _exists(function):
 def over_budget(cases, budget, covered=()):
     """Return the cases that do not fit into the budget.
 
-    Breadth comes first: the cheapest case of each file, then cases by their seconds times their rank in their
-    function, up to ten. So a function's tenth case gives way to another's first, unless it is ten times cheaper.
+    Cases are taken by their seconds times a weight, so that breadth comes first. The weight is small for the cheapest
+    case of a file or function, and otherwise is the case's rank in its function, up to ten.
     `covered` are the cases of faster tiers, which already represent their files and functions.
     """
     ranks, priorities = defaultdict(int), {}
@@ -60,7 +60,8 @@ def over_budget(cases, budget, covered=()):
         ranks[file] += 1
         ranks[function] += 1
         if node in cases:
-            priorities[node] = cases[node] * (0.1 if ranks[file] == 1 else min(ranks[function], 10))
+            weight = 0.1 if ranks[file] == 1 else 0.3 if ranks[function] == 1 else min(ranks[function], 10)
+            priorities[node] = cases[node] * weight
     order = sorted(cases, key=lambda node: (priorities[node], node))
     return {node for node, total in zip(order, accumulate(map(cases.get, order)), strict=True) if total > budget}
 

@@ -350,6 +350,7 @@ def test_one_thread_stops_at_the_same_counts(monkeypatch: pytest.MonkeyPatch) ->
     assert len(seen[0]) > 3
 
 
+@pytest.mark.pinned
 @pytest.mark.exhaustive
 @examples(40, phases=[Phase.generate])
 @given(st.integers(0, 10**6))

@@ -78,6 +78,7 @@ def require_agreement(problem: Problem, whole: ReferenceExplorer) -> None:
         assert reconstruct_trace(finding, problem).violated == finding.name
 
 
+@pytest.mark.pinned
 @pytest.mark.exhaustive
 @examples(100)
 @given(st.integers(0, 10**6))

@@ -46,6 +46,7 @@ def explored(drawn: Drawn) -> Naive:
         raise
 
 
+@pytest.mark.pinned
 @pytest.mark.exhaustive
 @examples(150)
 @given(protocols())

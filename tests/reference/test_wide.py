@@ -23,6 +23,7 @@ def explored(drawn: Wide) -> NaiveWide:
 
 
 @pytest.mark.exhaustive
+@pytest.mark.pinned
 @examples(40)
 @given(wide_protocols())
 def test_the_checker_agrees_with_a_naive_search(drawn: Wide) -> None:

@@ -7,8 +7,11 @@ from quorate.checker import check
 from quorate.checker.core import Verdict
 from quorate.checker.core.vacuity import describe_idle, describe_vacuous
 from quorate.checker.core.warning import WarningKind, select_warnings
+from quorate.checker.frontend import compile_model
 from quorate.checker.runtime.serialisation import serialise
-from quorate.checker.strategies.auto_bounds.search import _merge_usage
+from quorate.checker.strategies.auto_bounds.coverage import CoverageTracker
+from quorate.checker.strategies.auto_bounds.jobs import Job, JobResult
+from quorate.checker.strategies.bounds import Bounds
 
 from ..pipeline.test_rules import Counter
 
@@ -24,5 +27,8 @@ def test_earlier_search_withdraws_only_the_warnings_that_it_refutes():
     properties = {"exercised": Verdict.HOLDS, "vacuous": Verdict.INCONCLUSIVE}
     earlier = replace(result, actions={"taken": 1, "idle": 0}, properties=properties, warnings=("at most 2 copies",))
     kept = ("at most 4 copies", describe_idle("idle", "may never be taken"), describe_vacuous("vacuous"))
-    later = replace(result, warnings=(describe_idle("taken"), *kept, describe_vacuous("exercised")))
-    assert _merge_usage(later, earlier).warnings == kept
+    warnings = (describe_idle("taken"), *kept, describe_vacuous("exercised"))
+    later = replace(result, properties=dict.fromkeys(properties, Verdict.INCONCLUSIVE), warnings=warnings)
+    coverage = CoverageTracker(Bounds.of(compile_model(Counter), Counter(most=1)))
+    coverage.record(JobResult(Job(result.parameters, 0.0), earlier))
+    assert coverage.with_usage(later).warnings == kept

@@ -33,6 +33,7 @@ class OtherIndices(Raft):
 
 
 @pytest.mark.exhaustive
+@pytest.mark.pinned
 def test_optional_lemma_is_dropped_unless_it_is_named():
     protocol = OtherIndices(servers=1, terms=1)
     found = prove(protocol, SAFETY, jobs=1)
