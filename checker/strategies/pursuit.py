@@ -15,9 +15,8 @@ from functools import cached_property, partial
 from itertools import count
 from typing import NamedTuple
 
-from ...models.language.protocol import substituted_processes
 from ...models.semantics import System
-from ...models.semantics.lineage import is_bundled_protocol
+from ...models.semantics.lineage import is_unchanged_bundled
 from ...models.semantics.properties import properties
 from ...traces import Trace
 from ...traces.branches import Arm
@@ -115,7 +114,7 @@ class Pursuit:
         """Whether the model has voters, and code that the test suite has not searched deeply."""
         model = type(self.query.protocol)
         has_voters = any(name in self._bounds.majorities for name in self._bounds.clusters)
-        return has_voters and not (is_bundled_protocol(model) and not substituted_processes(model))
+        return has_voters and not is_unchanged_bundled(model)
 
     def _missing(self, reached: dict[object, Parameters]) -> list[object]:
         if self.query.without:  # the omitted steps may be the only way to others

@@ -21,6 +21,11 @@ def is_bundled_protocol(model: type[Protocol]) -> bool:
     return all(map(is_bundled_class, (source_class(model), *substituted_processes(model))))
 
 
+def is_unchanged_bundled(model: type[Protocol]) -> bool:
+    """Return whether a protocol ships with quorate, and no process was substituted into it."""
+    return is_bundled_protocol(model) and not substituted_processes(model)
+
+
 def has_only_bundled_code(model: type[Protocol]) -> bool:
     """Return whether a protocol is bundled, and nothing was added to it, such as a `--never` expression or a proof."""
     changes = (vars(base)["_change"] for base in model.__mro__ if "_change" in vars(base))

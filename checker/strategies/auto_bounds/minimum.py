@@ -9,13 +9,14 @@ from itertools import count, islice, product
 from ....models.language import Fifo
 from ....models.language.never import NEVER_PREFIX
 from ....models.language.protocol import explicit_parameters
+from ....models.semantics.lineage import is_unchanged_bundled
 from ...core import Ceiling, Parameters, Verdict
 from ...ir import Program, walk
 from ..bounds import Bounds
 from ..query import SearchQuery
 from ..unbounded_network import has_messages
 from .jobs import MAX_WALK_STEPS, Job, JobResult, Purpose
-from .thin import Point, balanced_series, thin_series
+from .thin import Point, balanced_series, thin_series, untested_series
 
 MAX_GENERATED_STATES = 1_200_000
 """Generated states on an unbounded network after which a required search gives up."""
@@ -48,6 +49,8 @@ def plan_minimum(query: SearchQuery, bounds: Bounds, seed: int) -> list[Job]:
     jobs += _series(query, bounds, balanced_series(bounds), Purpose.MINIMUM)
     jobs += _next_sizes(query, bounds) if is_small(query.program) else []
     jobs += (job for points in thin_series(bounds) for job in _series(query, bounds, points, Purpose.THIN))
+    if not is_unchanged_bundled(type(query.protocol)):
+        jobs += _series(query, bounds, untested_series(bounds), Purpose.THIN)
     return [replace(job, seed=(seed << 32) + number) for number, job in enumerate(jobs)]
 
 

@@ -31,10 +31,7 @@ def balanced_series(bounds: Bounds) -> list[Point]:
     """Return bounds that combine faults, rounds and lengths. A pass reports the highest that was explored."""
     if bounds.rounds is None:
         return []
-    second, third = (
-        bounds.with_faults(bounds.shorten(bounds.raise_to(bounds.allow_rounds(2), _levels(bounds, rounds, 2)), 2))
-        for rounds in (2, 3)
-    )
+    second, third = _balanced(bounds, 2), _balanced(bounds, 3)
     return [
         Point(bounds.add_faults(bounds.shorten(bounds.allow_rounds(1), 1))),
         Point(second),
@@ -44,6 +41,11 @@ def balanced_series(bounds: Bounds) -> list[Point]:
         Point(_thin(bounds, 3, length=2), 1_800_000, 1_500_000),
         Point(bounds.widen(), walks=True, covers=third),
     ]
+
+
+def untested_series(bounds: Bounds) -> list[Point]:
+    """Return the bounds at which new code gets more work: a change of leader, with a fault and two items."""
+    return [] if bounds.rounds is None else [Point(_balanced(bounds, 2), 5_000_000, 1_500_000)]
 
 
 def thin_series(bounds: Bounds) -> Iterator[list[Point]]:
@@ -74,6 +76,11 @@ def thin_series(bounds: Bounds) -> Iterator[list[Point]]:
     if bounds.rounds is not None and any(bounds.given[name] < 2 for name in symbols):
         third = bounds.raise_to(_thin(bounds, 3), symbols)
         yield [Point(third), Point(third, walks=True)]
+
+
+def _balanced(bounds: Bounds, rounds: int) -> Parameters:
+    """Return bounds with faults, two items in each sequence, and these many rounds."""
+    return bounds.with_faults(bounds.shorten(bounds.raise_to(bounds.allow_rounds(2), _levels(bounds, rounds, 2)), 2))
 
 
 def _thin(bounds: Bounds, rounds: int, length: int = 1) -> Parameters:
