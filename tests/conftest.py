@@ -38,6 +38,8 @@ def pytest_configure(config):
     selection = config.getoption("markexpr")
     profile = "quick" if selection == QUICK else "ci" if "not long" in selection else "exhaustive"
     settings.load_profile(profile)
+    if selection:  # syrupy takes the snapshots of deselected cases for unused; a run of all tiers still rejects those
+        config.option.warn_unused_snapshots = True
     # As in the command: syntax trees and states are many small objects, and hardly any are cyclic garbage.
     gc.set_threshold(100_000)
 
@@ -72,7 +74,8 @@ def pytest_collection_modifyitems(config, items):
             or item.path.parent == BROWSER
         ):
             item.add_marker("exhaustive")
-    tiers.apply_budgets(items)
+    # An update deletes the snapshots of the cases that did not run beside the others of their test.
+    tiers.apply_budgets(items, moves=not config.getoption("update_snapshots", False))
     config.stash[UNMATCHED_PATTERNS] = set() if any("::" in argument for argument in config.args) else named - matched
 
 

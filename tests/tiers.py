@@ -12,7 +12,7 @@ import pytest
 FILE = Path(__file__).with_name("durations.json")
 ROOT = Path(__file__).parent.parent
 
-BUDGETS = {"quick": 140.0, "exhaustive": 1300.0}
+BUDGETS = {"quick": 65.0, "exhaustive": 1000.0}
 """The recorded CPU seconds that each tier may use."""
 
 PINNED = "pinned"
@@ -79,9 +79,9 @@ def plan(recorded, budgets=BUDGETS):
     return moved
 
 
-def apply_budgets(items):
+def apply_budgets(items, moves):
     """Mark the cases that must move to a slower tier. A case that is not recorded stays where it is declared."""
-    moved = plan(read())
+    moved = plan(read()) if moves else {}
     for item in items:
         tier = next((name for name in ("long", "exhaustive") if item.get_closest_marker(name)), "quick")
         is_pinned = item.get_closest_marker(PINNED) is not None
