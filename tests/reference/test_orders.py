@@ -77,6 +77,7 @@ def classify(drawn: Drawing, folder: str) -> str:
     return "free" if merged.symmetry.orbits or drawn.kind.item == "Colour" else "asymmetric"
 
 
+@pytest.mark.pinned
 @pytest.mark.long_except("0")
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("seed", range(2))
