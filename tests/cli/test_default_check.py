@@ -24,11 +24,12 @@ def check(folder, *words):
     return done.returncode, json.loads(done.stdout)
 
 
-def test_raft_holds_for_three_terms_two_entries_and_crashes(tmp_path):
+def test_raft_holds_for_three_terms_two_entries_and_any_crashes(tmp_path):
     status, result = check(tmp_path, "raft")
     assert (status, result["verdict"], result["warnings"], result["any_messages"]) == (0, "holds", [], True)
-    least = {"servers": 3, "terms": 3, "entries": 2, "crashes": 1}
+    least = {"servers": 3, "terms": 3, "entries": 2}
     assert {name: min(value, result["parameters"][name]) for name, value in least.items()} == least
+    assert result["parameters"]["crashes"] == "any"
     assert {each["goal"] for each in result["recovery"]} == {"commits_again", "catches_up_when_idle"}
 
 
