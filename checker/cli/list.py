@@ -27,7 +27,8 @@ def command(part: str, mutants: bool, verbose: bool, style: str) -> None:
 
     With PART, list only the models whose name contains it.
     """
-    everything = bundled.mutants() if mutants else bundled.everything(external=True)
+    # Programs check each model of the JSON list, so it omits those that need --node.
+    everything = bundled.mutants() if mutants else bundled.everything(external=style != "json")
     models = [model for model in everything if bundled.canonical(part) in bundled.canonical(model.name)]
     if style == "json":
         print_stdout(json.dumps([_data(model) for model in models], indent=2))

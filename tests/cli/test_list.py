@@ -116,3 +116,8 @@ def test_list_filters_by_substring(quorate: Quorate) -> None:
     assert all("paxos-forgets" in name for name in names)
     assert not listed(quorate, "raft-forgets-vote")
     assert listed(quorate, "raft")
+
+
+def test_only_the_text_lists_models_that_need_a_node(quorate: Quorate) -> None:
+    assert "raft.external" in quorate("list", "external").stdout
+    assert json.loads(quorate("list", "external", "--format", "json").stdout) == []
