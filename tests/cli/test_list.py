@@ -14,6 +14,7 @@ import pytest
 import quorate.models
 from quorate.checker.loading.model import load
 from quorate.models.language import Protocol
+from quorate.models.language.external import is_external
 from quorate.models.mutants import MUTANTS
 
 from .conftest import Quorate, mentions
@@ -39,7 +40,7 @@ def listed(quorate: Quorate, *options: str) -> list[dict[str, Any]]:
 
 def test_every_bundled_model_is_listed_and_can_be_loaded(quorate: Quorate) -> None:
     models = {load(entry["name"]).model for entry in listed(quorate)}
-    assert models == bundled()
+    assert models == {each for each in bundled() if not is_external(each)}
 
 
 def test_each_entry_has_a_description_and_parameters(quorate: Quorate) -> None:
