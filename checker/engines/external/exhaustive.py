@@ -147,6 +147,7 @@ class _SetSearch:
                     events += _bits(staying)
                     continue
                 for event in _bits(own & known.sending):
+                    # An event in `sending` has a known move.
                     if (sent := self._mask(tables.moves[local][event].sent)) & ~messages:  # type: ignore[union-attr]
                         messages, path = messages | sent, (path, event)
         self._antichains[control] = [messages, *[each for each in self._antichains[control] if each & ~messages]]

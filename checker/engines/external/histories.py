@@ -15,7 +15,7 @@ History = tuple[Any, str]
 """The earlier history, or None, and the last input. Histories share their prefixes."""
 
 REPETITIONS = 20
-"""How often a history is repeated before a difference is blamed on the state key."""
+"""The number of reruns of a history that tell a nondeterministic node from an incomplete state key."""
 
 
 def list_inputs(history: History | None) -> list[str]:

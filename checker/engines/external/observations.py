@@ -1,4 +1,4 @@
-"""What properties can see of a state: the nodes' fields and the ghost fields. Each change is checked once."""
+"""The observable part of a state: the nodes' fields and the ghost fields. Each change is checked once."""
 
 from __future__ import annotations
 

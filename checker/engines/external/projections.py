@@ -23,7 +23,7 @@ Observation = tuple[int, ...]
 
 
 class NodeView(NamedTuple):
-    """What a property can see of the node with this number."""
+    """The view of one node that properties read."""
 
     number: int
     fields: Locals

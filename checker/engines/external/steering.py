@@ -61,6 +61,7 @@ def draw_style(tables: Tables, random: Random) -> Style:
         ]
     )
     rates = ((0.2, 0.4, 0.6, 0.8), (0, 0, 0.05, 0.2), (0, 0.3, 0.8), (0, 0.5, 0.9), (0, 0, 0.1, 0.3))
+    # mypy cannot count the arguments that `map` supplies.
     return Style(spontaneous, *map(random.choice, rates), frozenset(blocked))  # type: ignore[call-arg, arg-type]
 
 
@@ -145,5 +146,6 @@ def _relate(one: Any, other: Any) -> int:
     if type(one) is tuple and type(other) is tuple:
         return 1 if other[: len(one)] == one else 2 if one[: len(other)] == other else 3
     if isinstance(one, int | frozenset) and type(one) is type(other):
+        # Both have the same type, which mypy cannot infer from `type(...) is`.
         return 1 if one < other else 2 if one > other else 3  # type: ignore[operator]
     return 3

@@ -141,6 +141,7 @@ class Tables:
                 step.title
             )
             line = f'{{"body":{body},"from":{source},"input":"receive"}}' if is_plain else None
+            # The number of the delivery event stands in for the opaque message.
             envelope = Envelope(source, target, len(self.events))  # type: ignore[arg-type]
             event = self._add(Event(step, target, _label(json.loads(body)), envelope, line))
             self._deliveries[source, target, body] = event

@@ -110,6 +110,7 @@ def hash_keys(seed: int) -> dict[str, int]:
     return {name: int.from_bytes(digest, signed=True) | 1 for name, digest in digests.items()} if seed else keys
 
 
+# The functions that raise `NotImplementedError` only declare signatures. Each model's generated code defines them.
 def step(s: Words, m: Words, out: Words, tags: Words) -> Word:
     """Write a state's entries and tags. Return their count, or a negative number to defer to the reference engine."""
     raise NotImplementedError
@@ -294,7 +295,7 @@ class TableCode:
 
 
 class CellLayout(Protocol):
-    """What a search over tables needs of `layout.StateLayout`: the cells of each part of a state."""
+    """The interface of `layout.StateLayout` for the table search: the cells of each part of a state."""
 
     system: System
     cells: int

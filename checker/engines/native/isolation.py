@@ -1,4 +1,4 @@
-"""What a search on interned states needs to know about a model's packed states, and the kernels that it calls.
+"""The interface between a model's packed code and the search on interned states: layout and kernels.
 
 `lower` generates the kernels declared here, in addition to those of `contract`, for a model that has an `Isolation`.
 """

@@ -27,7 +27,7 @@ _WINDOW = 3
 """Number of levels that are added up, since their sizes often alternate."""
 _MIN_DECAY = 0.01
 _MAX_FORESIGHT = 15
-"""How many times the states seen so far an estimate may be. From the first levels it is often far too high."""
+"""The cap on the estimated number of states, as a multiple of those seen. Early estimates are often far too high."""
 _MAX_LANE_BITS = 32
 _MAX_MESSAGES = 512
 

@@ -45,7 +45,7 @@ MAX_DEPTH_BITS = 8
 
 
 class Mode(Enum):
-    """How much a pass merges. Each is slower and more precise than the one before."""
+    """The precision of a search pass. Each mode is slower and more precise than the one before."""
 
     UNION = auto()
     """The messages that properties read are kept in one union per control state, which over-approximates."""

@@ -11,7 +11,7 @@ SITE = "FALLBACK_SITE"
 
 
 class FallbackSite(NamedTuple):
-    """What exceeds the machine code at a line of the model, and the `needs` of `Room` that would prevent that."""
+    """A line of the model at which machine code falls back, with the cause and the `Room` that would avoid it."""
 
     what: str
     place: Place | None = None
