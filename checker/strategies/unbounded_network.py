@@ -9,6 +9,7 @@ from typing import Any
 
 from ...models.language import Bag, ModelError, Protocol
 from ...models.language.domains import Bound
+from ...models.language.memo import once_per_check
 from ...models.semantics import PropertyEvaluator, System
 from ...traces import Trace
 from ..core import (
@@ -170,7 +171,7 @@ def _abstract_problem(
     for bound in set(_message_bounds(given.system.protocol)) & protocol._defaults.keys():
         if bound not in message_only_bounds(compiled.program):
             raise NotReducible(f"{bound} is not only a message bound")
-    program, system = _on_network(compiled.program, type(protocol)), System(protocol, given.system.without)
+    program, system = on_network(compiled.program, type(protocol)), System(protocol, given.system.without)
     for step in set(system.without) - set(system.titles()):
         raise NotReducible(f"{step} is disabled, and it acts on individual messages")
     evaluator = PropertyEvaluator(system, [p.name for p in given.evaluator.properties])
@@ -200,7 +201,8 @@ def _tabulate(program: Program, problem: Problem, options: Options, moves: int |
     return None
 
 
-def _on_network(program: Program, model: type[Protocol]) -> Program:
+@once_per_check
+def on_network(program: Program, model: type[Protocol]) -> Program:
     """Return the program of a subclass that only replaces the network, without translating it again."""
     return program.replaced(cls=model, network=model.network)
 

@@ -8,7 +8,7 @@ from quorate.checker.engines.native.engine.interned import tuning
 from quorate.checker.engines.native.engine.interned.choice import EncodingChoice
 from quorate.checker.engines.native.engine.interned.search import InternedSearch
 
-FORCED = tuning.Tuning(always=True, optimise="quick", widths=tuning.Widths(cache_bits=3))
+FORCED = tuning.Tuning(always=True, widths=tuning.Widths(cache_bits=3))
 """With caches of eight entries, keys clash all the time."""
 
 

@@ -15,7 +15,7 @@ from quorate.checker.engines.native.dialect.signatures import POINTER, functions
 from quorate.checker.engines.native.engine.tables.linking import Linked, Module, kernel_source
 from quorate.checker.engines.native.engine.tables.model import TableModel
 from quorate.checker.engines.native.lower.tabulated import lower_tables
-from quorate.checker.engines.native.reuse import load_code
+from quorate.checker.engines.native.tiering import load_code
 from quorate.checker.frontend import compile_model
 
 

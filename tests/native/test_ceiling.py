@@ -9,7 +9,7 @@ from typing import Annotated
 import pytest
 
 from quorate.checker.core import Ceiling, Limits, ModelFailed, Options, WalkOptions
-from quorate.checker.engines.native import reuse
+from quorate.checker.engines.native import tiering
 from quorate.checker.engines.native.engine import NativeWalker
 from quorate.checker.engines.reference import Walker
 from quorate.checker.loading import bundled
@@ -170,8 +170,8 @@ def search(protocol, engine, ceiling=None, **options):
 
 @pytest.fixture
 def compilations(monkeypatch):
-    calls, compile_baseline = [], reuse.compile_baseline
-    monkeypatch.setattr(reuse, "compile_baseline", lambda *given: calls.append(given) or compile_baseline(*given))
+    calls, compile_baseline = [], tiering.compile_baseline
+    monkeypatch.setattr(tiering, "compile_baseline", lambda *given: calls.append(given) or compile_baseline(*given))
     return calls
 
 

@@ -2,9 +2,11 @@
 
 import os
 import resource
+import time
 
 import pytest
 
+from quorate.checker.core import Options
 from quorate.checker.engines.native import tiering
 from quorate.checker.engines.native.dialect import Build, Cache, CompilerProcess, MachineCode, module, parts
 from quorate.checker.engines.native.dialect.llvm import compile_ir
@@ -55,30 +57,44 @@ def build(tmp_path, monkeypatch):
 
 def test_interrupted_runs_add_up_to_the_optimised_code(build):
     assert len(parts.split_module(build()._module)) == 3
-    assert not build().is_partly_optimised()
     for _ in range(2):
         with pytest.raises(InterruptedError):
             build().compile("full", InProcess(1))
-        assert build().is_partly_optimised()
         assert build().load_cached("full") is None
     assert build().compile("full", InProcess(1)).function("größe", 1)(3) == EXPECTED
     assert build().load_cached("full").function("größe", 1)(3) == EXPECTED
     assert build().compile("quick", InProcess(1)).function("größe", 1)(3) == EXPECTED
 
 
-@pytest.mark.exhaustive
-def test_a_later_run_optimises_without_a_delay(build, monkeypatch):
-    monkeypatch.setattr(tiering, "DELAY_SECONDS", 10**6)
+def optimised_during_a_run(build, options):
     ready = []
-    with tiering.BackgroundOptimiser(build(), ready.append):
-        pass
-    assert not build().is_partly_optimised()
-    with pytest.raises(InterruptedError):
-        build().compile("full", InProcess(0))
-    optimiser = tiering.BackgroundOptimiser(build(), ready.append)
+    optimiser = tiering.BackgroundOptimiser([(build(), ready.append)], options)
     with optimiser:
         optimiser.join()
-    assert [each.function("größe", 1)(3) for each in ready] == [EXPECTED]
+    return [each.function("größe", 1)(3) for each in ready]
+
+
+@pytest.mark.exhaustive
+def test_a_repeated_run_optimises_without_a_delay(build, monkeypatch):
+    monkeypatch.setattr(tiering, "DELAY_SECONDS", 10**9)
+    monkeypatch.setattr(tiering, "WANTED_SECONDS", 10**9)
+    with tiering.BackgroundOptimiser([(build(), pytest.fail)], Options()):
+        pass
+    assert not build().is_wanted_optimised()
+    monkeypatch.setattr(tiering, "WANTED_SECONDS", 0)
+    with tiering.BackgroundOptimiser([(build(), pytest.fail)], Options()):
+        while not build().is_wanted_optimised():
+            time.sleep(0.01)
+    assert optimised_during_a_run(build, Options(brief=True)) == []
+    assert optimised_during_a_run(build, Options()) == [EXPECTED]
+
+
+def test_a_chain_of_short_functions_is_not_copied_into_every_caller():
+    levels = (f"def f{n}(x: Word) -> Word:\n    return f{n + 1}(x) + f{n + 1}(x + 1)\n" for n in range(30))
+    text = "".join(levels) + "def f30(x: Word) -> Word:\n    return x\n"
+    code = Build(text, {}, {}, ["f0", "f20"]).compile("quick", InProcess(1))
+    assert code.function("f20", 1)(0) == 10 * 2**9
+    assert len(code.object) < 50_000
 
 
 @pytest.mark.exhaustive

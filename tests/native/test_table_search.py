@@ -18,7 +18,7 @@ from quorate.checker.engines.native.engine import NativeExplorer
 from quorate.checker.engines.native.engine.tables import analysis, crosscheck, search
 from quorate.checker.engines.native.engine.tables.events import Events
 from quorate.checker.engines.native.engine.tables.linking import kernel_source
-from quorate.checker.engines.native.reuse import load_code
+from quorate.checker.engines.native.tiering import load_code
 from quorate.checker.loading.model import load
 from quorate.models.language import (
     Cluster,

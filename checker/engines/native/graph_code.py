@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import inspect
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager, nullcontext
+from contextlib import contextmanager
 from dataclasses import replace
 from functools import partial
 
@@ -20,8 +20,8 @@ from .engine.program import Kernel, ProgramSource
 from .lower.code import lower_model
 from .lower.packed_code import Code
 from .lower.predicates import predicate_kernels
-from .reuse import load_code, shared_code
-from .tiering import BackgroundOptimiser
+from .reuse import shared_code
+from .tiering import BackgroundOptimiser, load_code
 
 
 @contextmanager
@@ -41,9 +41,9 @@ def compile_graph_kernels(
         # The atoms depend on the bounds, so no ceiling applies.
         recipe = "graph", [each.name for each in problem.evaluator.properties], atoms, slots
         code = shared_code(program, problem.system, replace(options, ceiling=None), recipe, slots, lower)
-        build, machine, is_best = load_code(*_source(code), options)
-    kernels = _load(machine)
-    with nullcontext() if is_best else BackgroundOptimiser(build, lambda optimised: kernels.update(_load(optimised))):
+        loaded = load_code(*_source(code), options)
+    kernels = _load(loaded.machine)
+    with BackgroundOptimiser(loaded.upgrades(lambda optimised: kernels.update(_load(optimised))), options):
         yield code, kernels
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from contextlib import AbstractContextManager, nullcontext
+from contextlib import AbstractContextManager
 from ctypes import c_int64
 from dataclasses import replace
 from functools import partial
@@ -23,9 +23,9 @@ from .fallbacks import SLOTS, Attempt, FallbackLog, with_enough_room
 from .lower.errors import NotNative
 from .lower.kernel.sites import SITE
 from .lower.packed_code import Code
-from .reuse import load_code, shared_code
+from .reuse import shared_code
 from .tabulation import compile_tables
-from .tiering import BackgroundOptimiser
+from .tiering import BackgroundOptimiser, load_code
 
 
 def run_natively(
@@ -90,15 +90,15 @@ def compile_native(
     given = problem.system, problem.evaluator, problem.symmetry
     with gc_disabled():
         code = _model_code(program, problem, options, slots, walks)
-        build, machine, is_best = load_code(*program_source(code, options.sharded), options)
-    linked = load_program(machine, code, options.sharded)
+        loaded = load_code(*program_source(code, options.sharded), options)
+    linked = load_program(loaded.machine, code, options.sharded)
     constraints = problem.system.shape.constraints
     model = NativeModel(*given, problem.reduction, code=code, program=linked, slots=slots, constraints=constraints)
 
     def swap(optimised: MachineCode) -> None:
         linked.swap_code(load_program(optimised, code, options.sharded))
 
-    return model, nullcontext() if is_best or options.brief else BackgroundOptimiser(build, swap)
+    return model, BackgroundOptimiser(loaded.upgrades(swap), options)
 
 
 def _model_code(program: ir.Program, problem: Problem, options: Options, slots: int, walks: bool) -> Code:

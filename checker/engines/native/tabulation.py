@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
-from contextlib import AbstractContextManager, ExitStack, contextmanager
+from contextlib import AbstractContextManager
 from dataclasses import dataclass, field, replace
 
 from ....models.language.garbage import gc_disabled
@@ -14,14 +13,14 @@ from ...ir.features import heard_classes
 from ...ir.instance import Instance
 from ...ir.routes import find_routes
 from .contract import TableCode
-from .dialect import Build, Cache, MachineCode, default_folder
+from .dialect import Build
 from .engine.tables.linking import MODEL_EXPORTS, KernelSource, Linked, features_of, kernel_source
 from .engine.tables.local_tables import LocalTables
 from .engine.tables.model import TableModel
 from .engine.tables.shape import Shape
 from .layout.state import StateLayout
-from .reuse import load_code, lowered
-from .tiering import BackgroundOptimiser
+from .reuse import lowered
+from .tiering import BackgroundOptimiser, Upgrade, code_cache, load_code
 
 
 @dataclass
@@ -29,7 +28,7 @@ class _Loaded(Linked):
     """Linked code, with what it was generated for and the builds that are not optimised yet."""
 
     recipe: object = None
-    baseline: list[tuple[Build, Callable[[MachineCode], None]]] = field(default_factory=list)
+    baseline: list[Upgrade] = field(default_factory=list)
 
 
 def tabulate(program: ir.Program, problem: Problem, options: Options, budget: int | None = None) -> LocalTables:
@@ -57,16 +56,15 @@ def compile_tables(
     model = TableModel(*given, samples=problem.samples, tables=tables, linked=linked)
     if options.ceiling is None:  # The many searches under a ceiling are too short to pay for builds of their own.
         linked = _specialised(linked, model.shape, options)
-    return replace(model, linked=linked), _optimising(linked, options)
+    # The kernels come first, because they gain most.
+    return replace(model, linked=linked), BackgroundOptimiser(linked.baseline[::-1], options)
 
 
 def _specialised(general: _Loaded, shape: Shape, options: Options) -> _Loaded:
     """Return a copy that uses the kernels for one shape, as soon as they are optimised."""
     linked = replace(general, baseline=[])
     linked.baseline += [(build, linked.use_model) for build, use in general.baseline if use == general.use_model]
-    build = Build(
-        *kernel_source(shape, features_of(general.layout.system)), Cache(default_folder() if options.cached else None)
-    )
+    build = Build(*kernel_source(shape, features_of(general.layout.system)), code_cache(options))
     if machine := build.load_cached("full"):
         linked.use_search(machine)
     else:
@@ -123,24 +121,7 @@ def _link(program: ir.Program, problem: Problem, options: Options) -> _Loaded:
             (KernelSource(code.text, {}, {**code.tables, **bounds}, frozenset(MODEL_EXPORTS)), linked.use_model),
             (kernel_source(None, features_of(system)), linked.use_kernels),
         ):
-            build, machine, is_best = load_code(*source, options)
-            use(machine)
-            linked.baseline += [] if is_best else [(build, use)]
+            loaded = load_code(*source, options)
+            use(loaded.machine)
+            linked.baseline += loaded.upgrades(use)
     return linked
-
-
-@contextmanager
-def _optimising(linked: _Loaded, options: Options) -> Iterator[None]:
-    """Optimise the builds one after the other. The kernels come first, because they gain most."""
-
-    def start() -> None:
-        if linked.baseline and not options.brief:
-            stack.enter_context(BackgroundOptimiser(linked.baseline[-1][0], finish))
-
-    def finish(machine: MachineCode) -> None:
-        linked.baseline.pop()[1](machine)
-        start()  # The stack waits for this thread before it ends, and so also ends the next one.
-
-    with ExitStack() as stack:
-        start()
-        yield

@@ -172,7 +172,7 @@ def _evaluate(query: SearchQuery, job: Job, deadline: float) -> Result | Invalid
 
 
 def _run_engine(options: Options, job: Job, deadline: float, problem: CompiledProblem) -> Result:
-    options = replace(options, threads=job.threads, brief=job.walks)
+    options = replace(options, threads=job.threads, brief=job.walks or job.is_required)
     reference, native = (Walker, NativeWalker) if job.walks else (make_reference_explorer, NativeExplorer)
 
     def start(runner: Callable[..., Runner], slowdown: int, model: object, _: Options) -> Runner:

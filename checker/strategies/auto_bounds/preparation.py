@@ -3,29 +3,37 @@
 from __future__ import annotations
 
 from contextlib import suppress
+from importlib import import_module
 
 from ....models.language import ModelError
 from ....models.semantics import PropertyEvaluator, System
-from ...engines.native.engine.tables.linking import kernel_source
-from ...engines.native.reuse import preload
+from ...engines import native
+from ...engines.native.engine.tables.linking import features_of, kernel_source
+from ...engines.native.tiering import preload
 from ...ir.instance import Instance
 from ...ir.roles import message_only_bounds
 from ...ir.routes import find_routes
 from ...reduction.abstraction import abstract_network
 from ...reduction.crashes import unlimited_crash_bounds
-from ...reduction.monotonicity import network_readers
+from ...reduction.network_reads import find_network_reads
 from ..query import SearchQuery
-from ..unbounded_network import has_messages
+from ..unbounded_network import has_messages, on_network
+
+_LAZY_MODULES = "lower.code", "lower.tabulated", "engine.tables.analysis", "engine.tables.passes"
+"""The parts of the native engine that a single search imports only if it needs them."""
 
 
 def prepare_for_jobs(query: SearchQuery) -> None:
     """Load the native engine, and run the analyses that are remembered for the check and hold for all bounds."""
     preload()
+    for name in _LAZY_MODULES:
+        import_module(f"{native.__name__}.{name}")
     with suppress(ModelError):  # The first job reports it.
         next(find_routes(Instance(query.program, query.protocol.parameters)), None)
         if query.any_messages and has_messages(query.program) and (protocol := abstract_network(query.protocol)):
-            kernel_source()
+            system = System(protocol)
+            names = [each.name for each in PropertyEvaluator(system, query.properties).properties]
+            kernel_source(None, features_of(system))
             message_only_bounds(query.program)
             unlimited_crash_bounds(query.program)
-            network_readers(query.program)
-            PropertyEvaluator(System(protocol))
+            find_network_reads(on_network(query.program, type(protocol)), names)

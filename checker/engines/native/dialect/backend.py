@@ -18,8 +18,8 @@ Optimise = Literal["quick", "full"]
 
 LEVELS = {"quick": 0, "full": 2}
 """Optimisation levels of the code generator."""
-SMALL_MODULE = 160_000
-"""Bytes of IR up to which baseline code gets level 1. That doubles its speed, for at most a tenth of a second."""
+OPTIONS = {"quick": ("-optimize-regalloc", "-enable-misched=false"), "full": ("-enable-misched=true",)}
+"""Level 0 keeps every value on the stack. With a real register allocator it is nearly twice as fast."""
 PASSES = {
     "quick": ("always_inliner", "sroa", "simplify_cfg"),
     "full": (
@@ -49,7 +49,9 @@ def llvm() -> Any:
 
 def compile_ir(module: str, optimise: Optimise) -> bytes:
     """Compile LLVM IR to a relocatable object file for the host."""
-    machine = _target_machine(max(LEVELS[optimise], int(len(module) <= SMALL_MODULE)))
+    for option in OPTIONS[optimise]:
+        llvm().set_option("quorate", option)
+    machine = _target_machine(LEVELS[optimise])
     parsed = llvm().parse_assembly(module)
     parsed.verify()
     parsed.triple = llvm().get_process_triple()

@@ -6,7 +6,7 @@ import ast
 from collections.abc import Callable, Mapping
 
 from .body import FunctionBuilder
-from .expressions import lower_offset, pointer
+from .expressions import binary, lower_offset, pointer
 from .locals import is_pointer
 
 DECLARATIONS = """\
@@ -84,7 +84,7 @@ def _copy(b: FunctionBuilder, node: ast.Call) -> str:
     if len(node.args) != 3:
         raise b.illegal(node, f"expected 3 arguments, got {len(node.args)}")
     dst, src = pointer(b, node.args[0]), pointer(b, node.args[1])
-    size = b.emit(f"mul i64 {b.value(node.args[2])}, {CELL}")
+    size = binary(b, node, ast.Mult(), b.value(node.args[2]), str(CELL))
     b.lines.append(f"call void @llvm.memcpy.p0.p0.i64(ptr align 8 {dst}, ptr align 8 {src}, i64 {size}, i1 false)")
     return "0"
 

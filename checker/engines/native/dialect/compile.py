@@ -7,7 +7,7 @@ from collections.abc import Collection, Mapping
 from functools import cached_property
 from typing import Protocol
 
-from .backend import SMALL_MODULE, Optimise
+from .backend import Optimise
 from .cache import Cache, key_of
 from .llvm import compile_ir
 from .machine import MachineCode
@@ -56,6 +56,10 @@ class Build:
         cached = self._cache.get(f"{self.key}-{optimise}")
         return None if cached is None else MachineCode(cached, self._bounds)
 
+    def is_cached(self) -> bool:
+        """Return whether the cache has baseline code."""
+        return self._cache.get(f"{self.key}-quick") is not None
+
     def compile(self, optimise: Optimise, compiler: Compiler) -> MachineCode:
         """Compile and cache the code. Raises: the errors of `compile_module` and `CompilerProcess`."""
         code = self._optimise(compiler) if optimise == "full" else compiler.compile_ir(self._module, optimise)
@@ -63,17 +67,16 @@ class Build:
         self._cache.put(f"{self.key}-{optimise}", machine.object)
         return machine
 
-    def is_small(self) -> bool:
-        """Return whether even the baseline code is generated with some optimisation."""
-        return len(self._module) <= SMALL_MODULE
+    def want_optimised(self) -> None:
+        """Leave a note in the cache that a run has been long enough to gain from optimised code."""
+        self._cache.put(f"{self.key}-wanted", b"\n")
 
-    def is_partly_optimised(self) -> bool:
-        """Return whether a run has begun to optimise this code."""
-        return self._cache.get(f"{self.key}-begun") is not None
+    def is_wanted_optimised(self) -> bool:
+        """Return whether a run has left that note."""
+        return self._cache.get(f"{self.key}-wanted") is not None
 
     def _optimise(self, compiler: Compiler) -> bytes:
         """Compile part by part, so that runs which are too short for the whole still add up to it."""
-        self._cache.put(f"{self.key}-begun", b"\n")
         objects = []
         for part in split_module(self._module):
             key = f"{key_of(part)}-part"

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import operator
 from collections.abc import Callable
 from typing import Any
 
@@ -13,6 +14,11 @@ BINARY: dict[type, str] = {
     ast.Add: "add", ast.Sub: "sub", ast.Mult: "mul", ast.BitAnd: "and", ast.BitOr: "or", ast.BitXor: "xor",
     ast.LShift: "shl", ast.RShift: "ashr",
 }  # fmt: skip
+_FOLDED: dict[str, Callable[[int, int], int]] = {
+    "add": operator.add, "sub": operator.sub, "mul": operator.mul, "and": operator.and_, "or": operator.or_,
+    "xor": operator.xor, "shl": operator.lshift, "ashr": operator.rshift,
+}  # fmt: skip
+_NEUTRAL = dict.fromkeys(_FOLDED, "0") | {"mul": "1", "and": "-1"}
 COMPARE: dict[type, str] = {
     ast.Eq: "eq", ast.NotEq: "ne", ast.Lt: "slt", ast.LtE: "sle", ast.Gt: "sgt", ast.GtE: "sge",
 }  # fmt: skip
@@ -27,6 +33,10 @@ def binary(b: FunctionBuilder, node: ast.AST, op: ast.operator, left: str, right
     if name is not None:
         if name in ("shl", "ashr") and right[0] != "%" and not 0 <= int(right) < BITS_OF_A_WORD:
             raise b.illegal(node, f"invalid shift count {right}")
+        if left[0] != "%" and right[0] != "%":  # Baseline code is not folded by LLVM.
+            return str(wrap(_FOLDED[name](int(left), int(right))))
+        if right == _NEUTRAL[name]:
+            return left
         return b.emit(f"{name} i64 {left}, {right}")
     if type(op) is ast.FloorDiv:
         return _floor_division(b, left, right)

@@ -18,6 +18,7 @@ from .statements import STATEMENTS
 
 FORMS = LoweringRules(VALUES, TESTS, BITS, STATEMENTS, CALLS)
 INLINE_LINES = 60
+INLINE_NESTED_LINES = 130
 INLINE_ONCE_LINES = 400
 
 BOUNDS = "BOUNDS"
@@ -39,8 +40,8 @@ def lower(
     )
     _check_names(names, exports)
     bodies = [_body(function, names) for function in functions]
-    calls = Counter(name for body in bodies for name in body.called)
-    parts = [_emit_function(body, names, exports, calls[body.name]) for body in bodies]
+    inlined = _inlined(bodies, exports)
+    parts = [_emit_function(body, names, body.name in exports, body.name in inlined) for body in bodies]
     return mangle("\n".join([DECLARATIONS, *_tables(tables), *parts]))
 
 
@@ -61,12 +62,27 @@ def _body(function: ast.FunctionDef, names: ModuleSymbols) -> FunctionBuilder:
     return body
 
 
-def _emit_function(body: FunctionBuilder, names: ModuleSymbols, exports: Collection[str], calls: int) -> str:
-    parameters = names.functions[body.name]
-    if body.name in exports:
-        return body.text(parameters, "dso_local ", "")
-    inline = len(body.lines) <= INLINE_LINES or (calls == 1 and len(body.lines) <= INLINE_ONCE_LINES)
-    return body.text(parameters, "internal ", " alwaysinline" if inline else "")
+def _inlined(bodies: Sequence[FunctionBuilder], exports: Collection[str]) -> set[str]:
+    """Return the functions that have one caller, or that stay short with their own callees inlined."""
+    by_name = {body.name: body for body in bodies}
+    calls = Counter(name for body in bodies for name in body.called)
+    copied = dict.fromkeys(exports, 0)
+
+    def copied_lines(name: str) -> int:
+        if name not in copied:
+            copied[name] = 0  # for a recursive call
+            own = len(by_name[name].lines) + 1
+            whole = own + sum(map(copied_lines, by_name[name].called))
+            is_short = own <= INLINE_LINES and whole <= INLINE_NESTED_LINES
+            copied[name] = whole if is_short or (calls[name] == 1 and own <= INLINE_ONCE_LINES) else 0
+        return copied[name]
+
+    return set(filter(copied_lines, by_name))
+
+
+def _emit_function(body: FunctionBuilder, names: ModuleSymbols, is_exported: bool, is_inlined: bool) -> str:
+    linkage = "dso_local " if is_exported else "internal "
+    return body.text(names.functions[body.name], linkage, " alwaysinline" if is_inlined else "")
 
 
 def _tables(tables: Mapping[str, Sequence[int]]) -> list[str]:

@@ -41,29 +41,11 @@ def _array(b: FunctionBuilder, call: ast.Call) -> str:
 
 
 def _size(b: FunctionBuilder, call: ast.Call) -> int:
-    size = _constant(b, call.args[0]) if len(call.args) == 1 else None
-    if size is None or size < 0:
+    names = (node.id for each in call.args for node in ast.walk(each) if isinstance(node, ast.Name))
+    size = b.value(call.args[0]) if len(call.args) == 1 and all(name in b.names.constants for name in names) else ""
+    if not size.isdigit():
         raise b.illegal(call, "the array size must be a non-negative constant")
-    return size
-
-
-def _constant(b: FunctionBuilder, node: ast.expr) -> int | None:
-    """Evaluate a constant expression, or return None."""
-    if isinstance(node, ast.Constant) and isinstance(node.value, int):
-        return node.value
-    if isinstance(node, ast.Name) and node.id in b.names.constants:
-        return int(b.names.constants[node.id])
-    if isinstance(node, ast.BinOp) and type(node.op) in _ARITHMETIC:
-        left, right = _constant(b, node.left), _constant(b, node.right)
-        return None if left is None or right is None else _ARITHMETIC[type(node.op)](left, right)
-    return None
-
-
-_ARITHMETIC: dict[type, Callable[[int, int], int]] = {
-    ast.Add: int.__add__,
-    ast.Sub: int.__sub__,
-    ast.Mult: int.__mul__,
-}
+    return int(size)
 
 
 def _writable(b: FunctionBuilder, target: ast.Subscript) -> str:
@@ -89,14 +71,14 @@ def _augmented(b: FunctionBuilder, s: ast.AugAssign) -> None:
 def _if(b: FunctionBuilder, s: ast.If) -> None:
     after, leaving = b.label(), []
     while True:
-        one, other = b.label(), b.label()
+        one, other = b.label(), b.label() if s.orelse else after
         before = b.decide(s.test, one, other)
         leaving += _arm(b, one, before.copy(), s.body, after)
         if not (len(s.orelse) == 1 and isinstance(s.orelse[0], ast.If)):
             break
         b.start(other, before)
         s = s.orelse[0]
-    leaving += _arm(b, other, before, s.orelse, after)
+    leaving += _arm(b, other, before, s.orelse, after) if s.orelse else [before]
     if leaving:
         b.start(after, _merge_known(leaving))
 

@@ -1,7 +1,7 @@
 """The choice between packed and interned states, which is made during a search.
 
-Every search starts on packed states. If its levels predict a long run, the kernels for interned states are compiled in
-the background, and the search starts again on those. It returns to packed states if the tables hit too rarely.
+Every search starts on packed states. If its levels predict a long run, it starts again with the kernels for
+interned states. It returns to packed states if the tables hit too rarely.
 """
 
 from __future__ import annotations
@@ -9,10 +9,13 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Sequence
 from contextlib import ExitStack
-from functools import partial
+from functools import cached_property, partial
 from typing import TYPE_CHECKING
 
+from ......models.language import ModelError
 from .....core import Findings, Options, Statistics
+from ...dialect import Build
+from ...tiering import BackgroundOptimiser, code_cache, load_code
 from ..frontier import WorkItem
 from ..memory import RegionAllocator
 from ..model import NativeModel
@@ -21,7 +24,7 @@ from ..selfcheck import SelfCheck
 from . import tuning
 
 if TYPE_CHECKING:
-    from .building import KernelBuilder
+    from .shape import Shape
 
 _WINDOW = 3
 """Number of levels that are added up, since their sizes often alternate."""
@@ -30,6 +33,8 @@ _MAX_FORESIGHT = 15
 """The cap on the estimated number of states, as a multiple of those seen. Early estimates are often far too high."""
 _MAX_LANE_BITS = 32
 _MAX_MESSAGES = 512
+_WORDS_PER_WORK = 16
+"""The words of a packed state that double the time which interning saves on it."""
 
 
 def remaining_states(levels: Sequence[int]) -> float:
@@ -69,9 +74,7 @@ class EncodingChoice:
         self._options = options
         self._tuning = tuning.TUNING
         self._widths = self._tuning.widths
-        self._kernels: KernelBuilder | None = None
         self._background = ExitStack()
-        self._is_compiling = False
         self._earlier: SelfCheck | None = None
         self._is_possible = bool(model.code.isolation and model.program.machine and not options.is_target)
         self._is_chosen = self._tuning.always
@@ -95,6 +98,7 @@ class EncodingChoice:
     ) -> BreadthFirstSearch:
         """Create the next search. Raises: `LimitExceeded`."""
         given = options, memory, statistics, findings
+        self._background.close()
         # The order of the reference engine depends on its representatives, which are not those of interned states.
         if not self._is_possible or (logged and model.symmetry.orbits):
             return BreadthFirstSearch(model, *given, logged=logged)
@@ -102,49 +106,42 @@ class EncodingChoice:
             packed = _PackedSearch(model, *given, logged=logged)
             packed.review = partial(self._review_packed, statistics)
             return packed
-        kernels = self._loaded()
-        if kernels.machine is None:
-            kernels.compile(partial(self._poll, statistics))
-        if kernels.machine is None:
-            self._is_possible = False
-            return BreadthFirstSearch(model, *given, logged=logged)
         from .search import InternedSearch
         from .tables import Tables
 
-        tables = Tables(model, kernels.shape, kernels.machine, memory)
+        shape = self._shape()
+        try:
+            loaded = load_code(*shape.source(), self._options)
+        except ModelError:  # LLVM has failed, but the packed code is there
+            self._is_possible = False
+            return BreadthFirstSearch(model, *given, logged=logged)
+        tables = Tables(model, shape, loaded.machine, memory)
+        self._background.enter_context(BackgroundOptimiser(loaded.upgrades(tables.use), self._options))
         review = partial(self._review_interned, statistics)
         return InternedSearch(tables, *given, logged=logged, earlier=self._earlier, review=review, overflow=self._widen)
 
-    def _poll(self, statistics: Statistics) -> None:
-        self._options.limits.time.check(statistics)
-        self._options.progress(Statistics(compiling=True))
+    def _shape(self) -> Shape:
+        from .shape import shape_of  # most searches are too short to need these modules
 
-    def _loaded(self) -> KernelBuilder:
-        from .building import KernelBuilder  # most searches are too short to need these modules
-        from .shape import shape_of
+        return shape_of(self._model, self._widths)
 
-        if self._kernels is None:
-            self._kernels = KernelBuilder(shape_of(self._model, self._widths), self._options, self._tuning.optimise)
-        return self._kernels
+    @cached_property
+    def _has_kernels(self) -> bool:
+        """Whether the kernels for the first widths are in the cache."""
+        return Build(*self._shape().source(), code_cache(self._options)).is_cached()
 
     def _review_packed(self, statistics: Statistics, selfcheck: SelfCheck) -> None:
-        """Start to compile, or restart on interned states, if enough work seems to remain."""
+        """Restart on interned states if enough work seems to remain."""
         settings, limits = self._tuning, self._options.limits
         levels = [level.frontier for level in statistics.course]
         done = sum(levels[:-1])
         if sum(levels) < settings.min_states or (limits.depth is not None and limits.depth < len(levels) + _WINDOW):
             return
         remaining = min(remaining_states(levels), _MAX_FORESIGHT * sum(levels), (limits.states or math.inf) - done)
-        work = remaining * (1 + self._model.code.words / 64)
-        if work < settings.load_work or remaining < done:
-            return
-        kernels = self._loaded()
-        if kernels.machine is not None:
+        work = remaining * (1 + self._model.code.words / _WORDS_PER_WORK)
+        if remaining >= done and work >= settings.load_work and (work >= settings.compile_work or self._has_kernels):
             self._is_chosen, self._earlier = True, selfcheck
             raise Restart
-        if work >= settings.compile_work and not self._is_compiling and not self._options.brief:
-            self._is_compiling = True
-            self._background.enter_context(kernels.in_background())
 
     def _review_interned(self, statistics: Statistics, entries: int) -> None:
         """Return to packed states if, after the trial, the tables have too many entries per state."""
@@ -164,4 +161,3 @@ class EncodingChoice:
         self._is_possible = self._widths.lane_bits <= _MAX_LANE_BITS and self._widths.messages <= _MAX_MESSAGES
         # Ids that run out within the trial show that the tables would fail it.
         self._is_possible &= self._has_passed_trial or not lacks_ids
-        self._kernels = None

@@ -93,6 +93,10 @@ class Tables:
         copies = network.copies if isinstance(network, Bag) else None
         cells[control.COPIES] = _UNLIMITED if copies is None else count(copies, 1)[0]
 
+    def use(self, machine: MachineCode) -> None:
+        """Switch to another build of the kernels."""
+        self.model.program.swap_code(load_program(machine, self.model.code))
+
     def link(self) -> None:
         """Point the kernels to the model's current machine code, which may have been optimised since the last call."""
         machine = self.packed.program.machine

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from ...dialect.backend import Optimise
-
 
 class Widths(NamedTuple):
     """The bits of an id, the messages that a state has room for, and the logarithm of the size of a cache."""
@@ -30,10 +28,9 @@ class Tuning(NamedTuple):
 
     always: bool = False
     widths: Widths = Widths()
-    optimise: Optimise = "full"
     min_states: int = 3_000
-    load_work: int = 100_000
-    compile_work: int = 750_000
+    load_work: int = 30_000
+    compile_work: int = 300_000
     trial_states: int = 30_000
     max_entries: float = 0.25
 
