@@ -118,6 +118,37 @@ def test_a_failing_restart_counts_as_a_crash(engine):
     assert failed.value.found.system.protocol.parameters["crashes"] == 3
 
 
+class Caller(Process):
+    """Loses nothing in a crash, and sends only when it restarts."""
+
+    is_called: bool = durable(False)
+
+    @restart
+    def recover(self) -> None:
+        self.send(self.id, Ticket())
+
+    @receive
+    def on_ticket(self, m: Ticket) -> None:
+        self.is_called = True
+
+
+class Calling(Protocol):
+    callers: Cluster[Caller] = cluster(2)
+    crashes: int = 1
+    network = MessageSet()
+    faults = (Crash(times="crashes"),)
+
+    @invariant
+    def one_is_quiet(self) -> bool:
+        return not all(each.is_called for each in self.callers)
+
+
+@pytest.mark.parametrize("engine", ENGINES)
+def test_a_crash_that_changes_no_field_still_sends(engine):
+    assert checked(Calling(), engine, any_crashes=False).verdict is Verdict.HOLDS
+    assert checked(Calling(), engine).parameters["crashes"] == 2
+
+
 def test_no_crashes_stay_no_crashes():
     result = checked(Fair(crashes=0))
     assert (result.parameters["crashes"], result.distinct_states) == (0, 2)

@@ -82,6 +82,7 @@ from ..cells import (
     PAYLOAD,
     PERMUTATION,
     PROCESSES,
+    REALLY_SENT,
     REPLIES,
     RESULT,
     ROW,
@@ -361,14 +362,15 @@ def take_local_move(a: Words, w: Words, p: Word, step: Words) -> Word:
         moved[p] = a[move + RESULT]
         row_of(a, w, moved[p])
         # A step that changes nothing that the history methods and step invariants read is a stuttering step to them.
-        if is_fault or a[moved[p] + VIEW] != a[key[p] + VIEW]:
+        if (is_fault and fault[COST] | fault[STAYS_DOWN]) or a[moved[p] + VIEW] != a[key[p] + VIEW]:
             load_state(a, w, moved, 1)
             if is_fault:
                 state = at(w, a[SCRATCH_AT] + a[AFTER] + a[SHARED_BASE] + fault[BUDGET])
                 state[0] -= fault[COST]
                 state[1] |= fault[STAYS_DOWN] << (p & 63)
             status = finish_step(a, w, fault[STEP_KIND] if is_fault else 0, ctz(step[ENABLED]))
-        if status == LOCAL_DONE:
+        # An uncounted crash of a process that has nothing to lose leads back to this state.
+        if status == LOCAL_DONE and (moved[p] != key[p] or moved[n] != key[n] or a[move + REALLY_SENT]):
             offer_successors(a, w, p, move, step[ENABLED])
     return conclude(a, w, status, counter, p, step)
 

@@ -213,7 +213,8 @@ def record_move(
     sent = m[a[SENT]] if status == LOCAL_DONE else 0
     result = intern_local(a, w, process_of(a, local), at(m, a[AFTER])) if status == LOCAL_DONE else local
     found[STATUS - PAYLOAD] = status
-    found[RESULT - PAYLOAD] = result
+    # Without a result, all local states share the moves that only send, which then stay in the processor's cache.
+    found[RESULT - PAYLOAD] = result if fault >= 0 or result != local else 0
     found[FAULT - PAYLOAD] = fault
     found[GUARD - PAYLOAD] = guard
     found[CUTS - PAYLOAD] = cuts
