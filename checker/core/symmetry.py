@@ -9,13 +9,16 @@ from __future__ import annotations
 
 import math
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from functools import lru_cache
 
-from ...models.semantics import Cut, Outcome, Property, PropertyEvaluator, PropertyFailed, State, StepFailed, System
+from ...models.semantics import Cut, Property, PropertyEvaluator, PropertyFailed, State, StepFailed, System
 from .failures import NotSymmetric
 from .orbits import MAX_PERMUTATIONS, orbits_of, symbols_of
 from .permutations import ImageOrder, StatePermutation
+
+_Behaviour = list[tuple[State | Cut | None, list[str]]]
+"""The properties that a state (None) and each of its transitions violate. An empty name stands for the transition."""
 
 
 class Symmetry:
@@ -52,18 +55,20 @@ class Symmetry:
 
         Raises: `NotSymmetric` if they differ; `StepFailed` if a step fails in the state itself.
         """
-        if self.orbits:
-            self._checked += 1
-            one = self._behaviour(state, evaluator)
-            try:
-                other = self._behaviour(self._some_image(state), evaluator)
-            except StepFailed as failed:  # the search never visits the image, so it would miss this failure
-                raise self._asymmetry("whether a step fails") from failed
-            changed = sorted({name for _, name in (one - other) + (other - one)})
-            if changed:
-                raise self._asymmetry(
-                    f"the value of {', '.join(changed)}" if changed[0] else "the successors of a state"
-                )
+        if not self.orbits:
+            return
+        self._checked += 1
+        one = self._behaviour(state, evaluator)
+        try:
+            other = self._behaviour(self._some_image(state), evaluator)
+        except StepFailed as failed:  # the search never visits the image, so it would miss this failure
+            raise self._asymmetry("whether a step fails") from failed
+        # Usually the same permutation maps each successor to its counterpart, and no canonical form is needed.
+        if _count(one, self._some_image) == _count(other, lambda each: each):
+            return
+        ours, theirs = _count(one, self.canonical), _count(other, self.canonical)
+        if changed := sorted({name for _, name in (ours - theirs) + (theirs - ours)}):
+            raise self._asymmetry(f"the value of {', '.join(changed)}" if changed[0] else "the successors of a state")
 
     def _asymmetry(self, subject: str) -> NotSymmetric:
         names = ", ".join(self.names)
@@ -78,15 +83,20 @@ class Symmetry:
             state = self._permute(number, orbit.nth(order), state)
         return state
 
-    def _behaviour(self, state: State, evaluator: PropertyEvaluator) -> Counter[tuple[object, str]]:
-        """Count (canonical successor, violated property) pairs. An empty name counts the transition itself."""
-        counts: Counter[tuple[object, str]] = Counter((None, name) for name in _names(evaluator.broken(state)))
+    def _behaviour(self, state: State, evaluator: PropertyEvaluator) -> _Behaviour:
+        found: _Behaviour = [(None, list(_names(evaluator.broken(state))))]
         for step, tried in self._system.successors(state):
-            end = tried if isinstance(tried, Cut) else self.canonical(tried.state)
-            counts[end, ""] += 1
-            if isinstance(tried, Outcome):
-                counts.update((end, name) for name in _names(evaluator.of_step(state, step, tried.state)))
-        return counts
+            if isinstance(tried, Cut):
+                found.append((tried, [""]))
+            else:
+                found.append((tried.state, ["", *_names(evaluator.of_step(state, step, tried.state))]))
+        return found
+
+
+def _count(behaviour: _Behaviour, form: Callable[[State], State]) -> Counter[tuple[object, str]]:
+    """Count the pairs of a successor, in some form, and a name."""
+    ends = ((form(end) if isinstance(end, State) else end, names) for end, names in behaviour)
+    return Counter((end, name) for end, names in ends for name in names)
 
 
 def _names(broken: Iterator[Property]) -> Iterator[str]:

@@ -28,7 +28,7 @@ from ..contract import (
 from .frontier import WorkItem
 from .memory import Region, RegionAllocator, signed
 from .model import NativeModel
-from .program import Kernel
+from .program import Kernel, is_for_walks
 from .worker import CoverageSample, Entry
 
 _FIRST = 8
@@ -187,6 +187,9 @@ class _Comparison:
         return all(next(each, None) is None for each in orders)
 
     def _compare_state(self, before: State, after: State) -> None:
+        if is_for_walks(self._code):  # Walks merge no states, so their code has no canonical form.
+            self._compare_verdict(before, after, self._code.encode(after))
+            return
         symmetry = self._model.symmetry
         least = symmetry.canonical(after) if self._has_few_images(after) else symmetry._some_image(after)
         self._compare_verdict(before, least, self._code.encode(least))

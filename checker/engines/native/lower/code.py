@@ -66,7 +66,7 @@ def lower_model(
     keys = hash_keys(hash_seed)
     if reduction:
         lines += unbounded_kernels(context, packing, reduction, steps.history, bool(asked.on_steps), keys["HASH_START"])
-    lines += symmetry_kernels(context, symmetry) if symmetry is not None and symmetry.names else ()
+    lines += symmetry_kernels(context, symmetry) if symmetry is not None and symmetry.names and not walks else ()
     isolation, more = isolate(context, packing, steps, asked, symmetry) if isolated and not walks else (None, [])
     lines += more
     moves = {FIXED_MOVES: len(steps.fixed)} if isinstance(steps, MoveBuilder) else {}
