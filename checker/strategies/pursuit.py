@@ -51,6 +51,10 @@ LARGE_CLUSTER = 5
 DEEP_WALKS = 32_768
 """The number of walks of a job on a large cluster. Other jobs get a fraction of it."""
 
+DEEP_JOBS = 2
+PURSUING_JOBS = 14
+"""The jobs on a large cluster, and those added once a rule has broken. About one in eight finds a late reply's harm."""
+
 DEEP_STEPS = 250
 
 RAISES = (6, 16)
@@ -166,9 +170,9 @@ class Pursuit:
             sizes = [usual, *(self._with_sizes_of(each) for each in broken())]
             others = {tuple(each.values()): each for each in sizes if each != large}.values()
             smaller = (task for each in others for task in self._deep(each, DEEP_WALKS // 4, focus()))
-            yield [*self._from_lead(focus()), *self._deep(large, DEEP_WALKS, focus()), *smaller]
+            yield [*self._from_lead(focus()), *DEEP_JOBS * self._deep(large, DEEP_WALKS, focus()), *smaller]
         if engine == "native" and (self.lead or broken()) and large != usual:
-            yield 6 * self._deep(large, DEEP_WALKS, focus())
+            yield PURSUING_JOBS * self._deep(large, DEEP_WALKS, focus())
         if missing := self._missing(progress.reached):
             yield [self._far(base, self.focus(missing)) for base in (usual, self._with_larger_clusters())]
 

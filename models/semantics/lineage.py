@@ -22,8 +22,9 @@ def is_bundled_protocol(model: type[Protocol]) -> bool:
 
 
 def is_unchanged_bundled(model: type[Protocol]) -> bool:
-    """Return whether a protocol ships with quorate, and no process was substituted into it."""
-    return is_bundled_protocol(model) and not substituted_processes(model)
+    """Return whether a protocol ships with quorate, is no mutant, and no process was substituted into it."""
+    is_mutant = source_class(model).__module__.startswith(f"{_BUNDLED}mutants.")
+    return is_bundled_protocol(model) and not is_mutant and not substituted_processes(model)
 
 
 def has_only_bundled_code(model: type[Protocol]) -> bool:
