@@ -1,6 +1,6 @@
 """Compare this checkout's speed with that of another one.
 
-    python -m benchmarks.baseline OTHER [--only NAME] [--all] [--runs N]
+    python -m benchmarks.baseline OTHER [--only NAME] [--all] [--defaults] [--runs N]
 
 OTHER is a checkout with a `.venv`, or a `quorate` executable. Each case runs on both in turn, first with an empty cache
 (cold) and then, if it has warm measures, again with that cache. Every gain is the median over the pairs, and is above 1
@@ -81,11 +81,11 @@ RAFT = "check raft -p entries=2 -p requests=2 -p crashes=1"
 FOUR_TERMS = f"{RAFT} -p terms=4 --symmetry --threads"
 
 CASES = (
-    Case("three-terms", f"{RAFT} -p terms=3 --symmetry --threads 1", SEARCH, warm_runs=1),
-    Case("five-servers", "check raft -p servers=5 --symmetry --threads 1", SEARCH, warm_runs=1),
+    Case("three-terms", f"{RAFT} -p terms=3 --symmetry --threads 1", SEARCH, warm_runs=3),
+    Case("five-servers", "check raft -p servers=5 --symmetry --threads 1", SEARCH, warm_runs=3),
     Case("four-terms", f"{FOUR_TERMS} 2", ("search s", "cold wall s", "peak MiB"), against=f"{FOUR_TERMS} 1"),
     Case("bounded-raft", f"{RAFT} -p messages=2 --threads 1", SEARCH, warm_runs=4),
-    Case("bounded-zab", "check zab --size medium --symmetry --threads 1", SEARCH, warm_runs=2),
+    Case("bounded-zab", "check zab --size medium --symmetry --threads 1", SEARCH, warm_runs=3),
     Case("next-search", "search_start.py", ("start s",)),
     Case("warm", "check raft --exactly", ("warm CPU s", "warm wall s", "cold CPU s"), warm_runs=1, pairs=3),
     Case("paxos", "check paxos -p ballots=3 --symmetry", ("cold CPU s",)),
@@ -96,8 +96,6 @@ CASES = (
 )
 
 MORE_CASES = (
-    Case("default-membership", "check raft.membership", ("steps", "cold CPU s")),
-    Case("default-zab", "check zab", ("steps", "cold CPU s")),
     Case(
         "simulate",
         "simulate raft -p servers=4 -p terms=4 -p entries=3 -p requests=3 -p messages=6 --exactly --walks 5000",
@@ -113,6 +111,12 @@ MORE_CASES = (
     Case("cold-small", "check raft -p messages=2"),
 )
 """The cases that run only on request."""
+
+
+def default_checks(other: Path) -> list[Case]:
+    """Return a case for each bundled protocol of the other checkout."""
+    listing = run([str(other), "-P", "-m", "quorate.checker", "list", "--format", "json"], Path.cwd(), os.environ)
+    return [Case(each["name"], f"check {each['name']}", ("cold CPU s",)) for each in json.loads(listing.output)]
 
 
 def run_case(python: Path, case: Case) -> Series:
@@ -178,7 +182,8 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=(__doc__ or "").split("\n")[0])
     parser.add_argument("other", metavar="OTHER", type=Path, help="a checkout with a .venv, or a quorate executable")
     parser.add_argument("--only", action="append", choices=[case.name for case in known], help="select a case")
-    parser.add_argument("--all", action="store_true", help="add more default checks, simulation and Raft's extensions")
+    parser.add_argument("--all", action="store_true", help="add simulation and Raft's extensions")
+    parser.add_argument("--defaults", action="store_true", help="run the default check of each protocol that both have")
     parser.add_argument("--runs", type=int, default=1, metavar="N", help="report the median of N pairs")
     args = parser.parse_args()
     other = (args.other / ".venv" / "bin" if args.other.is_dir() else args.other.parent).absolute() / "python"
@@ -186,7 +191,8 @@ def main() -> int:
         parser.error(f"{other} does not exist; in that checkout, run: python3 -m venv .venv && .venv/bin/pip install .")
     print("| case | measure | here | baseline | gain | result here | result of baseline |", f"|{'---|' * 7}", sep="\n")
     differing = []
-    for case in [case for case in known if case.name in (args.only or ())] or (known if args.all else CASES):
+    chosen = [case for case in known if case.name in (args.only or ())] or (known if args.all else CASES)
+    for case in default_checks(other) if args.defaults else chosen:
         pairs = [run_pair(case, other) for _ in range(args.runs * case.pairs)]
         print(*rows(case, pairs), sep="\n", flush=True)
         differing += [case.name] * counts_differ(pairs)
