@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from ...models.language.memo import once_per_check
 from .. import ir
 from ..ir.features import functions_with
 from ..ir.monotonicity import CONSTANT, Trend, TrendAnalysis, join
@@ -28,11 +29,14 @@ class MonotonicityScope(NamedTuple):
 
     def result(self, function: str) -> Monotonicity:
         """Return the monotonicity of a predicate."""
-        if function not in self.asking:
-            return Monotonicity.SAME
-        analysis = _NetworkAnalysis(self.program, Signs(self.program, function))
-        direction = analysis.result(function).direction
-        return Monotonicity.ANY if analysis.asserts else direction
+        return _direction(self.program, function) if function in self.asking else Monotonicity.SAME
+
+
+@once_per_check
+def _direction(program: ir.Program, function: str) -> Monotonicity:
+    analysis = _NetworkAnalysis(program, Signs(program, function))
+    direction = analysis.result(function).direction
+    return Monotonicity.ANY if analysis.asserts else direction
 
 
 class _NetworkAnalysis(TrendAnalysis):

@@ -10,6 +10,7 @@ from typing import Any
 
 from ...models.language import ModelError, Protocol
 from ...models.language.arithmetic import names_in
+from ...models.language.memo import once_per_check
 from ...models.language.parameters import dependent_parameters, without_derived
 from ...models.language.protocol import explicit_parameters, try_parameters
 from .. import ir
@@ -64,6 +65,7 @@ class Bounds:
     """The clusters with Byzantine members that can grow."""
 
     @classmethod
+    @once_per_check
     def of(cls, program: ir.Program, protocol: Protocol, *, grows: bool = True) -> Bounds:
         """Return the bounds of a protocol, given its compiled program."""
         uses, majorities = ParameterUses(program), majority_groups(program)

@@ -16,7 +16,7 @@ _STORE_ITEM = dis.opmap["STORE_SUBSCR"]
 
 def model_functions(classes: Iterable[type]) -> list[FunctionType]:
     """Return the methods of these classes and the functions that they may reach by name."""
-    return [each for each in _reachable(classes, False) if isinstance(each, FunctionType) and _is_own(each)]
+    return [each for each in _own_reachable(*classes) if isinstance(each, FunctionType) and _is_own(each)]
 
 
 def named_classes(classes: Iterable[type]) -> list[type]:
@@ -55,6 +55,11 @@ def _loads(function: FunctionType, target: object) -> bool:
 @once_per_check
 def _all_reachable(*classes: type) -> list[object]:
     return _reachable(classes, True)
+
+
+@once_per_check
+def _own_reachable(*classes: type) -> list[object]:
+    return _reachable(classes, False)
 
 
 def _reachable(classes: Iterable[type], through_bundled: bool) -> list[object]:

@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 
 from .decorators import MethodRole, method_role
 from .errors import ModelError, Place
+from .memo import once_per_check
 from .parameters import resolve_derived
 
 
@@ -45,11 +46,10 @@ def _first_failure(model: type[Any], parameters: Mapping[str, Any]) -> FailedCon
     return None
 
 
-def _rules(model: type[Any]) -> Iterator[str]:
+@once_per_check
+def _rules(model: type[Any]) -> list[str]:
     names = dict.fromkeys(name for base in reversed(model.__mro__) for name in vars(base))
-    for name in names:
-        if any(method_role(vars(base).get(name)) is MethodRole.FITS for base in model.__mro__):
-            yield name
+    return [name for name in names if any(method_role(vars(b).get(name)) is MethodRole.FITS for b in model.__mro__)]
 
 
 def _problem(view: ParameterView, rule: str) -> str:

@@ -98,7 +98,8 @@ def _freeze_dict(domain: d.DictDomain, parts: Sequence[Conversion], value: dict[
 
 def _lift(domain: d.Domain, parts: Sequence[Conversion]) -> Conversion:
     """Return the function that converts the components of an immutable value."""
-    if all(part is _unchanged for part in parts):
+    needed = [(number, part) for number, part in enumerate(parts) if part is not _unchanged]
+    if not needed:
         return _unchanged
     match domain:
         case d.OptionalDomain():
@@ -106,11 +107,11 @@ def _lift(domain: d.Domain, parts: Sequence[Conversion]) -> Conversion:
         case d.SequenceDomain():
             return lambda value: tuple(map(parts[0], value)) if type(value) is tuple else value
         case d.TupleDomain():
-            return lambda value: _apply(parts, value) if type(value) is tuple and len(value) == len(parts) else value
+            return lambda value: _apply(needed, value) if type(value) is tuple and len(value) == len(parts) else value
         case d.RecordDomain(cls):
             names = domain.field_names
             return lambda value: (
-                cls(*_apply(parts, (getattr(value, name) for name in names))) if type(value) is cls else value
+                cls(*_apply(needed, (getattr(value, name) for name in names))) if type(value) is cls else value
             )
         case d.UnionDomain(items):
             by_class = {item.cls: part for item, part in zip(items, parts, strict=True)}
@@ -118,10 +119,11 @@ def _lift(domain: d.Domain, parts: Sequence[Conversion]) -> Conversion:
     return _unchanged
 
 
-def _apply(conversions: Sequence[Conversion], values: Iterable[Any]) -> tuple[Any, ...]:
-    return tuple(
-        [value if convert is _unchanged else convert(value) for convert, value in zip(conversions, values, strict=True)]
-    )
+def _apply(conversions: Sequence[tuple[int, Conversion]], values: Iterable[Any]) -> tuple[Any, ...]:
+    converted = list(values)
+    for number, convert in conversions:
+        converted[number] = convert(converted[number])
+    return tuple(converted)
 
 
 class Converter:

@@ -113,7 +113,7 @@ class BagSemantics(NetworkSemantics):
 
     def send(self, held: Any, envelopes: Sequence[Envelope]) -> Any:
         left, items = held
-        counts = Counter(items)
+        counts = Counter(items if envelopes else ())
         new = []
         for envelope in envelopes:
             if self._copies is None or counts[envelope] < self._copies:

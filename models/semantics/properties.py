@@ -146,10 +146,13 @@ def _whole_protocol(view: View) -> Protocol:
     return view.protocol
 
 
+@once_per_check
+def _argument_type(function: Callable[..., Any]) -> Any:
+    return next((hint for name, hint in type_hints(function).items() if name != "return"), Protocol)
+
+
 def _argument(function: Callable[..., Any], shape: Shape) -> Argument:
-    hints = type_hints(function)
-    hints.pop("return", None)
-    asked = next(iter(hints.values()), Protocol)
+    asked = _argument_type(function)
     if typing.get_origin(asked) is Has:
         return _members(function, typing.get_args(asked)[0], shape)
     missing = [name for name in interface(asked) if not hasattr(type(shape.protocol), name)]

@@ -117,6 +117,7 @@ class RecoverySystem:
         self._own_actions = cache(self._run_actions)
         self._own_receipt = cache(self._run_handler)
         self._receivers = cache(self._find_receivers)
+        self._takes_requests = cache(self._try_requests)
         self.is_goal = cache(self._evaluate_goal)
 
     def starts(self, state: State, choices: Iterable[Down]) -> dict[Down, tuple[Node, Queue]]:
@@ -294,7 +295,7 @@ class RecoverySystem:
         local = self.locals[Local(number, effect.fields, status)]
         return Move(number, local, sent, tuple(map(self.system.number, effect.cut)))
 
-    def _takes_requests(self, number: int, fields: Locals, hearing: Hearing) -> bool:
+    def _try_requests(self, number: int, fields: Locals, hearing: Hearing) -> bool:
         probes = (each.step for each in self.steps[number] if each.is_probe)
         effects = (self.system.moves.execute(step, number, fields, inbox=hearing.inbox) for step in probes)
         return any(

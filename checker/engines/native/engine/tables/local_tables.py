@@ -105,7 +105,13 @@ class LocalTables:
     def fields(self, process: int, values: list[int]) -> Locals:
         """Rebuild a process's fields from their cells."""
         cluster = self.system.refs[process].cluster
-        return self.system.same(cluster, self.linked.layout.records[cluster].unflatten(values))
+        if (key := (cluster, *values)) not in self._decoded:
+            self._decoded[key] = self.system.same(cluster, self.linked.layout.records[cluster].unflatten(values))
+        return self._decoded[key]
+
+    @cached_property
+    def _decoded(self) -> dict[tuple[object, ...], Locals]:
+        return {}
 
     def classes(self, memory: Cells, local: int, process: int) -> list[int | None]:
         """Return `first_of_class` for each message to a process."""

@@ -91,12 +91,12 @@ def try_filter(f: InlineFrame, whole: Flat, condition: Callable[[Flat], Cell]) -
     possible = [f.writer.possible(cell) for cell in cells]
     tests: list[Cell] = []
     unknown: set[Cell] = set()
-    for index in range(size):
+    for index, member in enumerate(enumerate_values(rep.item)):
         if not possible[index // CELL_BITS] >> index % CELL_BITS & 1:
             tests.append(0)
             continue
         with f.detached_block() as block:
-            tests.append(condition(Flat(rep.item, enumerate_values(rep.item)[index])))
+            tests.append(condition(Flat(rep.item, member)))
         if not isinstance(tests[-1], int):
             unknown.add(tests[-1])
         if block.items or len(unknown) > MAX_DYNAMIC_CONDITIONS:
