@@ -81,9 +81,10 @@ RAFT = "check raft -p entries=2 -p requests=2 -p crashes=1"
 FOUR_TERMS = f"{RAFT} -p terms=4 --symmetry --threads"
 
 CASES = (
-    Case("three-terms", f"{RAFT} -p terms=3 --symmetry --threads 1", SEARCH, warm_runs=3),
+    Case("three-terms", f"{RAFT} -p terms=3 --symmetry --threads 1", SEARCH, warm_runs=4),
     Case("five-servers", "check raft -p servers=5 --symmetry --threads 1", SEARCH, warm_runs=3),
-    Case("four-terms", f"{FOUR_TERMS} 2", ("search s", "cold wall s", "peak MiB"), against=f"{FOUR_TERMS} 1"),
+    # With an empty cache, a single thread would have an idle core for the optimiser.
+    Case("four-terms", f"{FOUR_TERMS} 2", ("search s", "cold wall s", "peak MiB"), 1, against=f"{FOUR_TERMS} 1"),
     Case("bounded-raft", f"{RAFT} -p messages=2 --threads 1", SEARCH, warm_runs=4),
     Case("bounded-zab", "check zab --size medium --symmetry --threads 1", SEARCH, warm_runs=3),
     Case("next-search", "search_start.py", ("start s",)),
