@@ -300,6 +300,10 @@ return n
 """,
         [0, 1, 3, 4],
     ),
+    "a skipped shift by a known count": (
+        "n = 0\nif n > x:\n    x <<= n - 1\n    return (1 << n - 1) + lshr(x, n - K)\nreturn x + (3 << K - 2) * 1",
+        [12, 13, 14, 15],
+    ),
     "a long sum": ("return " + " + ".join(["x"] * 300), [0, 300, 600, 900]),
     "many arms": (
         "if x == 999: return 1\n" + "".join(f"elif x == {i}: return {i}\n" for i in range(300, 0, -1)),

@@ -6,7 +6,7 @@ import ast
 from collections.abc import Callable, Mapping
 
 from .body import FunctionBuilder
-from .expressions import binary, lower_offset, pointer
+from .expressions import binary, check_shift_count, lower_offset, pointer
 from .locals import is_pointer
 
 DECLARATIONS = """\
@@ -104,8 +104,7 @@ def _invoke(b: FunctionBuilder, node: ast.Call) -> str:
 
 def _shift(b: FunctionBuilder, node: ast.Call) -> str:
     x, n = _words(b, node, 2)
-    if n[0] != "%" and not 0 <= int(n) < 64:
-        raise b.illegal(node, f"invalid shift count {n}")
+    check_shift_count(b, node, n)
     return b.emit(f"lshr i64 {x}, {n}")
 
 

@@ -31,9 +31,8 @@ def binary(b: FunctionBuilder, node: ast.AST, op: ast.operator, left: str, right
     """Emit `left op right`."""
     name = BINARY.get(type(op))
     if name is not None:
-        if name in ("shl", "ashr") and right[0] != "%" and not 0 <= int(right) < BITS_OF_A_WORD:
-            raise b.illegal(node, f"invalid shift count {right}")
-        if left[0] != "%" and right[0] != "%":  # Baseline code is not folded by LLVM.
+        is_defined = name not in ("shl", "ashr") or check_shift_count(b, node, right)
+        if is_defined and left[0] != "%" and right[0] != "%":  # Baseline code is not folded by LLVM.
             return str(wrap(_FOLDED[name](int(left), int(right))))
         if right == _NEUTRAL[name]:
             return left
@@ -43,6 +42,19 @@ def binary(b: FunctionBuilder, node: ast.AST, op: ast.operator, left: str, right
     if type(op) is ast.Mod:
         return _floor_remainder(b, left, right)
     raise b.illegal(node, f"{type(op).__name__} is not a supported operator")
+
+
+def check_shift_count(b: FunctionBuilder, node: ast.AST, count: str) -> bool:
+    """Return whether the count of a shift may be in range. Raises: `IllegalKernel` for a literal that is not.
+
+    A count that was folded from variables is no error, since a condition on them may skip the shift.
+    """
+    if count[0] == "%" or 0 <= int(count) < BITS_OF_A_WORD:
+        return True
+    *_, written = ast.iter_child_nodes(node)
+    if not any(isinstance(each, ast.Name) for each in ast.walk(written)):
+        raise b.illegal(node, f"invalid shift count {count}")
+    return False
 
 
 def cell(b: FunctionBuilder, node: ast.Subscript) -> str:
