@@ -189,6 +189,27 @@ def test_one_text_takes_the_steps_of_every_instance(model):
     assert len(texts) == 1
 
 
+class Grid(Protocol):
+    terms: int = 6
+    total: Annotated[int, Range(0, "terms + 9")] = shared(0)
+
+    @action
+    def add(self, low: Term, high: Term) -> None:
+        require(self.total >= low or high == 1)
+        self.total += high - low if high > low else 0
+
+    @invariant
+    def is_low(self) -> bool:
+        return self.total <= 15
+
+
+@pytest.mark.exhaustive
+def test_many_instances_of_an_action_share_a_kernel_and_take_the_same_steps(monkeypatch):
+    monkeypatch.setattr("quorate.checker.engines.native.lower.steps.step.specialise_action", pytest.fail)
+    native = search(Grid(), "native", ceiling_of([Grid(), Grid(terms=7)]))
+    assert native == search(Grid(), "reference")
+
+
 def test_only_bounds_that_leave_the_layout_alone_are_flexible():
     assert ceiling_of([Structural()]).rules.flexible == {"terms"}
 

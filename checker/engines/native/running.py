@@ -103,14 +103,15 @@ def compile_native(
 
 def _model_code(program: ir.Program, problem: Problem, options: Options, slots: int, walks: bool) -> Code:
     evaluator, symmetry, reduction = problem.evaluator, problem.symmetry, problem.reduction
+    is_brief = options.ceiling is not None
 
     def lower(system: System) -> Code:
         from .lower.code import lower_model  # slow to import, and not needed for cached code
 
         given = evaluator, symmetry, slots, reduction, options.hash_seed
-        return lower_model(program, system, *given, walks=walks, isolated=not options.sharded)
+        return lower_model(program, system, *given, walks=walks, isolated=not options.sharded, brief=is_brief)
 
     if reduction and reduction.envelopes:  # The code lists the messages of these bounds.
         return lower(problem.system)
     recipe = "model", [each.name for each in evaluator.properties], symmetry.names, slots, options.hash_seed, walks
-    return shared_code(program, problem.system, options, (recipe, options.sharded), slots, lower)
+    return shared_code(program, problem.system, options, (recipe, options.sharded, is_brief), slots, lower)

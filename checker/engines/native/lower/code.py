@@ -38,11 +38,12 @@ def lower_model(
     *,
     walks: bool = False,
     isolated: bool = False,
+    brief: bool = False,
 ) -> Code:
     """Lower a model to kernel source, for a search or only for random `walks`.
 
     `graph_kernels` generates the additional kernels of a search that stores its edges, for which steps are labelled.
-    `isolated` adds those of a search on interned states, if the model allows one.
+    `isolated` adds those of a search on interned states, if the model allows one. `brief` specialises fewer actions.
     Raises: the model error `NotNative` or `NoLayout` if the model is unsupported.
     """
     if reduction is not None and not reduction.envelopes:
@@ -55,7 +56,7 @@ def lower_model(
         asked = replace(asked, witnesses=())
     try:
         given = context, packing, len(asked.on_steps)
-        steps = MoveBuilder(*given) if walks else StepBuilder(*given, labelled=graph_kernels is not None)
+        steps = MoveBuilder(*given) if walks else StepBuilder(*given, labelled=graph_kernels is not None, brief=brief)
         lines = [packing.text(), *network_kernels(context), *property_kernels(context, packing, asked), *steps.text()]
         lines += graph_kernels(context) if graph_kernels else ()
     except RecursionError:

@@ -23,6 +23,9 @@ from .guards import GuardHoister, pure_prefix
 MAX_SPECIALISATIONS = 256
 """Maximum number of protocol action instances for which kernels are specialised."""
 
+FEW_SPECIALISATIONS = 32
+"""The same for the short searches of a check with automatic bounds, which would not earn back more compilation."""
+
 MAX_SPECIALISED_LINES = 200
 """Maximum length of a specialised kernel. Longer ones compile slowly and are barely faster than a generic one."""
 
@@ -33,8 +36,11 @@ class StepBuilder(NetworkSteps):
     For `isolated`, which calls the same kernels, it records the cells of each action kernel's `arguments`.
     """
 
-    def __init__(self, context: Context, packing: Packing, step_invariants: int, labelled: bool = False) -> None:
+    def __init__(
+        self, context: Context, packing: Packing, step_invariants: int, labelled: bool = False, *, brief: bool = False
+    ) -> None:
         super().__init__(context, packing, step_invariants, labelled)
+        self._specialisations = FEW_SPECIALISATIONS if brief else MAX_SPECIALISATIONS
         self.arguments: dict[str, list[list[int]]] = {}
         self._write()
 
@@ -68,7 +74,7 @@ class StepBuilder(NetworkSteps):
 
     def _protocol_actions(self) -> None:
         shape = self._context.system.shape
-        specialise = len(self._context.system.protocol_steps) <= MAX_SPECIALISATIONS
+        specialise = len(self._context.system.protocol_steps) <= self._specialisations
         for method, function in zip(shape.actions, self._context.program.actions, strict=True):
             if not self._is_included(method.name):
                 continue
