@@ -171,6 +171,16 @@ def test_an_expensive_search_skips_higher_bounds_but_not_lower_ones_or_walks(exh
     )
 
 
+@pytest.mark.parametrize(("must_finish", "is_tried"), [(False, True), (True, False)])
+def test_only_new_code_gets_a_search_beyond_one_that_was_too_large(must_finish, is_tried):
+    first = series(2, 3, 4)
+    skipped, far, walks = first.later
+    far = replace(far, max_generated=10_000, must_finish=must_finish)
+    second = minimum.next_attempt(ended(replace(first, later=(skipped, far, walks)), 100, exhaustive=True))
+    assert (second.walks, second.parameters) == (not is_tried, {"reigns": 4})
+    assert not any(job.must_finish for job in minimum.planned_jobs(plan()))
+
+
 def test_a_search_that_ran_out_of_time_is_not_replaced():
     stopped = SimpleNamespace(exhaustive=False, generated_states=1, stop_reason=StopReason.TIME)
     assert minimum.next_attempt(JobResult(series(3, 2), stopped)) is None

@@ -91,6 +91,8 @@ class Job:
     """The bounds of the search that a simulation stands in for, which have less room for messages."""
     any_crashes: bool = False
     """Whether a search on the unbounded network allows any number of each crash that it allows at all, if it can."""
+    must_finish: bool = False
+    """Whether the search is needless unless it finishes, because it is for coverage and not for new bugs."""
     steps: int = MAX_WALK_STEPS
     """The maximum length of a walk."""
 

@@ -128,7 +128,7 @@ def next_attempt(outcome: JobResult) -> Job | None:
     """Return the next job of a series, or the one that replaces a search which the model did not allow."""
     job, result = outcome.job, outcome.result
     if job.later:
-        rest = [each for each in job.later if _is_open(each, outcome)] if outcome.is_finished else []
+        rest = list(_open_jobs(outcome)) if outcome.is_finished else []
         return replace(rest[0], later=tuple(rest[1:]), seed=job.seed) if rest else None
     if outcome.bounded and (job.purpose is Purpose.NEXT_SIZE or (job.fallback and job.fallback.walks)):
         return replace(job, any_messages=False)
@@ -194,11 +194,23 @@ def _series(query: SearchQuery, bounds: Bounds, points: Iterable[Point], purpose
             job = replace(_walks(bounds.add_capacity(point.parameters), WALKS // 2), covers=point.parameters)
         is_resized = any(point.parameters[name] > max(3, bounds.given[name]) for name in bounds.resizable)
         job = replace(job, purpose=purpose, is_trial=is_resized and _is_unusual(bounds, 4))
+        job = replace(job, must_finish=is_unchanged_bundled(type(query.protocol)))
         jobs.setdefault((job.walks, *point.parameters.values()), replace(job, any_crashes=job.moves_schedule))
     return [replace(first, later=tuple(jobs.values())[1:]) for first in islice(jobs.values(), 1)]
 
 
-def _is_open(job: Job, earlier: JobResult) -> bool:
+def _open_jobs(outcome: JobResult) -> Iterator[Job]:
+    """Yield the later jobs of a series that are still worth running."""
+    too_large: list[Parameters] = []
+    for job in outcome.job.later:
+        is_further = job.must_finish and any(_is_within(each, job.parameters) for each in too_large)
+        if _is_open(job, outcome, GROWTH**2 if is_further else GROWTH):
+            yield job
+        elif not job.walks and not _is_within(job.parameters, outcome.job.parameters):
+            too_large.append(job.parameters)
+
+
+def _is_open(job: Job, earlier: JobResult, growth: int = GROWTH) -> bool:
     """Return whether a job is still worth running after an earlier one of its series."""
     if earlier.job.walks or earlier.invalid is not None:
         return True
@@ -213,7 +225,7 @@ def _is_open(job: Job, earlier: JobResult) -> bool:
     if result is None or not is_complete:
         return False
     # only a bounded network is searched breadth-first, so that even an unfinished search covers all short runs
-    return not is_unbounded or GROWTH * result.generated_states <= job.max_generated
+    return not is_unbounded or growth * result.generated_states <= job.max_generated
 
 
 def _is_within(lower: Parameters, higher: Parameters) -> bool:
