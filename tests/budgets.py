@@ -5,7 +5,7 @@ import time
 import pytest
 
 from quorate.checker.cli import watchdog
-from quorate.checker.pipeline import budget, phases, recovery
+from quorate.checker.pipeline import budget, recovery
 from quorate.checker.pipeline.diagnosis import explosion
 from quorate.checker.pipeline.recovery import is_checked_by_default
 from quorate.checker.runtime.deadline import Deadline
@@ -27,8 +27,6 @@ def ample_time():
         patch.setattr(budget, "RECOVERY_SECONDS", AMPLE)
         patch.setattr(budget, "REPORT_SECONDS", AMPLE)
         patch.setattr(explosion, "MAX_SECONDS", AMPLE)
-        # It would use the rest of a budget that tests make ample; tests/pipeline/test_rules.py restores it.
-        patch.setattr(phases, "request_guarantees", lambda request, result: None)
         yield
 
 

@@ -8,5 +8,5 @@ from hypothesis import settings
 
 
 def examples(most: int, **options: Any) -> settings:
-    """Return settings with `most` examples in the long tier, and the tier's share of them in the others."""
+    """Return settings with `most` examples in the profile `thorough`, and 30% of them by default."""
     return settings(max_examples=max(1, most * settings().max_examples // 100), **options)

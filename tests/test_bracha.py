@@ -131,8 +131,6 @@ class NeverAmplifies(Node):
 
 EARLY, NEVER = Bracha.with_process(AmplifiesEarly), Bracha.with_process(NeverAmplifies)
 
-pytestmark = pytest.mark.exhaustive
-
 
 def test_it_is_safe_and_total():
     result = check(Bracha(values=1), recovery=True)

@@ -12,8 +12,6 @@ EXAMPLES = {"eager": 1, "torn": 0, "replace": 1}
 """The exit status for each file, in the order of the page."""
 
 
-@pytest.mark.long_except("eager")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", EXAMPLES)
 def test_example_prints_the_documented_output(name, tmp_path, monkeypatch):
     source, session = (dict(zip(EXAMPLES, blocks(PAGE, kind), strict=True))[name] for kind in ("python", "console"))

@@ -99,7 +99,6 @@ def subcommand(name: str) -> click.Command:
     return found
 
 
-@pytest.mark.exhaustive
 def test_language_guide_lock_needs_durable_holder() -> None:
     source, *_ = blocks("docs/language.md", "python")
     Path("lock.py").write_text(source)
@@ -110,7 +109,6 @@ def test_language_guide_lock_needs_durable_holder() -> None:
     assert run("check", "lock_durable.py")[0] == 0
 
 
-@pytest.mark.exhaustive
 def test_tutorial_output_and_diagram_match() -> None:
     for name, source in zip(("lock.py", "lease.py"), blocks("docs/start.md", "python"), strict=True):
         Path(name).write_text(source)
@@ -118,7 +116,6 @@ def test_tutorial_output_and_diagram_match() -> None:
     assert Path("lost.svg").read_text() == (ROOT / "docs/start.svg").read_text()
 
 
-@pytest.mark.exhaustive
 def test_language_guide_candidate_change_is_violated() -> None:
     _, candidate, protocol, *_ = blocks("docs/language.md", "python")
     imports = "from quorate.models.language import *\nfrom quorate.models.raft import *\n"
@@ -145,7 +142,6 @@ def test_language_guide_parameter_constraint_is_enforced() -> None:
     assert "-p copies=3" in result.stderr
 
 
-@pytest.mark.exhaustive
 def test_language_guide_preset_has_documented_counts() -> None:
     *_, source = blocks("docs/language.md", "python")
     imports = "from quorate.models.language import *\nfrom quorate.models.raft import *\n"
@@ -157,8 +153,6 @@ def test_language_guide_preset_has_documented_counts() -> None:
     assert run("check", "sized.py", "--size", "huge")[0] == 2
 
 
-@pytest.mark.pinned
-@pytest.mark.exhaustive
 def test_readme_examples_match() -> None:
     (candidate, api) = blocks("README.md", "python")
     Path("eager.py").write_text(candidate)
@@ -177,7 +171,6 @@ def quoted(cell: str) -> list[str]:
     return re.findall(r"`([^`]+)`", cell)
 
 
-@pytest.mark.exhaustive
 def test_recovery_example_matches_and_a_timer_fixes_it() -> None:
     (source,) = blocks("docs/recovery.md", "python")
     Path("mirrors.py").write_text(source)
@@ -186,14 +179,12 @@ def test_recovery_example_matches_and_a_timer_fixes_it() -> None:
     assert run("check", "timed.py", "--property", "catches_up")[0] == 0
 
 
-@pytest.mark.exhaustive
 def test_compare_example_matches() -> None:
     (candidate,) = blocks("docs/compare.md", "python")
     Path("shy.py").write_text(candidate)
     assert_console_examples("docs/compare.md", "--time", str(AMPLE), count=1)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("page", "count"), [("docs/saved-traces.md", 3), (OUTPUT_FORMATS, 1)])
 def test_trace_and_json_examples_match(page: str, count: int) -> None:
     assert_console_examples(page, count=count)
@@ -286,7 +277,6 @@ def test_readme_has_install_command_and_ci_marker() -> None:
     assert "<!-- the test command -->\n```sh\n" + test in (ROOT / "README.md").read_text()
 
 
-@pytest.mark.exhaustive
 def test_module_entry_point_checks_raft() -> None:
     command = [
         sys.executable,
@@ -305,7 +295,6 @@ def test_module_entry_point_checks_raft() -> None:
     assert (done.returncode, found["verdict"], found["any_messages"]) == (0, "holds", True)
 
 
-@pytest.mark.exhaustive
 def test_proof_examples_match(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(minimize, "MINIMIZE_SECONDS", AMPLE)
     (model,) = blocks(PROOFS, "python")
@@ -313,7 +302,6 @@ def test_proof_examples_match(monkeypatch: pytest.MonkeyPatch) -> None:
     assert_console_examples(PROOFS, count=2)
 
 
-@pytest.mark.exhaustive
 def test_life_of_a_check_lists_calls_in_order(monkeypatch: pytest.MonkeyPatch) -> None:
     text = (ROOT / "ARCHITECTURE.md").read_text()
     files = re.findall(r"^\| \[.+?\]\((.+?)\) \|", text, flags=re.MULTILINE)
@@ -351,7 +339,6 @@ def test_explorer_walkthrough_matches() -> None:
     assert "\n".join(f"   {line}" for line in documented) in (ROOT / "docs/exploring.md").read_text()
 
 
-@pytest.mark.exhaustive
 def test_harness_example_reports_divergence() -> None:
     files = {"lock.py": blocks("docs/language.md", "python")[0]}
     files |= dict(zip(("server.py", "drive.py"), blocks(DRIVING, "python"), strict=True))

@@ -33,7 +33,6 @@ def make_action(number: int, code: str, expected: str) -> str:
     return f"\n    @action\n    def line_{number}(self) -> None:\n" + "".join(f"        {line}\n" for line in body)
 
 
-@pytest.mark.exhaustive
 def test_models_have_documented_state_counts(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
     *models, _ = blocks(PAGE, "python")

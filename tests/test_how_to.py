@@ -35,7 +35,6 @@ def test_every_code_block_is_a_recipe() -> None:
     assert [expected for _, _, expected in RECIPES] == blocks(PAGE, "console")
 
 
-@pytest.mark.represented_by("lease.py")
 @pytest.mark.parametrize(("name", "source", "session"), RECIPES, ids=[name for name, *_ in RECIPES])
 def test_recipe_output_matches(name: str, source: str, session: str) -> None:
     Path(name).write_text(source)
@@ -44,7 +43,6 @@ def test_recipe_output_matches(name: str, source: str, session: str) -> None:
         assert_matches(expected, output)
 
 
-@pytest.mark.exhaustive
 def test_documented_fix_for_late_rejections_holds() -> None:
     source = next(source for name, source, _ in RECIPES if name == "hint.py")
     (fix,) = re.findall(r"With `(max\(.+?)` it holds", (ROOT / PAGE).read_text())

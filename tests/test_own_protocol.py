@@ -11,6 +11,7 @@ from quorate.models import kafka
 from quorate.models.mutants import MUTANTS
 
 from .test_docs import ROOT, assert_matches, blocks, commands, run
+from .tools import require_package
 
 PAGE = "docs/own-protocol.md"
 
@@ -44,8 +45,6 @@ def test_change_is_a_bundled_mutant(files, file, mutant):
     assert shown[shown.index("\nclass ") :] == bundled[bundled.index("\nclass ") :]
 
 
-@pytest.mark.long_except("correct", "watermark")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("number", "status"), [(0, 0), (1, 1), (2, 1)], ids=["correct", "watermark", "once"])
 def test_default_check_prints_the_documented_output(given_bounds, number, status):
     [((_, *arguments), expected)] = commands(blocks(PAGE, "console")[number])
@@ -54,8 +53,10 @@ def test_default_check_prints_the_documented_output(given_bounds, number, status
     assert found == status
 
 
-@pytest.mark.exhaustive
-def test_code_passes_strict_mypy(files):
+def test_code_passes_strict_mypy(files, tmp_path_factory):
+    require_package("mypy")
+    packages = tmp_path_factory.mktemp("packages")
+    (packages / "quorate").symlink_to(ROOT)  # mypy finds a package by the name of its folder
     command = [sys.executable, "-m", "mypy", "--strict", *files]
-    done = subprocess.run(command, capture_output=True, text=True, check=False, env={"MYPYPATH": str(ROOT.parent)})
+    done = subprocess.run(command, capture_output=True, text=True, check=False, env={"MYPYPATH": str(packages)})
     assert done.returncode == 0, done.stdout + done.stderr

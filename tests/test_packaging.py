@@ -11,9 +11,12 @@ from pathlib import Path
 
 import pytest
 from click.testing import CliRunner
+from packaging.version import Version
 
 import quorate
 from quorate.checker.cli import main
+
+from .tools import give_up, require_package
 
 ROOT = Path(__file__).parent.parent
 IMPORTS = (ast.Import, ast.ImportFrom)
@@ -25,15 +28,22 @@ def settings() -> dict[str, object]:
     return found
 
 
+def test_tests_and_their_subprocesses_import_this_clone(tmp_path):
+    command = [sys.executable, "-c", "import quorate; print(quorate.__file__)"]
+    in_subprocess = subprocess.run(command, cwd=tmp_path, check=True, capture_output=True, text=True).stdout.strip()
+    assert Path(quorate.__file__).parent == Path(in_subprocess).parent == ROOT.resolve()
+
+
 def test_every_package_is_shipped() -> None:
     folders = [p.parent.relative_to(ROOT) for p in ROOT.glob("[a-z]*/**/__init__.py")]
     found = {".".join(("quorate", *f.parts)) for f in folders if f.parts[0] not in NOT_SHIPPED}
     assert settings()["packages"] == sorted(found | {"quorate"})
 
 
-@pytest.mark.exhaustive
 def test_a_wheel_has_nothing_from_an_earlier_build(tmp_path: Path) -> None:
-    pytest.importorskip("setuptools", minversion="77")
+    require_package("setuptools")
+    if Version(version("setuptools")) < Version("77"):
+        give_up("setuptools is older than 77: run pip install -e '.[dev]'")
     for name in ("pyproject.toml", "setup.cfg", "README.md", "LICENSE", "__init__.py"):
         shutil.copy(ROOT / name, tmp_path)
     for package in settings()["packages"]:

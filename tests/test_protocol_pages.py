@@ -44,8 +44,6 @@ def find_trace(protocol: Protocol, *properties: str) -> Trace:
     return result.violation.trace
 
 
-@pytest.mark.long_except("paxos")
-@pytest.mark.represented_by("two-phase-commit")
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.stem)
 def test_diagrams_are_current(page: Path) -> None:
     for kind, name, _, path in DIAGRAM.findall(page.read_text()):

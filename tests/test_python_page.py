@@ -53,7 +53,6 @@ def run_cell(block: str, session: dict[str, Any]) -> str:
 
 
 @pytest.mark.usefixtures("until_decided")
-@pytest.mark.exhaustive
 def test_examples_match(folder: Path) -> None:
     session: dict[str, Any] = {}
     printed = ""

@@ -31,12 +31,10 @@ def check_edited(old, new, prelude=""):
     return run("check", "election.py", "--exactly", "-p", "nodes=2", "--engine", "reference")[0]
 
 
-@pytest.mark.exhaustive
 def test_console_examples_match():
     assert_console_examples(PAGE, count=2)
 
 
-@pytest.mark.exhaustive
 def test_commands_give_the_described_results():
     commands = [shlex.split(quoted(command)[0])[1:] for command, _ in rows("Commands", PAGE)]
     assert [run(*command)[0] for command in commands] == [0, 0, 1, 1, 0]
@@ -52,7 +50,6 @@ def test_every_type_takes_its_example_default():
     assert check_edited(head, head + fields.replace('"entries"', '"terms"'), prelude) == 0
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("declaration", [quoted(row[0])[0] for row in rows("Networks and faults", PAGE)])
 def test_networks_and_faults_are_accepted(declaration):
     name = declaration.split()[0]
@@ -61,7 +58,6 @@ def test_networks_and_faults_are_accepted(declaration):
     assert check_edited(old, new) == int("LostDisk" in declaration or "RestoredDisk" in declaration)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("decorator", ["@recovery_goal()", "@eventually"])
 def test_progress_properties_are_accepted(decorator):
     fairness = 'fairness = (WeakFairness("nodes"),)'

@@ -7,13 +7,11 @@ from pathlib import Path
 
 import pytest
 
+from ..tools import give_up
+
 ROOT = Path(__file__).parent.parent.parent
 ETCD = ROOT / "benchmarks" / "etcd"
 PATH = os.pathsep.join([os.environ["PATH"], "/usr/local/go/bin", str(Path.home() / ".cargo" / "bin")])
-
-
-def give_up(reason):
-    (pytest.fail if os.environ.get("CI") else pytest.skip)(f"{reason}: run .ci/tools")
 
 
 @pytest.fixture(scope="session")
@@ -21,9 +19,9 @@ def go(tmp_path_factory):
     """An environment with Go and a cached etcd/raft, which downloads nothing."""
     found = {**os.environ, "GOPROXY": "off", "PATH": PATH, "TMPDIR": str(tmp_path_factory.mktemp("go"))}
     if not shutil.which("go", path=PATH):
-        give_up("Go is not installed")
+        give_up("Go is not installed: run .ci/tools")
     if subprocess.run(["go", "mod", "download"], cwd=ETCD, env=found, capture_output=True, check=False).returncode:
-        give_up("Go has no copy of go.etcd.io/raft/v3")
+        give_up("Go has no copy of go.etcd.io/raft/v3: run .ci/tools")
     return found
 
 
@@ -45,7 +43,7 @@ def etcd_node(go, tmp_path_factory):
 @pytest.fixture(scope="session")
 def rust_node(tmp_path_factory):
     """The adapter of the `raft` crate."""
-    cargo = shutil.which("cargo", path=PATH) or give_up("Rust is not installed")
+    cargo = shutil.which("cargo", path=PATH) or give_up("Rust is not installed: install it with rustup")
     target = tmp_path_factory.mktemp("target")
     command = [cargo, "build", "--release", "--locked", "--target-dir", target]
     subprocess.run(command, cwd=ROOT / "adapters" / "raft-rs", env={**os.environ, "PATH": PATH}, check=True)

@@ -6,8 +6,6 @@ import pytest
 
 from .conftest import ETCD
 
-pytestmark = pytest.mark.exhaustive
-
 
 def copy_library(folder, edit, environment):
     return subprocess.run([ETCD / "library", folder, edit], env=environment, check=False).returncode

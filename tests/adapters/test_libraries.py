@@ -6,8 +6,6 @@ import sys
 
 import pytest
 
-pytestmark = pytest.mark.exhaustive
-
 BUGS = [
     "changes-at-once",
     "commits-old-terms",
@@ -32,8 +30,6 @@ def quorate(tmp_path):
     return run
 
 
-@pytest.mark.pinned
-@pytest.mark.long_except("votes-twice")
 @pytest.mark.parametrize("bug", BUGS)
 def test_planted_bug_is_found_and_its_trace_guards_the_library(bug, etcd_node, quorate):
     status, result = quorate("check", "raft.external", "--node", etcd_node(bug), "--trace", "bug.json")
@@ -43,19 +39,16 @@ def test_planted_bug_is_found_and_its_trace_guards_the_library(bug, etcd_node, q
         assert (status, report["traces"][0]["outcome"]) == expected
 
 
-@pytest.mark.pinned
 def test_etcd_holds_at_the_smallest_bounds(etcd_node, quorate):
     status, result = quorate("check", "raft.external", "--node", etcd_node(), "--exactly")
     assert (status, result["verdict"]) == (0, "holds")
 
 
-@pytest.mark.long
 def test_etcd_holds(etcd_node, quorate):
     status, result = quorate("check", "raft.external", "--node", etcd_node())
     assert (status, result["verdict"]) == (0, "holds")
 
 
-@pytest.mark.long
 def test_raft_crate_holds(rust_node, quorate):
     status, result = quorate("check", "raft.external", "--node", rust_node)
     assert (status, result["verdict"]) == (0, "holds")

@@ -4,8 +4,6 @@ import subprocess
 import sys
 from pathlib import Path
 
-import pytest
-
 ROOT = Path(__file__).parent.parent.parent
 
 
@@ -14,7 +12,6 @@ def baseline(*arguments: str) -> subprocess.CompletedProcess[str]:
     return subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
 
 
-@pytest.mark.long
 def test_a_case_runs_on_both_programs() -> None:
     done = baseline(str(Path(sys.executable).with_name("quorate")), "--only", "cold-small")
     rows = [[cell.strip() for cell in line.split("|")[1:-1]] for line in done.stdout.splitlines()[2:]]
@@ -23,6 +20,5 @@ def test_a_case_runs_on_both_programs() -> None:
     assert (rows[0][5], done.returncode) == (rows[0][6], 0)
 
 
-@pytest.mark.exhaustive
 def test_a_checkout_without_an_environment_is_a_usage_error(tmp_path: Path) -> None:
     assert baseline(str(tmp_path)).returncode == 2

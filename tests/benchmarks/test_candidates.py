@@ -27,14 +27,11 @@ def test_each_file_is_in_the_table() -> None:
     assert [each.file for each in CANDIDATES] == files
 
 
-@pytest.mark.represented_by("nebula_*")
 @pytest.mark.parametrize("candidate", parameters())
 def test_compiles(candidate: Any) -> None:
     assert compile_model(load_candidate(candidate))
 
 
-@pytest.mark.long_except("nebula_*")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("candidate", parameters(*LONG))
 def test_result_matches_the_recorded_violation(candidate: Any) -> None:
     result = check(load_candidate(candidate), symmetry=True)

@@ -9,8 +9,6 @@ from typing import Any
 
 import pytest
 
-pytestmark = pytest.mark.long
-
 ROOT = Path(__file__).parent.parent.parent
 ANY_MESSAGES = "Raft, any messages (different reductions)"
 

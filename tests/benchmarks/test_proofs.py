@@ -60,7 +60,6 @@ def run(folder: Path, *arguments: str) -> tuple[int, list[dict[str, Any]]]:
     return status, json.loads((folder / "table.json").read_text())["rows"]
 
 
-@pytest.mark.long
 def test_a_proof_is_measured_with_each_seed(tmp_path: Path) -> None:
     status, (row,) = run(tmp_path, "--only", "Paxos, 3", "--seeds", "2")
     assert (status, row["as_expected"], row["failed"]) == (0, 2, None)
@@ -70,7 +69,6 @@ def test_a_proof_is_measured_with_each_seed(tmp_path: Path) -> None:
     assert "| 2 of 2 proved |" in (tmp_path / "table.md").read_text()
 
 
-@pytest.mark.exhaustive
 def test_failed_proof_gives_exit_status_1(tmp_path: Path) -> None:
     script = tmp_path / "src" / "mypyvy.py"
     script.parent.mkdir()

@@ -8,8 +8,6 @@ import sys
 from pathlib import Path
 from types import ModuleType
 
-import pytest
-
 from quorate.checker import check
 from quorate.models.raft import Raft
 
@@ -19,7 +17,6 @@ protocols = ModuleType("protocols")  # benchmarks is not an installed package
 exec(compile(FILE.read_text(), FILE, "exec"), vars(protocols))
 
 
-@pytest.mark.exhaustive
 def test_measures_a_mutant(tmp_path: Path) -> None:
     command = [
         sys.executable,
@@ -37,14 +34,12 @@ def test_measures_a_mutant(tmp_path: Path) -> None:
     assert "| abd-takes-half | linearizable_register | 14 |" in (tmp_path / "table.md").read_text()
 
 
-@pytest.mark.long
 def test_measures_a_named_size() -> None:
     row = protocols.measure("size", "raft", "small", True, 60, 1)
     assert (row["verdict"], row["differs"]) == ("holds", False)
     assert "| raft | small | yes | holds |" in protocols.markdown([row])
 
 
-@pytest.mark.exhaustive
 def test_detects_a_count_mismatch() -> None:
     result = check(Raft(servers=2, terms=1), symmetry=True, engine="reference")
     assert protocols.differs("raft", "small", True, result)

@@ -9,7 +9,6 @@ import pytest
 ROOT = Path(__file__).parent.parent.parent
 
 
-@pytest.mark.long
 @pytest.mark.parametrize(
     ("model", "status", "expected"), [("paxos", 0, "| holds |"), ("consensus", 1, "does not check")]
 )

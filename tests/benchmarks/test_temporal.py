@@ -4,10 +4,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-import pytest
 
-
-@pytest.mark.long
 def test_the_benchmark_runs_without_tlc():
     command = [sys.executable, "-m", "benchmarks.temporal", "--clients", "3"]
     table = subprocess.run(command, cwd=Path(__file__).parents[2], check=True, capture_output=True, text=True).stdout

@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
-import os
 import shutil
 from collections.abc import Iterator
 from pathlib import Path
+from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 import pytest
-from axe_playwright_python.sync_playwright import Axe
-from playwright.sync_api import Browser, Page, sync_playwright
+
+from ..tools import give_up, require_package
+
+if TYPE_CHECKING:
+    from playwright.sync_api import Browser, Page
 
 WIDE, NARROW = 1400, 400
 
@@ -18,10 +21,13 @@ WIDE, NARROW = 1400, 400
 @pytest.fixture(scope="session")
 def browser() -> Iterator[Browser]:
     """Launch Chromium. If it is missing, skip the test, or fail in CI."""
+    require_package("playwright")
+    require_package("axe_playwright_python")
+    from playwright.sync_api import sync_playwright
+
     found = shutil.which("chromium") or shutil.which("google-chrome")
     if found is None:
-        missing = "no chromium on the PATH: install it (apt-get install chromium) to run the tests of pages"
-        pytest.fail(missing) if os.environ.get("CI") else pytest.skip(missing)
+        give_up("Chromium is not on the PATH: run .ci/tools")
     with sync_playwright() as playwright:
         yield playwright.chromium.launch(executable_path=found)
 
@@ -49,5 +55,14 @@ def show(page: Page, path: Path, text: str, address: str = "") -> None:
 
 def find_accessibility_issues(page: Page) -> list[str]:
     """Return the violations that axe reports."""
+    from axe_playwright_python.sync_playwright import Axe
+
     found = Axe().run(page).response["violations"]
     return [f"{each['id']}: {node['html'][:200]}" for each in found for node in each["nodes"]]
+
+
+def expect(subject):
+    """Return Playwright's assertions. The import is deferred, so that tests are collected without it."""
+    from playwright import sync_api
+
+    return sync_api.expect(subject)

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import threading
 from collections.abc import Callable, Iterator
+from typing import TYPE_CHECKING
 
 import pytest
-from playwright.sync_api import Page, expect
 
 from quorate.checker.workflows.explorer import ExplorerServer
 from quorate.checker.workflows.explorer.server import HttpReply
@@ -15,7 +15,10 @@ from quorate.models.raft import Raft
 
 from ..explorer.conftest import serve
 from ..explorer.toys import Game
-from .conftest import NARROW, WIDE, find_accessibility_issues
+from .conftest import NARROW, WIDE, expect, find_accessibility_issues
+
+if TYPE_CHECKING:
+    from playwright.sync_api import Page
 
 HOSTILE = "</script><img src=x onerror=alert(1)>"
 

@@ -4,14 +4,17 @@ from __future__ import annotations
 
 from dataclasses import replace
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 import pytest
-from playwright.sync_api import Page
 
 from quorate.traces import Reason, Trace, explained, replay, write
 
 from ..traces.toys import Faulty, TwoLeaders, find, walk
 from .conftest import NARROW, WIDE, find_accessibility_issues, show
+
+if TYPE_CHECKING:
+    from playwright.sync_api import Page
 
 
 @pytest.fixture(scope="module")

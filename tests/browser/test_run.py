@@ -3,15 +3,18 @@
 from __future__ import annotations
 
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 import pytest
-from playwright.sync_api import Page
 
 from quorate.checker.reporting.formats import REPORTS
 from quorate.traces.show import printable
 
 from ..reports.cases import all_cases, holds, hostile
 from .conftest import NARROW, WIDE, find_accessibility_issues, show
+
+if TYPE_CHECKING:
+    from playwright.sync_api import Page
 
 
 def test_each_violation_links_to_its_trace(page: Page, tmp_path: Path) -> None:

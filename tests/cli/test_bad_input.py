@@ -152,7 +152,6 @@ def test_bad_declaration_causes_no_follow_on_errors(quorate: Quorate, folder: Pa
     assert message.count("error[") == 1
 
 
-@pytest.mark.exhaustive
 def test_failing_step_shows_its_location_and_trace(quorate: Quorate) -> None:
     result = quorate("check", "failing.py")
     assert (result.exit_code, result.stdout) == (2, "")
@@ -261,7 +260,6 @@ def trace_error(result: Result) -> str:
     return result.stderr
 
 
-@pytest.mark.exhaustive
 def test_truncated_trace_is_rejected(quorate: Quorate, trace: Path) -> None:
     text = trace.read_text()
     trace.write_text(text[: len(text) // 2])

@@ -136,7 +136,6 @@ def test_quiet_is_one_line(quorate: Quorate) -> None:
     )
 
 
-@pytest.mark.exhaustive
 def test_violation_on_an_unbounded_network_reports_the_messages_needed(quorate: Quorate) -> None:
     result = quorate("check", "votes.py", "-p", "terms=1", "--trace", "it.json", "-v")
     assert result.exit_code == 1
@@ -229,7 +228,6 @@ def test_parameters_of_every_type(quorate: Quorate) -> None:
     assert found["parameters"] == {"mode": "HASTY", "allowed": False, "tries": 4}
 
 
-@pytest.mark.exhaustive
 def test_a_model_without_properties_is_refused(quorate: Quorate, folder: Path) -> None:
     source = (folder / "several.py").read_text().partition("    @invariant")[0]
     (folder / "bare.py").write_text(source)
@@ -252,7 +250,6 @@ def test_quiet_still_prints_warnings(quorate, snapshot):
     assert result.stdout == snapshot
 
 
-@pytest.mark.exhaustive
 def test_strict_turns_a_warning_into_a_failure(quorate: Quorate) -> None:
     result = quorate("check", "counter.py", "--exactly", "--strict", "--format", "json", "--progress", "off")
     assert (result.exit_code, "--strict" in result.stderr) == (2, True)
@@ -261,7 +258,6 @@ def test_strict_turns_a_warning_into_a_failure(quorate: Quorate) -> None:
     assert quorate("check", "counter.py", "--exactly", "--strict", "-p", "limit=6").exit_code == 1
 
 
-@pytest.mark.exhaustive
 def test_deadlock_is_a_property(quorate: Quorate) -> None:
     assert quorate("check", "options.py").exit_code == 0
     result = quorate("check", "options.py", "--exactly", "--deadlock", "--format", "json")
@@ -368,7 +364,6 @@ def test_warning_location_is_relative(quorate: Quorate, folder: Path) -> None:
     assert re.search(r"(?m)^warning: .*nodes.*rank.* ranked.py:11:17", result.stdout)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("until_decided")
 def test_report_names_disabled_steps(quorate: Quorate) -> None:
     options = ["--without", "small_to_big", "--without", "big_to_small"]
@@ -383,7 +378,6 @@ def test_report_names_disabled_steps(quorate: Quorate) -> None:
     assert (walked["model"], walked["without"]) == ("die-hard", ["small_to_big", "big_to_small"])
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("until_decided")
 def test_violation_beyond_the_default_bounds_reports_the_required_bounds(quorate: Quorate) -> None:
     result = quorate("check", "counter.py", "--without", "panic", "--property", "small", "-v")

@@ -49,7 +49,6 @@ def test_passing_checks_report_their_bounds(quorate: Quorate, folder: Path) -> N
     assert "warning: counter: panic" in result.stderr
 
 
-@pytest.mark.exhaustive
 def test_counterexample_is_saved_and_replayed_first(quorate: Quorate, folder: Path) -> None:
     configure(folder, COUNTER)
     result = quorate("ci")
@@ -71,7 +70,6 @@ def test_counterexample_is_saved_and_replayed_first(quorate: Quorate, folder: Pa
     assert [line[:2] for line in table(result)] == [["PASSED", "saved"], ["PASSED", "counter"]]
 
 
-@pytest.mark.exhaustive
 def test_shared_trace_folder_respects_each_expectation(quorate: Quorate, folder: Path) -> None:
     shared = 'traces = "old bugs"\n'
     configure(folder, JUGS + KNOWN + shared, COUNTER.replace("6", "5") + shared)
@@ -187,7 +185,6 @@ def test_changed_since_requires_a_repository(quorate: Quorate, folder: Path) -> 
     assert "because not a git repository" in result.stderr
 
 
-@pytest.mark.exhaustive
 def test_interrupt_prints_finished_checks(spawn: Spawn, folder: Path) -> None:
     configure(folder, PETERSON, '[[check]]\nname = "long"\nmodel = "endless.py"\ntime = "1h"\n')
     process = spawn("ci")
@@ -243,7 +240,6 @@ def test_init_respects_configuration_in_pyproject(quorate: Quorate, folder: Path
 
 
 @pytest.mark.usefixtures("given_bounds")
-@pytest.mark.exhaustive
 def test_generated_project_passes_and_catches_a_bug(quorate: Quorate, folder: Path) -> None:
     quorate("init")
     subprocess.run([sys.executable, "-m", "pytest", "protocol"], cwd=folder, check=True)

@@ -93,7 +93,6 @@ def committed(protocol: Path, folder: Path) -> Path:
     return protocol
 
 
-@pytest.mark.exhaustive
 def test_report_shows_disabled_handler_and_added_field(quorate: Quorate, protocol: Path) -> None:
     result = quorate(
         "compare", "--exactly", "our protocol/counting.py", "--with", "our protocol/deaf.py", "--trace", "deaf.json"
@@ -117,7 +116,6 @@ def test_saved_divergence_replays_on_both_versions(quorate: Quorate, protocol: P
     assert mentions(quorate("replay", "deaf.json", "--model", "our protocol/counting.py").stdout, "reproduced", 2)
 
 
-@pytest.mark.exhaustive
 def test_file_is_compared_with_its_git_revision(quorate: Quorate, committed: Path, folder: Path) -> None:
     result = quorate("compare", "--exactly", "main:our protocol/counting.py")
     assert (result.exit_code, result.stdout.split()[0]) == (0, "SAME")
@@ -180,7 +178,6 @@ def test_invalid_input_exits_with_2(quorate: Quorate, committed: Path, words: li
     assert mentions(result.stderr, *expected.split())
 
 
-@pytest.mark.exhaustive
 def test_interrupt_exits_with_130(spawn: Spawn) -> None:
     process = spawn("compare", "raft", "raft", "-p", "messages=5", "--progress", "plain", "--time", "1h")
     assert process.stderr

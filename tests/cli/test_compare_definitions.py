@@ -96,7 +96,6 @@ class NeverStands(Server):
         return False
 
 
-@pytest.mark.exhaustive
 def test_process_override_changes_only_the_properties_that_call_it():
     assert changes(Raft, Raft.with_process(NeverStands)) == [
         ("property", "election_restriction", "changed", ("stands",))

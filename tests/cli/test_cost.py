@@ -11,7 +11,6 @@ import pytest
 from .conftest import Quorate
 
 
-@pytest.mark.exhaustive
 def test_json_plot_and_traces_are_written(quorate: Quorate) -> None:
     result = quorate(
         "cost", "multi_paxos", "--processes", "3", "--format", "json", "--traces", "runs", "--plot", "a.svg"
@@ -33,7 +32,6 @@ def test_json_plot_and_traces_are_written(quorate: Quorate) -> None:
     assert "6 multi_paxos" in texts
 
 
-@pytest.mark.exhaustive
 def test_table_has_a_row_per_protocol(quorate: Quorate) -> None:
     result = quorate("cost", "paxos", "abd", "two-phase-commit", "--processes", "3", "--states", "80")
     assert result.exit_code == 0

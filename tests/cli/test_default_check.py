@@ -4,10 +4,6 @@ import json
 import subprocess
 import sys
 
-import pytest
-
-pytestmark = [pytest.mark.exhaustive, pytest.mark.pinned]
-
 FIGURE_8 = """
 from quorate.models.raft import Index, Server
 

@@ -25,7 +25,6 @@ def _fencing(folder: Path) -> None:
     (folder / "fencing.py").write_text(Path(proof_models.__file__).read_text())
 
 
-@pytest.mark.exhaustive
 def test_a_violation_is_saved_before_the_counterexamples_to_induction(quorate: Quorate, folder: Path) -> None:
     model = ("fencing.py:Declared", "--with", "fencing.py:Forgetful")
     result = quorate("prove", *model, *FAST, "--format", "json", "--trace", "it.json")
@@ -44,7 +43,6 @@ def test_a_violation_is_saved_before_the_counterexamples_to_induction(quorate: Q
     assert (exported.exit_code, exported.stderr, "highest" in exported.stdout) == (0, "", True)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("named", "status"), [((), 3), (("--invariant", "had_a_lease"), 1)])
 def test_a_counterexample_to_induction_never_exits_with_0(
     quorate: Quorate, named: tuple[str, ...], status: int
@@ -53,7 +51,6 @@ def test_a_counterexample_to_induction_never_exits_with_0(
     assert (result.exit_code, result.stdout[:10]) == (status, "NOT PROVED")
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("quiet", [(), ("--quiet",)])
 def test_remaining_bounds_and_disabled_faults_are_printed(quorate: Quorate, quiet: tuple[str, ...]) -> None:
     result = quorate("prove", "fencing.py:Declared", "-p", "crashes=0", *FAST, *quiet)
@@ -61,7 +58,6 @@ def test_remaining_bounds_and_disabled_faults_are_printed(quorate: Quorate, quie
     assert mentions(result.stdout, "PROVED", "stores=1", "leases=unbounded", "no crash (crashes=0)")
 
 
-@pytest.mark.exhaustive
 def test_inferred_lemmas_can_be_pasted_into_a_proof_class(quorate: Quorate, folder: Path) -> None:
     result = quorate("prove", "fencing.py:Fencing", "--jobs", "1", "--time-limit", "10m", "--format", "json")
     found = json.loads(result.stdout)
@@ -101,7 +97,6 @@ def test_keys_of_the_other_kind_are_rejected_at_their_line(
     assert (result.exit_code, mentions(result.stderr, "quorate.toml:5", "bad-configuration")) == (2, True)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("keys", "status", "outcome"),
     [

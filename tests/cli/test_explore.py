@@ -32,7 +32,6 @@ def default_sighup() -> Iterator[None]:
     signal.signal(signal.SIGHUP, before)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("default_sighup")
 @pytest.mark.parametrize("end", [signal.SIGINT, signal.SIGHUP])
 def test_signal_stops_the_server_with_status_0(spawn: Spawn, end: signal.Signals) -> None:

@@ -44,7 +44,6 @@ def test_only_a_pass_becomes_an_error(quorate, limit, status):
 
 
 @pytest.mark.usefixtures("full")
-@pytest.mark.exhaustive
 def test_shrinking_keeps_its_status(quorate):
     assert quorate(*VIOLATED, "--trace", "found.json").exit_code == 1
     result = quorate("shrink", "found.json", "--model", "votes.py", "--output", "lost.json")

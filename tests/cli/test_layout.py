@@ -61,7 +61,6 @@ def test_section_sizes_sum_to_the_total(quorate: Quorate, model: str) -> None:
     assert data["bits"] <= 64 * data["words"]
 
 
-@pytest.mark.exhaustive
 def test_layout_depends_on_parameters(quorate: Quorate) -> None:
     narrow, wide = read(quorate, "raft"), read(quorate, "raft", "-p", "terms=3", "-p", "servers=5")
     assert (wide["parameters"]["terms"], wide["parameters"]["servers"]) == (3, 5)
@@ -69,7 +68,6 @@ def test_layout_depends_on_parameters(quorate: Quorate) -> None:
     assert wide["bits"] > narrow["bits"]
 
 
-@pytest.mark.exhaustive
 def test_oversized_field_suggests_the_reference_engine(quorate: Quorate) -> None:
     result = quorate("layout", "voting", "-p", "ballots=2049")
     assert result.exit_code == 2

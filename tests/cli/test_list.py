@@ -57,7 +57,6 @@ def test_each_entry_has_a_description_and_parameters(quorate: Quorate) -> None:
     assert by_name["peterson"]["module"] == "quorate.models.classic.peterson"
 
 
-@pytest.mark.exhaustive
 def test_names_are_unique(quorate: Quorate) -> None:
     names = [entry["name"] for entry in listed(quorate)] + [entry["name"] for entry in listed(quorate, "--mutants")]
     assert len(names) == len(set(names))
@@ -94,7 +93,6 @@ def test_mutants_are_listed_with_the_property_they_break(quorate: Quorate) -> No
         assert hasattr(importlib.import_module(entry["module"]), entry["class"])
 
 
-@pytest.mark.exhaustive
 def test_mutant_is_checked_at_its_own_parameters(quorate: Quorate) -> None:
     shortest = min((mutant for mutant in MUTANTS.values() if mutant.length), key=lambda mutant: mutant.length or 0)
     result = quorate("check", f"mutant:{shortest.name}", "--property", shortest.breaks, "--format", "json")

@@ -46,7 +46,6 @@ def test_violation_reproduces_on_a_named_model(quorate: Quorate, counted: str) -
     assert mentions(result.stdout, "counted.json: reproduced: ", "small", 6)
 
 
-@pytest.mark.exhaustive
 def test_derived_parameters_are_recomputed(quorate: Quorate) -> None:
     result = quorate("check", "mutant:flexible-paxos-has-disjoint-quorums", "--trace", "apart.json")
     assert result.exit_code == 1
@@ -292,7 +291,6 @@ def test_export_of_a_user_model_needs_the_model_option(quorate: Quorate, counted
     assert quorate("export", counted, "--format", "text", "--model", "counter.py").exit_code == 0
 
 
-@pytest.mark.exhaustive
 def test_mutant_trace_is_fixed_on_the_original_protocol(quorate: Quorate) -> None:
     assert quorate("check", "mutant:raft-forgets-vote", "--trace", "it.json").exit_code == 1
     assert quorate("replay", "it.json").exit_code == 1

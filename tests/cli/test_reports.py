@@ -38,7 +38,6 @@ def test_github_gets_annotations_and_a_summary(quorate: Quorate, summary: Path) 
     assert "```sh\nquorate check counter.py -p limit=9\n```" in summary.read_text()
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("until_decided")
 def test_reproduction_command_has_the_bounds_of_the_violation(quorate: Quorate, folder: Path) -> None:
     result = quorate("check", "counter.py", "--time", "20", "--property", "small", "--report", "jsonl=out")

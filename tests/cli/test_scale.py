@@ -20,6 +20,7 @@ from quorate.checker.core import ShardUsage, Statistics
 from quorate.checker.engines.distributed.cluster import connection
 
 from ..test_docs import blocks, commands
+from ..tools import require_package
 from .conftest import Quorate, Spawn, mentions
 from .machines import Machines, machines
 
@@ -43,8 +44,6 @@ def suspend_after_checkpoint(process: subprocess.Popen[str], checkpoint: Path) -
     process.send_signal(signal.SIGSTOP)
 
 
-@pytest.mark.long_except("SIGTERM")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", ["SIGINT", "SIGTERM", "SIGKILL"])
 def test_killed_search_resumes_with_the_same_result(name: str, quorate: Quorate, spawn: Spawn, folder: Path) -> None:
     arguments = (*GRID, "-p", "side=1000")
@@ -60,7 +59,6 @@ def test_killed_search_resumes_with_the_same_result(name: str, quorate: Quorate,
         assert (process.returncode, json.loads(first)["checkpoint_depth"]) == (130, json.loads(again)["resumed_depth"])
 
 
-@pytest.mark.exhaustive
 def test_documented_commands_print_the_documented_output(spawn: Spawn) -> None:
     examples = [pair for block in blocks(PAGE, "console") for pair in commands(block)]
     assert len(examples) == 5
@@ -69,7 +67,6 @@ def test_documented_commands_print_the_documented_output(spawn: Spawn) -> None:
         assert doctest.OutputChecker().check_output(shown, output, doctest.ELLIPSIS), output
 
 
-@pytest.mark.exhaustive
 def test_documented_python_runs(folder: Path) -> None:
     exec(compile(blocks(PAGE, "python")[0], PAGE, "exec"), {})
 
@@ -83,7 +80,6 @@ def test_documented_python_runs(folder: Path) -> None:
         ("--disk grid.py/below", "grid.py/below"),
         ("--disk here --time 5", "conflicting-options"),
         ("--shards 2", "--cluster ADDRESS"),
-        pytest.param("--cluster head", "HOST:PORT", marks=pytest.mark.exhaustive),  # needs Ray
     ],
 )
 def test_invalid_scale_options_are_rejected(quorate: Quorate, words: str, expected: str) -> None:
@@ -91,8 +87,14 @@ def test_invalid_scale_options_are_rejected(quorate: Quorate, words: str, expect
     assert (result.exit_code, expected in result.stderr) == (2, True), result.stderr
 
 
-@pytest.mark.exhaustive  # needs Ray
+def test_an_address_without_a_port_is_rejected(quorate):
+    require_package("ray")
+    result = quorate("check", "grid.py", "--cluster", "head")
+    assert (result.exit_code, "HOST:PORT" in result.stderr) == (2, True), result.stderr
+
+
 def test_refused_connection_is_a_usage_error(quorate):
+    require_package("ray")
     with socket.socket() as closed:
         closed.bind(("127.0.0.1", 0))
         result = quorate("check", "grid.py", "--exactly", "--cluster", f"127.0.0.1:{closed.getsockname()[1]}")
@@ -104,7 +106,6 @@ def test_missing_ray_suggests_the_extra(quorate: Quorate, monkeypatch: pytest.Mo
     assert "pip install '.[ray]'" in quorate(*GRID, "--cluster", "local").stderr
 
 
-@pytest.mark.exhaustive
 def test_a_plain_check_loads_neither_numpy_nor_ray() -> None:
     program = "import sys, quorate.checker.cli.check; assert not {'numpy', 'ray'} & {*sys.modules}"
     subprocess.run([sys.executable, "-c", program], check=True)
@@ -119,12 +120,11 @@ def test_progress_summarises_all_shards() -> None:
 
 @pytest.fixture(scope="module")
 def cluster() -> Iterator[Machines]:
+    require_package("ray")
     with machines() as started:
         yield started
 
 
-@pytest.mark.exhaustive
-@pytest.mark.pinned
 def test_result_is_independent_of_shard_count_and_address_kind(quorate: Quorate, cluster: Machines) -> None:
     arguments = ("check", "paxos", "-p", "ballots=2", "--format", "json")
     expected = comparable(quorate(*arguments, "--disk", "here").stdout)
@@ -134,7 +134,6 @@ def test_result_is_independent_of_shard_count_and_address_kind(quorate: Quorate,
         assert (comparable(result.stdout), len(json.loads(result.stdout)["shards"])) == (expected, shards)
 
 
-@pytest.mark.exhaustive
 def test_search_survives_losing_the_driver_and_a_worker(
     quorate: Quorate, spawn: Spawn, folder: Path, cluster: Machines
 ) -> None:
@@ -165,7 +164,6 @@ __main__.main()
 """
 
 
-@pytest.mark.exhaustive
 def test_cluster_walks_find_a_bug_in_a_local_file(folder: Path, cluster: Machines) -> None:
     (folder / "mine").mkdir()
     (folder / "mine/eager.py").write_text(blocks("README.md", "python")[0])
@@ -189,7 +187,6 @@ def test_cluster_walks_find_a_bug_in_a_local_file(folder: Path, cluster: Machine
     assert walked["steps"] == walked["on_cluster"] > 0
 
 
-@pytest.mark.long
 def test_model_error_on_a_cluster_points_to_the_user_file(folder: Path, cluster: Machines) -> None:
     words = ["check", "failing.py", "--cluster", cluster.address, "--time", "4m", "--progress", "off"]
     done = subprocess.run(
@@ -198,7 +195,6 @@ def test_model_error_on_a_cluster_points_to_the_user_file(folder: Path, cluster:
     assert (done.returncode, "\nfailing.py:" in f"\n{done.stderr}") == (2, True), done.stderr
 
 
-@pytest.mark.exhaustive
 def test_wrong_token_is_rejected(quorate: Quorate, cluster: Machines, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("RAY_AUTH_TOKEN", "guessed")
     result = quorate(*GRID, "--cluster", cluster.address)

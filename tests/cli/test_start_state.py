@@ -20,7 +20,6 @@ def kept(quorate: Quorate) -> str:
     return "kept.json"
 
 
-@pytest.mark.exhaustive
 def test_search_from_a_step_uses_the_trace_parameters(quorate: Quorate, kept: str) -> None:
     arguments = ("check", "counter.py", "--from", f"{kept}:4", "--exactly", "--property", "not_seven")
     result = quorate(*arguments, "--trace", "whole.json", "-v")
@@ -90,7 +89,6 @@ def test_never_accepts_multiline_expressions(quorate: Quorate, lines: str) -> No
     assert f"{SOLVED} is violated" in result.stdout
 
 
-@pytest.mark.exhaustive
 def test_never_combines_with_named_properties(quorate: Quorate) -> None:
     arguments = ("check", "die-hard", "--exactly", "--format", "json", "--never", "self.big == 9")
     assert json.loads(quorate(*arguments).stdout)["properties"] == {"never self.big == 9": "holds"}
@@ -98,7 +96,6 @@ def test_never_combines_with_named_properties(quorate: Quorate) -> None:
     assert beside == {"never self.big == 9": "inconclusive", "not_solved": "violated"}
 
 
-@pytest.mark.exhaustive
 def test_never_combines_with_from(quorate: Quorate, kept: str) -> None:
     arguments = ("check", "counter.py", "--from", f"{kept}:4", "--never", "self.count == 1", "--exactly")
     result = quorate(*arguments, "--keep", "runs", "-v")
@@ -108,7 +105,6 @@ def test_never_combines_with_from(quorate: Quorate, kept: str) -> None:
     assert "after 7 steps, 1 from there" in again.stdout
 
 
-@pytest.mark.exhaustive
 def test_history_read_by_never_is_not_saved_in_the_trace(quorate: Quorate) -> None:
     expression = "len(self.sent(RequestVote)) > 1"
     assert quorate("check", "raft", "--engine", "reference", "--never", expression, "--trace", "sent.json").exit_code
@@ -132,7 +128,6 @@ def test_errors_point_into_the_expression(quorate, expression, expected):
     assert mentions(result.stderr, *expected)
 
 
-@pytest.mark.exhaustive
 def test_never_sees_names_of_the_model_and_the_candidate_change(quorate: Quorate, folder: Path) -> None:
     (folder / "eager.py").write_text(
         '"""Votes for anybody."""\n\nfrom quorate.models.raft import RequestVote, Server\n\nLAST = 1\n'

@@ -46,7 +46,6 @@ finally:
 """
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("words", FORBIDDEN)
 def test_command_avoids_unneeded_imports(words: str) -> None:
     command = [sys.executable, "-c", PROGRAM, ",".join(FORBIDDEN[words]), *words.split()]

@@ -31,7 +31,6 @@ def test_generated_enums_keep_their_identity_when_pickled(value):
     assert pickle.loads(pickle.dumps(value)) is value
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("until_decided")
 def test_automatic_bounds_report_the_violation(quorate, folder):
     (folder / "door.py").write_text(DOOR)

@@ -44,7 +44,6 @@ def test_help_and_list_import_no_heavy_libraries(arguments: tuple[str, ...]) -> 
     assert imported_by(*arguments) & heavy == set()
 
 
-@pytest.mark.exhaustive
 def test_python_without_assertions_is_rejected() -> None:
     command = [sys.executable, "-O", "-m", "quorate.checker", "check", "die-hard", "--progress", "off"]
     finished = subprocess.run(command, capture_output=True, text=True)
@@ -52,7 +51,6 @@ def test_python_without_assertions_is_rejected() -> None:
     assert finished.stderr.startswith("error[no-assertions]")
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("how", [signal.SIGINT, signal.SIGTERM])
 def test_interrupt_prints_a_partial_result(spawn: Spawn, how: signal.Signals) -> None:
     process = spawn("check", "endless.py", "-v")
@@ -65,7 +63,6 @@ def test_interrupt_prints_a_partial_result(spawn: Spawn, how: signal.Signals) ->
     assert "Traceback" not in err
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("command", "how", "expected"),
     [
@@ -84,7 +81,6 @@ def test_solver_can_be_interrupted(spawn: Spawn, command: tuple[str, ...], how: 
     assert "Traceback" not in err
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("no_watchdog")
 def test_solver_respects_the_time_limit(quorate):
     result = quorate("bmc", "pigeons.py", "--depth", "1", "--time-limit", "0.5")
@@ -92,7 +88,6 @@ def test_solver_respects_the_time_limit(quorate):
     assert mentions(result.stdout, "time limit", "0.5 s", 0)
 
 
-@pytest.mark.exhaustive
 def test_interrupt_writes_a_partial_json_result(spawn: Spawn, folder: Path) -> None:
     process = spawn("check", "endless.py", "--exactly", "--format", "json", "--output", "out.json")
     wait_for("stderr", process)
@@ -108,7 +103,6 @@ ANNOUNCE_IMPORT = "import sys\nprint('here', file=sys.stderr, flush=True)\n"
 """Source that announces on stderr when its module is imported."""
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("how", [signal.SIGINT, signal.SIGTERM])
 @pytest.mark.parametrize("loaded", ["click.py", "slow.py"])
 def test_interrupt_during_imports_exits_with_130(spawn: Spawn, folder: Path, how: signal.Signals, loaded: str) -> None:
@@ -121,7 +115,6 @@ def test_interrupt_during_imports_exits_with_130(spawn: Spawn, folder: Path, how
     assert (process.returncode, out, err) == (130, "", "interrupted\n")
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("limit", "expected"),
     [(("--time-limit", "1"), "1 s"), (("--memory-limit", "150M"), "150 MiB")],
@@ -134,7 +127,6 @@ def test_limits_apply_while_the_model_loads(spawn: Spawn, folder: Path, limit: t
     assert mentions(err, "inconclusive: ", expected, "loading")
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("command", ["check", "simulate"])
 def test_enumerating_initial_states_can_be_interrupted(spawn: Spawn, command: str) -> None:
     process = spawn(command, "starts.py", "-v")
@@ -153,7 +145,6 @@ def test_ignored_sigint_stays_ignored(folder: Path) -> None:
     assert finished.stderr.startswith("here\nerror[unknown-model]")
 
 
-@pytest.mark.exhaustive
 def test_broken_pipe_keeps_the_exit_status(folder: Path) -> None:
     reading, writing = os.pipe()
     os.close(reading)
@@ -163,7 +154,6 @@ def test_broken_pipe_keeps_the_exit_status(folder: Path) -> None:
     assert (finished.returncode, finished.stderr) == (1, "")
 
 
-@pytest.mark.exhaustive
 @pytest.mark.skipif(not Path("/dev/full").exists(), reason="no /dev/full")
 def test_full_disk_on_stdout_is_an_error(folder: Path) -> None:
     command = [sys.executable, "-m", "quorate.checker", "check", "peterson", "--progress", "off"]
@@ -173,7 +163,6 @@ def test_full_disk_on_stdout_is_an_error(folder: Path) -> None:
     assert mentions(finished.stderr, "error[unwritable]", "standard output", "No space left on device")
 
 
-@pytest.mark.exhaustive
 def test_closed_streams_keep_the_status_and_trace(folder: Path) -> None:
     command = [sys.executable, "-m", "quorate.checker", "check", "die-hard", "--trace", "it.json"]
     finished = subprocess.run(["sh", "-c", '"$@" >&- 2>&-', "sh", *command], cwd=folder)
@@ -181,7 +170,6 @@ def test_closed_streams_keep_the_status_and_trace(folder: Path) -> None:
     assert (folder / "it.json").exists()
 
 
-@pytest.mark.exhaustive
 def test_unencodable_name_is_escaped(folder: Path) -> None:
     (folder / "λ.py").write_text((folder / "counter.py").read_text())
     command = [sys.executable, "-m", "quorate.checker", "check", "λ.py", "--exactly", "-q"]
@@ -190,7 +178,6 @@ def test_unencodable_name_is_escaped(folder: Path) -> None:
     assert (finished.returncode, finished.stdout[:18]) == (0, "HOLDS  \\u03bb.py: ")
 
 
-@pytest.mark.exhaustive
 def test_plain_lines_in_a_pipe(spawn: Spawn) -> None:
     process = spawn("check", "endless.py", "--exactly")
     first = wait_for("stderr", process)
@@ -205,7 +192,6 @@ def test_plain_lines_in_a_pipe(spawn: Spawn) -> None:
     assert out.splitlines()[-1].startswith("INCONCLUSIVE")
 
 
-@pytest.mark.exhaustive
 def test_quiet_prints_no_progress(spawn: Spawn) -> None:
     assert spawn("check", "endless.py", "--time-limit", "3", "--quiet").communicate()[1] == ""
 
@@ -230,7 +216,6 @@ def on_terminal(folder: Path, *arguments: str, lines: int = 0, **environment: st
     return output.decode()
 
 
-@pytest.mark.exhaustive
 def test_a_live_line_on_a_terminal(folder: Path) -> None:
     output = on_terminal(folder, "check", "endless.py", "--exactly", lines=3)
     assert "\x1b[2K" in output  # erase line
@@ -239,13 +224,11 @@ def test_a_live_line_on_a_terminal(folder: Path) -> None:
     assert "\x1b[33m\x1b[1mINCONCLUSIVE" in output
 
 
-@pytest.mark.exhaustive
 def test_plain_lines_on_a_terminal_in_ci(folder: Path) -> None:
     output = on_terminal(folder, "check", "endless.py", "--exactly", lines=1, CI="true")
     assert "\x1b[2K" not in output
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("environment", "coloured"),
     [({}, True), ({"NO_COLOR": "1"}, False), ({"TERM": "dumb"}, False), ({"NO_COLOR": "1", "FORCE_COLOR": "1"}, False)],
@@ -254,7 +237,6 @@ def test_colours_on_a_terminal(folder: Path, environment: dict[str, Any], colour
     assert ("\x1b[" in on_terminal(folder, "check", "peterson", "--progress", "off", **environment)) == coloured
 
 
-@pytest.mark.exhaustive
 def test_colours_in_a_pipe_only_if_forced(folder: Path) -> None:
     command = [sys.executable, "-m", "quorate.checker", "check", "peterson"]
     plain = {k: v for k, v in os.environ.items() if k not in ("CI", "NO_COLOR", "FORCE_COLOR")}

@@ -99,7 +99,6 @@ def test_trace_records_its_candidate_change(quorate: Quorate) -> None:
     assert quorate("export", *again.split()[2:], "--format", "text").exit_code == 0
 
 
-@pytest.mark.exhaustive
 def test_bundled_trace_replays_on_a_candidate_change(quorate: Quorate, folder: Path) -> None:
     (folder / "strict.py").write_text(
         "from quorate.models.language import require\n"

@@ -40,8 +40,6 @@ def assert_refused(name, options=""):
     assert contents() == before
 
 
-@pytest.mark.pinned
-@pytest.mark.represented_by("*-lock", "*-two-phase")
 @pytest.mark.parametrize(("release", "name"), STORED)
 def test_a_stored_checkpoint_resumes(release, name, work):
     expected = restore(release, name)
@@ -102,14 +100,12 @@ def test_a_changed_message_domain_with_the_same_layout_is_refused(edit):
     assert_refused("lock")
 
 
-@pytest.mark.exhaustive
 def test_a_changed_candidate_is_refused(edit):
     restore(FORMAT_1, "candidate")
     edit("patient.py", "== 0", ">= 0")
     assert_refused("candidate")
 
 
-@pytest.mark.exhaustive
 def test_a_candidate_resumes_after_a_private_name_in_the_library_changes(work, monkeypatch):
     expected, show = restore(FORMAT_1, "candidate"), checkpoint_upgrade.show
     monkeypatch.setattr(checkpoint_upgrade, "show", lambda program: show(program).replace("def _", "def _renamed_"))
@@ -135,9 +131,7 @@ def test_a_later_format_is_refused(work):
     assert_refused("lock")
 
 
-@pytest.mark.represented_by("Raft", "Paxos")
 @pytest.mark.parametrize("name", BUNDLED)
-@pytest.mark.pinned
 def test_a_bundled_protocol_keeps_its_digests(name):
     """See "Compatibility" in CONTRIBUTING.md if this fails."""
     module, *digests = BUNDLED[name]

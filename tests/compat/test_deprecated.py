@@ -100,7 +100,6 @@ class Node(ReadIndexServer):
 }
 
 
-@pytest.mark.represented_by("retry", "heard", "number")
 @pytest.mark.parametrize("name", SPELLINGS)
 def test_old_and_new_spellings_agree(name, load):
     node, goal, upgrade = SPELLINGS[name]

@@ -81,14 +81,12 @@ def expected(tmp_path_factory):
     return explore(tmp_path_factory.mktemp("plain"))
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("first", range(len(NAMES)))
 def test_members_may_have_the_new_names(first, expected, tmp_path):
     for uses in USES[:4], USES[4:], ("invariant",):
         assert explore(tmp_path, **dict(zip(uses, NAMES[first:] + NAMES[:first], strict=False))) == expected
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("place", ["before", "after"])
 @pytest.mark.parametrize("first", range(len(NAMES)))
 def test_a_module_may_define_them_around_a_star_import(first, place, expected, tmp_path):

@@ -22,7 +22,6 @@ def stored(pattern):
     return pytest.mark.parametrize("file", sorted(RELEASES.glob(pattern)), ids=lambda f: f"{f.parent.name}-{f.stem}")
 
 
-@pytest.mark.represented_by("626a677-trace-induction")
 @stored("*/trace-*")
 def test_a_stored_trace_replays_and_exports(file, work):
     shutil.copy(file, "old.json")
@@ -68,7 +67,6 @@ def test_a_trace_that_neither_fits_nor_replays_is_not_exported(edit):
     assert (done.exit_code, done.stdout) == (2, "")
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("command", ["replay", "export --format itf"])
 def test_a_huge_recorded_parameter_is_rejected(command, work):
     trace = json.loads((RELEASES / "d453d56/trace-renamed-field.json").read_text())
@@ -99,7 +97,6 @@ def documents(text):
         return [json.loads(line) for line in text.splitlines()]
 
 
-@pytest.mark.represented_by("*-result-*", "*-replay", "*-itf", "*-script", "*-layout", "*-follow-*")
 @stored("*/output-*")
 def test_json_output_keeps_its_keys_and_types(file, work):
     shutil.copy(LOCK, work)

@@ -49,8 +49,6 @@ def test_unproved_latency_is_an_upper_bound() -> None:
     assert not found.delays["decision"].is_exact
 
 
-@pytest.mark.long_except
-@pytest.mark.represented_by("Relay*", "Paxos-decision")
 @pytest.mark.parametrize("name", ["decision", "from_nothing"])
 @pytest.mark.parametrize("protocol", [Relay(), Raft(servers=2), Paxos(acceptors=2)], ids=lambda p: type(p).__name__)
 def test_exact_latency_matches_exhaustive_search(protocol: Protocol, name: str) -> None:
@@ -60,7 +58,6 @@ def test_exact_latency_matches_exhaustive_search(protocol: Protocol, name: str) 
     assert not is_reached_within(delay, delay.delays - 1)
 
 
-@pytest.mark.exhaustive
 def test_latency_matches_the_causality_graph() -> None:
     delay = measure_raft().delays["from_nothing"]
     graph = delay.trace.causality()
@@ -69,7 +66,6 @@ def test_latency_matches_the_causality_graph() -> None:
     assert networkx.dag_longest_path_length(networkx.DiGraph(graph)) == delay.delays == 4
 
 
-@pytest.mark.exhaustive
 def test_raft_matches_published_costs() -> None:
     found = measure_raft()
     expected = {"decision": "2", "answer": "2", "everybody": "3", "from_nothing": "4", "after_crash": "4"}
@@ -80,7 +76,6 @@ def test_raft_matches_published_costs() -> None:
     assert (found.quorums.initialise, found.quorums.vote, found.tolerance.crashes) == (2, 2, 1)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("second", [1, 3])
 def test_quorum_is_measured_per_phase(second: int) -> None:
     found = measure_cost(FlexiblePaxos(acceptors=4, quorum_two=second), states=1).quorums

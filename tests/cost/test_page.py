@@ -38,15 +38,11 @@ def test_both_tables_are_found() -> None:
     assert ("raft" in ROWS, "raft.etcd" in VARIANT_ROWS) == (True, True)
 
 
-@pytest.mark.long_except("raft.etcd")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("model", VARIANT_ROWS)
 def test_variant_matches_measurements(model: str) -> None:
     assert VARIANT_ROWS[model] == [[cell] for cell in measure_row(model, 3)]
 
 
-@pytest.mark.long_except("multi_paxos")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("model", ROWS)
 def test_table_matches_measurements(model: str) -> None:
     few, many = measure_row(model, 3), measure_row(model, 7)
@@ -63,7 +59,6 @@ def test_plot_matches_the_table(column: int) -> None:
     assert [f"{figure} {', '.join(models)}" in said for figure, models in ends.items()] == [True] * len(ends)
 
 
-@pytest.mark.exhaustive
 def test_examples_print_the_documented_output(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
     (source,) = re.findall(r"^```python\n(.*?)^```$", PAGE.read_text(), re.DOTALL | re.MULTILINE)

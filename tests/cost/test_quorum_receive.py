@@ -1,7 +1,5 @@
 """The cost of protocols with `heard` guards, Byzantine faults and sync points."""
 
-import pytest
-
 from quorate.checker.workflows.cost.analysis import measure_cost
 from quorate.models.language import (
     Byzantine,
@@ -94,7 +92,6 @@ class Crashing(Phases.with_process(Syncing)):
     faults = (Crash(),)
 
 
-@pytest.mark.exhaustive
 def test_a_heard_message_takes_one_delay():
     cost = measure_cost(Phases(), states=3)
     assert {name: str(delay) for name, delay in cost.delays.items()} == dict.fromkeys(
@@ -104,7 +101,6 @@ def test_a_heard_message_takes_one_delay():
     assert not cost.tolerance.blocked.trace.faulty
 
 
-@pytest.mark.exhaustive
 def test_each_sync_point_is_a_write():
     plain, syncing = (measure_cost(model(replicas=2), states=1) for model in (Phases, Crashing))
     steps = [moment.step for moment in syncing.delays["everybody"].trace.moments]

@@ -122,13 +122,11 @@ def test_exhaustive_flag_requires_every_state(states: int, are_all: bool) -> Non
     assert (found.states, found.is_exhaustive) == (states, are_all)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("protocol", [Raft(terms=1), MultiPaxos(ballots=1)], ids=["raft", "multi_paxos"])
 def test_exhausted_term_bound_does_not_block(protocol: Protocol) -> None:
     assert str(measure_cost(protocol, protocol.parameters.keys() - {"messages"}, states=50).tolerance) == "1"
 
 
-@pytest.mark.exhaustive
 def test_crash_during_an_election_is_tried() -> None:
     found = measure_cost(Raft.with_process(Loyal)(), ["terms", "entries", "batch"], states=1)
     assert (found.quorums.initialise, found.quorums.vote, str(found.tolerance)) == (2, 2, "0")
@@ -143,7 +141,6 @@ def test_recovery_cache_distinguishes_messages(monkeypatch: pytest.MonkeyPatch) 
     assert fates == ["DECIDES", "BLOCKED"]
 
 
-@pytest.mark.exhaustive
 def test_assumption_sees_fields_reset_by_a_crash() -> None:
     assert str(measure_cost(Detected(), states=1).tolerance) == "1"
 
@@ -154,7 +151,6 @@ def test_recovery_must_satisfy_assumptions() -> None:
     assert (blocked.since, len(blocked.crashed), blocked.is_certain) == (1, 1, True)
 
 
-@pytest.mark.exhaustive
 def test_truncated_search_is_marked_uncertain(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(lower_bound, "MAX_DELIVERIES", 0)
     monkeypatch.setattr(recovery, "MAX_STATES", 1)

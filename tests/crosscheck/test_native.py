@@ -18,7 +18,6 @@ def run(search, folder):
     return check(Deep(), engine="native", any_messages="unbounded" in search, scale=scale)
 
 
-@pytest.mark.represented_by("plain-branch", "plain-guard", "unbounded-handler", "simulation-loop", "sharded-action")
 @pytest.mark.parametrize(
     ("search", "site"), [(a, b) for a in SEARCHES for b in SITES if (a, b) != ("simulation", "guard")]
 )
@@ -29,7 +28,6 @@ def test_deep_mistranslation_is_caught(search, site, monkeypatch, tmp_path):
         run(search, tmp_path)
 
 
-@pytest.mark.represented_by("plain", "unbounded")
 @pytest.mark.parametrize("search", SEARCHES)
 def test_correct_translation_passes(search, tmp_path):
     assert run(search, tmp_path).verdict is (Verdict.INCONCLUSIVE if search == "simulation" else Verdict.HOLDS)

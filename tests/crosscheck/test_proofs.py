@@ -130,7 +130,6 @@ def short_survey(monkeypatch):
     monkeypatch.setattr(sampling, "BUDGET", 1)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("budget", [1, 100])
 def test_reachable_failure_is_reported_with_its_run(budget, monkeypatch):
     monkeypatch.setattr(sampling, "BUDGET", budget)
@@ -143,7 +142,6 @@ def test_reachable_failure_is_reported_with_its_run(budget, monkeypatch):
         assert raised.value.code == code
 
 
-@pytest.mark.represented_by("Asserts")
 @pytest.mark.parametrize("model", [Asserts, Raises, LeavesRange, InHistory, InSet, InMap, InOmittedGuard, Initially])
 def test_failure_beyond_the_small_instance_is_not_proved(model):
     assert proof(model(top=2))
@@ -171,7 +169,6 @@ class Constrained(Asserts):
         return self.count < 5
 
 
-@pytest.mark.exhaustive
 def test_unreachable_failure_is_excluded_by_search_lemma_or_constraint(short_survey):
     assert proof(Unreachable()).answer == "proved"
     assert proof(Unreachable(), unbounded=["top"]).failure.trace.from_anywhere
@@ -226,7 +223,6 @@ def test_no_initial_state_is_an_error(model, run):
     assert raised.value.code == "no-initial-state"
 
 
-@pytest.mark.represented_by("branch", "guard")
 @pytest.mark.parametrize("site", SITES)
 def test_deep_mistranslation_is_caught(site, monkeypatch, request):
     if site != "guard":  # only the reference search finds a step that the encoding lacks

@@ -176,7 +176,6 @@ VIOLATIONS = {
 }
 
 
-@pytest.mark.represented_by("by-one")
 @pytest.mark.parametrize("case", VIOLATIONS)
 def test_violation_above_the_bounds_overrules_the_solver(case, monkeypatch):
     model, options, needed = VIOLATIONS[case]
@@ -188,14 +187,12 @@ def test_violation_above_the_bounds_overrules_the_solver(case, monkeypatch):
     verify(found.violation.trace)
 
 
-@pytest.mark.exhaustive
 def test_search_after_a_failed_induction_also_raises_one_bound():
     found = proof(Overtakes(), unbounded=["reads", "writes"])
     assert found.failures
     assert found.violation.takes == {"reads": 2}
 
 
-@pytest.mark.exhaustive
 def test_failing_step_above_the_bounds_overrules_the_solver(monkeypatch):
     drop_step(monkeypatch, "slip")
     with pytest.raises(ModelFailed):
@@ -211,7 +208,6 @@ FAULTS = {
 }
 
 
-@pytest.mark.represented_by("axiom")
 @pytest.mark.parametrize("fault", FAULTS)
 def test_fault_without_a_violation_fails_the_self_check(fault, monkeypatch):
     FAULTS[fault](monkeypatch)
@@ -219,7 +215,6 @@ def test_fault_without_a_violation_fails_the_self_check(fault, monkeypatch):
         proof(Deep() if fault == "deep-branch" else Tickets())
 
 
-@pytest.mark.exhaustive
 def test_undecided_comparisons_are_counted(monkeypatch):
     monkeypatch.setattr(unbounded_check, "RLIMIT", 1)
     checks = proof(Tickets()).unbounded_check
@@ -305,7 +300,6 @@ CORRECT = {
 }
 
 
-@pytest.mark.represented_by("plain")
 @pytest.mark.parametrize("case", CORRECT)
 def test_correct_encoding_admits_every_sample(case):
     model, options = CORRECT[case]

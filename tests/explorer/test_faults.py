@@ -17,7 +17,6 @@ def test_starts_name_the_faulty_process_and_choices_the_forged_message():
     assert {what for each in found["refusals"] for what in each["what"]} == {"offer", "decide"}
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("example", [equivocation, two_votes, restored_vote, torn_tail])
 def test_every_state_of_a_trace_can_be_shown_and_its_choices_told_apart(example):
     trace = example()

@@ -20,7 +20,6 @@ from .test_server import ask
 from .toys import Crowd
 
 
-@pytest.mark.exhaustive
 def test_search_returns_a_walk_to_the_goal() -> None:
     with serve(DieHard(), "die-hard") as server:
         found = ask(server, "search", walk="0.1", state="self.big == 4")
@@ -43,7 +42,6 @@ def test_unsuccessful_search_reports_pruning(server: ExplorerServer, snapshot) -
     assert server.searches._summarise(result)["said"] == snapshot
 
 
-@pytest.mark.exhaustive
 def test_search_reports_command_errors(server: ExplorerServer) -> None:
     found = ask(server, "search", walk="0", property="high")
     assert "unknown-property" in found["said"]

@@ -2,7 +2,6 @@
 
 import sys
 
-import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -59,7 +58,6 @@ def compare(seed):
     return expected[1]
 
 
-@pytest.mark.exhaustive
 @examples(30)
 @given(st.integers(0, 10**9))
 def test_generated_models_agree(seed):

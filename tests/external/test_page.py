@@ -5,8 +5,6 @@ import shlex
 import sys
 from pathlib import Path
 
-import pytest
-
 from quorate.checker import Verdict, check, with_node
 from quorate.checker.loading.model import load
 from quorate.checker.strategies.external import check as amounts
@@ -18,7 +16,6 @@ from .nodes import RAFT, RAFT_BUGS, edited, function
 PAGE = "docs/implementation.md"
 
 
-@pytest.mark.exhaustive
 def test_the_first_check_matches(quorate, monkeypatch):
     monkeypatch.setattr(amounts, "WALK_STEPS", 10**6)
     _, old, new, _ = shlex.split(blocks(PAGE, "sh")[0])[1].split("/")
@@ -34,7 +31,6 @@ def test_the_example_request_gets_such_a_reply():
     assert function(RAFT)(request)["fields"] == reply["fields"]
 
 
-@pytest.mark.exhaustive
 def test_the_description_of_an_election_tells_the_nodes_apart(folder):
     Path("election.py").write_text(blocks(PAGE, "python")[0])
     model = load("election.py").model

@@ -1,14 +1,12 @@
 """Node programs that break the line protocol, and the processes that they leave."""
 
 import json
-import os
 import signal
 import subprocess
 import sys
 import time
 from contextlib import closing
 from importlib import resources
-from pathlib import Path
 
 import pytest
 from jsonschema import Draft202012Validator
@@ -40,7 +38,6 @@ def program_of(tmp_path, *edits):
     return with_node(Election, command(tmp_path / "node.py", ELECTION, *edits))()
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("statement", "code"),
     [
@@ -74,7 +71,6 @@ def test_a_bad_opt_in_is_an_error(member, code):
     assert error_of(election((RETURN, f"    return {{**answer, {member}}}"))).code == code
 
 
-@pytest.mark.represented_by("log-line")
 @pytest.mark.parametrize(
     ("edit", "code"),
     [
@@ -93,7 +89,6 @@ def test_a_program_that_breaks_the_protocol_is_an_error(tmp_path, edit, code):
     assert '"input":"start"' in error.because
 
 
-@pytest.mark.exhaustive
 def test_silence_is_an_error(tmp_path, monkeypatch):
     monkeypatch.setattr(program, "REPLY_SECONDS", 0.2)
     with closing(Executable(command(tmp_path / "n.py", ELECTION, on_ask("sys.stdin.read()"))).connect()) as node:
@@ -105,7 +100,6 @@ def test_silence_is_an_error(tmp_path, monkeypatch):
     assert request in raised.value.because
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", ["no-such-program-anywhere", "./missing", "./text.txt"])
 def test_a_command_that_cannot_run_is_an_error(tmp_path, name):
     (tmp_path / "text.txt").write_text("not a program")
@@ -127,14 +121,12 @@ def test_a_command_does_not_pass_through_a_shell(tmp_path):
     assert not (tmp_path / "out").exists()
 
 
-@pytest.mark.exhaustive
 def test_full_pipes_block_neither_side(tmp_path):
     chatty = (RETURN, f'    print("log" * 30_000, file=sys.stderr); answer["hidden"] = "x" * 100_000\n{RETURN}')
     with closing(Executable(command(tmp_path / "n.py", ELECTION, chatty)).connect()) as node:
         assert len(node.ask([START + " " * 100_000] * 5)) == 5
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("ending", ['sys.exit("out of votes")', 'print("out of votes", file=sys.stderr); sys.exit(0)'])
 def test_an_exit_is_a_violation_with_the_standard_error(tmp_path, ending):
     violation = check(program_of(tmp_path, on_ask(ending)), threads=1).violation
@@ -160,7 +152,6 @@ with open({str(pids)!r}, "a") as file:
     return "import json, sys", start
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("threads", [1, 2])
 def test_no_process_outlives_a_check(tmp_path, threads):
     result = check(program_of(tmp_path, with_child(tmp_path / "pids")), threads=threads)
@@ -168,7 +159,6 @@ def test_no_process_outlives_a_check(tmp_path, threads):
     wait_until(lambda: not any(is_running(int(pid)) for pid in (tmp_path / "pids").read_text().split()))
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("stop", "status"), [(signal.SIGINT, 130), (signal.SIGKILL, -signal.SIGKILL)])
 def test_a_hanging_node_ends_with_the_command(tmp_path, stop, status, request):
     before = signal.signal(signal.SIGINT, signal.default_int_handler)  # background jobs inherit SIG_IGN
@@ -176,15 +166,13 @@ def test_a_hanging_node_ends_with_the_command(tmp_path, stop, status, request):
     pids = tmp_path / "pids"
     node = command(tmp_path / "node.py", ELECTION, with_child(pids, "signal.pause()"))
     arguments = [sys.executable, "-m", "quorate.checker", "check", "raft.external", "--node", node]
-    environment = {**os.environ, "PYTHONPATH": str(Path(__file__).parents[3])}
-    with subprocess.Popen(arguments, cwd=tmp_path, env=environment, stdout=subprocess.DEVNULL) as process:
+    with subprocess.Popen(arguments, cwd=tmp_path, stdout=subprocess.DEVNULL) as process:
         wait_until(lambda: pids.exists() and pids.read_text())
         process.send_signal(stop)
     assert process.returncode == status
     wait_until(lambda: not any(is_running(int(pid)) for pid in pids.read_text().split()))
 
 
-@pytest.mark.exhaustive
 def test_requests_and_replies_match_the_schema():
     schema = json.loads(resources.files("quorate.checker.nodes").joinpath("node-1.json").read_text())
     Draft202012Validator.check_schema(schema)

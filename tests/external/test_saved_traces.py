@@ -47,20 +47,17 @@ def test_other_messages_with_the_same_effect_still_reproduce_it(saved, edits):
     assert outcome(saved, ALWAYS_YES, *edits) is Replay.REPRODUCED
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("edits", [RENAMED, [ALWAYS_YES, *NEW_ROUND]])
 def test_a_trace_that_renamed_messages_do_not_reproduce_is_stale(saved, edits):
     assert outcome(saved, *edits) is Replay.STALE
 
 
-@pytest.mark.exhaustive
 def test_a_panic_is_reproduced_after_a_renaming_and_fixed_without_it():
     panics = ('won = won or each["body"]["yes"]', "1 / 0")
     trace = check(election(panics), threads=1).violation.trace.export("json")
     assert [outcome(trace, panics, *RENAMED), outcome(trace)] == [Replay.REPRODUCED, Replay.FIXED]
 
 
-@pytest.mark.exhaustive
 def test_a_trace_with_an_input_that_the_node_now_declines_is_stale():
     panics = ('elif kind == "crash":\n            pass', 'elif kind == "resign":\n            1 / 0')
     opts_in = (RETURN, f'    answer["inputs"] = ["resign"]; answer["fields"]["resigned"] = False\n{RETURN}')
@@ -68,7 +65,6 @@ def test_a_trace_with_an_input_that_the_node_now_declines_is_stale():
     assert [outcome(trace, panics), outcome(trace, opts_in)] == [Replay.STALE, Replay.FIXED]
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "body", ["0", "[me]", '"text"', '{"type": 7}', '{"type": "Packet"}', '{"type": "A", "\\n": 1.5}']
 )
@@ -78,14 +74,12 @@ def test_any_body_survives_a_trace_file(body):
     assert outcome(trace.export("json"), *node) is Replay.REPRODUCED
 
 
-@pytest.mark.exhaustive
 def test_shrinking_lowers_the_bounds(saved):
     wide = replay(saved, with_node(Election, function(ELECTION, ALWAYS_YES)), {"tries": 3, "crashes": 2}).trace
     shrunk = shrink(wide)
     assert (shrunk.takes, shrunk.length, shrunk.shortest) == ({}, 6, False)
 
 
-@pytest.mark.exhaustive
 def test_the_pytest_assertions_check_and_replay(tmp_path):
     with pytest.raises(AssertionError, match="one_winner"):
         testing.assert_holds(election(ALWAYS_YES), exactly=True, keep=tmp_path)
@@ -94,8 +88,6 @@ def test_the_pytest_assertions_check_and_replay(tmp_path):
     testing.replay(tmp_path, type(election()))
 
 
-@pytest.mark.exhaustive
-@pytest.mark.pinned
 def test_the_commands_work_on_a_program(quorate):
     good, bad = command("good.py", RAFT), command("bad.py", RAFT, RAFT_BUGS["votes-twice"])
     checked = quorate("check", "raft.external", "--node", bad, "--exactly", "--threads", 1, "--trace", "t.json")
@@ -125,7 +117,6 @@ def test_commands_that_read_a_model_say_so(quorate, name):
     assert "error[external-model]" in result.stderr
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "arguments", [["compare", "raft.external", "raft"], ["follow", "l.jsonl", "--model", "raft.external"]]
 )
@@ -150,8 +141,6 @@ def configure(folder, *nodes):
     (folder / "quorate.toml").write_text("".join(table.format(i, json.dumps(node)) for i, node in enumerate(nodes)))
 
 
-@pytest.mark.exhaustive
-@pytest.mark.pinned
 def test_ci_runs_the_node_in_the_folder_of_the_configuration(quorate, folder, monkeypatch):
     good, bad = command("good.py", RAFT), command("bad.py", RAFT, RAFT_BUGS["votes-twice"])
     subprocess.run(["git", "init", "-q"], check=True)
@@ -176,7 +165,6 @@ def test_a_node_always_counts_as_changed(folder):
     assert [entry.name for entry in changed_since("HEAD", load_configuration(folder))] == ["n0"]
 
 
-@pytest.mark.exhaustive
 def test_a_rebuilt_program_runs_again(tmp_path, saved):
     model = with_node(Election, command(tmp_path / "node.py", ELECTION))
     assert check(model(), threads=1)

@@ -53,7 +53,6 @@ def test_a_pass_has_a_finished_search_walks_at_larger_bounds_and_assumptions():
     assert result.warnings == ()
 
 
-@pytest.mark.exhaustive
 def test_workers_take_the_same_seeded_walks():
     alone, together = (check_for(election(), threads=threads) for threads in (1, 2))
     assert alone
@@ -69,7 +68,6 @@ def test_a_counterexample_is_an_ordinary_trace():
     assert {each["type"] for step in violation.trace.steps for each in step["sent"]} == {"Ask", "Answer"}
 
 
-@pytest.mark.exhaustive
 def test_walks_find_a_bug_beyond_the_searches_unless_the_bound_is_given(monkeypatch):
     monkeypatch.setattr(amounts, "WALK_STEPS", 3000)
     result = full_check(election(FORGETS))
@@ -77,14 +75,12 @@ def test_walks_find_a_bug_beyond_the_searches_unless_the_bound_is_given(monkeypa
     assert full_check(election(FORGETS, crashes=1))
 
 
-@pytest.mark.exhaustive
 def test_exact_bounds_are_kept_and_the_pass_says_so():
     result = check(election(FORGETS), threads=1)
     assert (result.verdict, result.coverage, len(result.warnings)) == (Verdict.HOLDS, None, 1)
     assert check(election(FORGETS, crashes=2), threads=1).verdict is Verdict.VIOLATED
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("drop", ["True", "won"])
 def test_without_a_key_in_every_reply_nothing_holds_but_bugs_are_found(drop):
     no_key = (RETURN, f'    {drop} and answer.pop("hidden")\n{RETURN}')
@@ -94,14 +90,12 @@ def test_without_a_key_in_every_reply_nothing_holds_but_bugs_are_found(drop):
     assert full_check(election(no_key, ALWAYS_YES)).verdict is Verdict.VIOLATED
 
 
-@pytest.mark.exhaustive
 def test_a_key_that_grows_without_end_is_inconclusive(monkeypatch):
     monkeypatch.setattr(amounts, "FIRST_STATES", 100)
     result = full_check(election(('"hidden": vote', '"hidden": [vote, len(history)]')))
     assert (result.verdict, result.stop_reason) == (Verdict.INCONCLUSIVE, StopReason.STATES)
 
 
-@pytest.mark.exhaustive
 def test_unfinished_walks_are_no_pass(monkeypatch):
     monkeypatch.setattr(amounts, "WALK_STEPS", 10**12)
 
@@ -121,7 +115,6 @@ def test_a_node_that_makes_no_progress_does_not_pass(edit):
     assert full_check(election(edit)).verdict is Verdict.INCONCLUSIVE
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("limits", [Limits(states=2), Limits(depth=2)])
 def test_a_limit_is_inconclusive(limits):
     assert check(election(), limits=limits, threads=1).verdict is Verdict.INCONCLUSIVE
@@ -138,7 +131,6 @@ def test_an_incomplete_key_shows_two_histories_with_different_replies():
     assert reply(one) != reply(other)
 
 
-@pytest.mark.exhaustive
 def test_a_key_that_hides_a_bug_is_no_pass():
     # A crash changes nothing that the key shows, so the tables take it for a step without effect.
     unnoticed = [
@@ -161,13 +153,11 @@ def test_an_exception_is_a_violation_with_its_traceback():
     assert "ZeroDivisionError" in json.loads(violation.trace.export("json"))["why"][0]["expression"]
 
 
-@pytest.mark.exhaustive
 def test_all_violations_are_reported_on_request():
     result = full_check(election(ALWAYS_YES, ("            pass", "            1 / 0")), go_on=True)
     assert {each.name for each in result.violations} == {"one_winner", "assertion"}
 
 
-@pytest.mark.exhaustive
 def test_a_node_gets_an_optional_input_only_if_it_opts_in():
     resigns = ('elif kind == "crash":\n            pass', 'elif kind == "resign":\n            vote = None')
     opts_in = (RETURN, f'    answer["inputs"] = ["resign"]; answer["fields"]["resigned"] = False\n{RETURN}')
@@ -175,7 +165,6 @@ def test_a_node_gets_an_optional_input_only_if_it_opts_in():
     assert full_check(election(resigns, opts_in)).verdict is Verdict.VIOLATED
 
 
-@pytest.mark.exhaustive
 def test_steps_can_be_left_out_and_states_searched_for():
     assert full_check(election(FORGETS), without=["crash"])
     assert full_check(election(), never="any(voter.won for voter in self.voters)").violation.length == 3
@@ -183,7 +172,6 @@ def test_steps_can_be_left_out_and_states_searched_for():
     assert error_of(election(), properties=["typo"]).code == "unknown-property"
 
 
-@pytest.mark.exhaustive
 def test_simulation_is_never_a_pass():
     result = simulate(election(), walks=20, threads=1)
     assert (result.verdict, result.stop_reason) == (Verdict.INCONCLUSIVE, StopReason.WALKS)
@@ -201,7 +189,6 @@ COUNTS_ANSWERS = [
 ]
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("network", "verdict"),
     [(Fifo(loses=True), Verdict.HOLDS), (Bag(), Verdict.HOLDS), (Bag(duplicates=2), Verdict.VIOLATED)],
@@ -210,7 +197,6 @@ def test_only_the_declared_network_repeats_messages(network, verdict):
     assert check(election(*COUNTS_ANSWERS, model=Election.with_network(network)), threads=1).verdict is verdict
 
 
-@pytest.mark.exhaustive
 def test_resumed_slots_give_the_same_search():
     plain, slots = function(ELECTION), {}
 
@@ -270,7 +256,6 @@ class StaysDown(Election):
         return not all(map(is_down, self.voters))
 
 
-@pytest.mark.exhaustive
 def test_a_lost_disk_empties_the_history_and_a_node_can_stay_down():
     assert check(election(model=LosesDisks, crashes=2), threads=1).violation.name == "one_winner"
     assert check(election(FORGETS, model=StaysDown, crashes=1), threads=1)
@@ -290,12 +275,10 @@ class Mixed(Election):
     servers: Cluster[Modelled] = cluster(1)
 
 
-@pytest.mark.exhaustive
 def test_the_description_can_name_the_implementation():
     assert full_check(Election.with_process(WithImplementation)()).verdict is Verdict.VIOLATED
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("model", "code"),
     [
@@ -311,7 +294,6 @@ def test_a_description_that_cannot_be_checked_is_an_error(model, code):
     assert error_of(election(model=model)).code == code
 
 
-@pytest.mark.exhaustive
 def test_a_property_that_raises_is_an_error_with_a_trace():
     error = error_of(election(model=Divides))
     assert isinstance(error, ModelFailed)
@@ -333,7 +315,6 @@ BOOTSTRAPS = [
 ]
 
 
-@pytest.mark.exhaustive
 def test_bounds_leave_room_for_what_a_node_starts_with():
     model = with_node(ExternalRaft, function(RAFT, *BOOTSTRAPS))
     result = full_check(model(nodes=2))
@@ -341,9 +322,6 @@ def test_bounds_leave_room_for_what_a_node_starts_with():
     assert error_of(model(entries=1)).code == "no-initial-state"
 
 
-@pytest.mark.exhaustive
-@pytest.mark.pinned
-@pytest.mark.long_except("ExternalRaft")
 @pytest.mark.parametrize("model", [ExternalRaft, ExternalFifoRaft])
 def test_the_tutorial_server_holds(model):
     result = full_check(with_node(model, function(RAFT))())
@@ -351,8 +329,6 @@ def test_the_tutorial_server_holds(model):
     assert set(result.properties.values()) == {Verdict.HOLDS}
 
 
-@pytest.mark.long_except("votes-*", "forgets-vote", "truncates-always")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("bug", RAFT_BUGS)
 def test_walks_find_each_bug_in_the_tutorial_server(bug):
     result = simulate(with_node(ExternalRaft, function(RAFT, RAFT_BUGS[bug]))(), walks=20_000, wider=True, threads=1)

@@ -178,7 +178,6 @@ def test_ranks_of_an_unexpected_sender_may_tie(tmp_path):
     assert raised.value.code == "order-dependent"
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("engine", ["reference", "native"])
 def test_sorting_keeps_an_unexpected_sender(engine, tmp_path):
     model = guests(tmp_path, "Host", "self.seen = len(sorted({sender}, key=rank))")

@@ -153,7 +153,6 @@ def compile_cached(model):
         return compile_model(model)
 
 
-@pytest.mark.represented_by("imported constant", "closure", "name in an annotation")
 @pytest.mark.parametrize("parts", CACHED.values(), ids=CACHED)
 def test_a_changed_input_is_translated_again(project, translated, parts):
     first = show(compile_cached(project.load(2, **parts).Model))
@@ -165,7 +164,6 @@ def test_a_changed_input_is_translated_again(project, translated, parts):
     assert len(project.entries) == 2
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("case", ["imported helper", "data file", "alias in a method", "patched method"])
 def test_a_changed_input_changes_the_verdict(project, case):
     models = (project.load(value, **CACHED[case]).Model for value in (2, 2, 3, 2))
@@ -290,8 +288,6 @@ def test_only_another_network_keeps_a_key(project):
     assert model_key(program.replaced(invariants=())) is None
 
 
-@pytest.mark.exhaustive
-@pytest.mark.long_except("paxos", "raft")
 @pytest.mark.parametrize("name", ["paxos", "raft", "raft.membership", "multi_paxos", "viewstamped", "zab"])
 def test_a_bundled_protocol_is_stored_exactly(project, translated, name):
     protocol = load(name).model

@@ -55,7 +55,6 @@ def source(expression):
     return HEADER + MODEL.format(expression)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "expression",
     [

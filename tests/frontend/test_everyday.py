@@ -115,15 +115,7 @@ def source_of(case):
     return re.sub(r"^( *)<(\w+)>$", lambda m: textwrap.indent(sections.get(m[2], ""), m[1]), TEMPLATE, flags=re.M)
 
 
-@pytest.mark.represented_by("list-pop", "dict-of-sets", "match-class", "union-handler")
-@pytest.mark.parametrize(
-    "name",
-    [
-        pytest.param(n, marks=[pytest.mark.long] * (n == "while-result"))
-        for n, case in CASES.items()
-        if "#!" not in case
-    ],
-)
+@pytest.mark.parametrize("name", [name for name, case in CASES.items() if "#!" not in case])
 def test_engines_match_cpython(name, tmp_path):
     source = source_of(CASES[name])
     compile_model(load(tmp_path, source).Model)
@@ -134,7 +126,6 @@ def test_engines_match_cpython(name, tmp_path):
     assert result.counts["native steps"] or name in LEFT_TO_CPYTHON, result.counts
 
 
-@pytest.mark.represented_by("alias-of-*", "change-after-sending", "errors-in-one-function")
 @pytest.mark.filterwarnings("ignore::SyntaxWarning")
 @pytest.mark.parametrize("name", [name for name, case in CASES.items() if "#!" in case])
 def test_inexact_code_is_rejected_at_its_line(name, tmp_path):

@@ -25,7 +25,6 @@ TOPICS = ("accumulation", "equality", "evaluation", "links")
 CASES = {name: case for topic in TOPICS for name, case in read_cases(topic).items()}
 
 
-@pytest.mark.represented_by("count-with-get", "link-by-setdefault", "setdefault-key-is-a-property", "flag-members")
 @pytest.mark.parametrize("name", [name for name, case in CASES.items() if "#!" not in case])
 def test_engines_match_cpython(name, tmp_path):
     source = source_of(CASES[name])
@@ -38,7 +37,6 @@ def test_engines_match_cpython(name, tmp_path):
     assert result.counts["reference outcome: state"], result.counts
 
 
-@pytest.mark.represented_by("count-from-*", "link-ends-*", "string-enum-*")
 @pytest.mark.filterwarnings("ignore::SyntaxWarning")
 @pytest.mark.parametrize("name", [name for name, case in CASES.items() if "#!" in case])
 def test_inexact_code_is_rejected_at_its_line(name, tmp_path):

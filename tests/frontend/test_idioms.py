@@ -21,17 +21,13 @@ from itertools import combinations, pairwise, permutations
 from operator import attrgetter, itemgetter
 from typing import ClassVar, NewType
 """
-SLOW = ("counter-of-items", "counter-over-a-dict", "combinations-of-a-dict", "combinations-with-zip")
 
 
 def source_of(case):
     return test_everyday.source_of(case).replace("import copy\n", f"import copy\n{IMPORTS}")
 
 
-@pytest.mark.represented_by("truth-of-optional-int", "raise-ends-a-branch")
-@pytest.mark.parametrize(
-    "name", [pytest.param(n, marks=[pytest.mark.long] * (n in SLOW)) for n, case in CASES.items() if "#!" not in case]
-)
+@pytest.mark.parametrize("name", [name for name, case in CASES.items() if "#!" not in case])
 def test_engines_match_cpython(name, tmp_path):
     source = source_of(CASES[name])
     compile_model(load(tmp_path, source).Model)
@@ -42,7 +38,6 @@ def test_engines_match_cpython(name, tmp_path):
     assert result.counts["native steps"], result.counts
 
 
-@pytest.mark.represented_by("raise-in-unordered-loop")
 @pytest.mark.parametrize("name", [name for name, case in CASES.items() if "#!" in case])
 def test_inexact_code_is_rejected_at_its_line(name, tmp_path):
     source = source_of(CASES[name])

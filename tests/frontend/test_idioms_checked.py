@@ -8,7 +8,7 @@ from quorate.checker.frontend import compile_model
 from ..native.lowering import load
 from .test_idioms import source_of
 
-ENGINES = ["reference", pytest.param("native", marks=pytest.mark.exhaustive)]
+ENGINES = ["reference", "native"]
 RAISING = """\
 small += 1
 if small == 2:

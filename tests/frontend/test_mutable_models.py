@@ -39,7 +39,6 @@ def counts(protocol, **options):
     return result.verdict.value, result.distinct_states, result.generated_states, result.depth
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("parameters", "options"),
     [
@@ -56,7 +55,6 @@ def test_raft_has_the_same_states_in_both_styles(parameters, options, monkeypatc
     assert counts(everyday(**parameters), **options) == expected
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("symmetry", [False, True])
 def test_engines_count_the_same_states(symmetry, tmp_path):
     model = load(tmp_path, source_of(GOSSIP)).Model

@@ -24,7 +24,6 @@ def compile_error(model):
     return raised.value
 
 
-@pytest.mark.represented_by("accept = 3-Server.accept-hidden-method")
 @pytest.mark.parametrize(
     ("body", "overridden", "code"),
     [

@@ -35,7 +35,6 @@ class Model(Protocol):
 """
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "body",
     [

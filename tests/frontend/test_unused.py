@@ -96,7 +96,6 @@ def test_exported_unused_definition_is_only_a_warning(
     assert [text.startswith(str(warning)) for text in warnings] == [True] * (warning is not None)
 
 
-@pytest.mark.represented_by("check")
 @pytest.mark.parametrize("run", [check, simulate, lambda p: bmc(p, 1), lambda p: prove(p, ["vote_once"])])
 def test_every_entry_point_rejects_a_misspelt_override(
     candidate: Callable[..., type[Protocol]], run: Callable[[Protocol], Any]
@@ -127,10 +126,6 @@ def test_overridden_method_is_not_reported() -> None:
     assert not any("seems_new" in warning for warning in check_unused(compile_model(Slow)))
 
 
-@pytest.mark.long_except("[!m]*", "multi*")
-@pytest.mark.represented_by(
-    "peterson", "paxos", "raft", "abd", "two_phase_commit", "viewstamped", "zab", "mutant:raft-forgets-vote"
-)
 @pytest.mark.parametrize("model", [*bundled.everything(), *bundled.mutants()], ids=lambda m: m.name)
 def test_bundled_models_have_no_unused_methods(model: bundled.BundledModel) -> None:
     assert check_unused(compile_model(model.model)) == ()

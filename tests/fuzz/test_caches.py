@@ -52,8 +52,7 @@ def load_model(folder, source):
     return next(each for each in vars(module).values() if isinstance(each, type) and Protocol in each.__bases__)
 
 
-@pytest.mark.exhaustive
-@pytest.mark.parametrize(("seed", "count"), [(0, 10), pytest.param(1, 150, marks=pytest.mark.long)])
+@pytest.mark.parametrize(("seed", "count"), [(0, 10), (1, 150)])
 def test_cached_ir_equals_a_new_translation(seed, count, tmp_path):
     random, hits = Random(seed), 0
     for source in islice(campaign.draw_programs(seed), count):
@@ -69,8 +68,7 @@ def test_cached_ir_equals_a_new_translation(seed, count, tmp_path):
     assert hits >= count / 2
 
 
-@pytest.mark.exhaustive
-@pytest.mark.parametrize("seeds", [range(28, 31), pytest.param(range(100, 130), marks=pytest.mark.long)], ids=str)
+@pytest.mark.parametrize("seeds", [range(28, 31), range(100, 130)], ids=str)
 def test_a_file_that_is_rewritten_and_restored_keeps_its_verdicts(seeds, tmp_path):
     decided = 0
     for seed in (*seeds, *seeds):

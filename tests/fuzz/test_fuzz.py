@@ -18,7 +18,7 @@ from .generator import programs
 from .test_regressions import action, model
 
 
-@pytest.mark.parametrize(("seed", "count"), [(0, 30), pytest.param(1, 80, marks=pytest.mark.exhaustive)])
+@pytest.mark.parametrize(("seed", "count"), [(0, 30), (1, 80)])
 def test_engines_match_cpython_on_generated_models(seed, count, tmp_path):
     counts = Counter()
     for number, source in enumerate(islice(campaign.draw_programs(seed), count)):
@@ -33,7 +33,6 @@ def test_engines_match_cpython_on_generated_models(seed, count, tmp_path):
     assert all(counts[f"{engine} steps"] for engine in ENGINES)
 
 
-@pytest.mark.long
 @given(source=programs(shrinkable=True))
 def test_engines_match_cpython_on_shrinkable_models(tmp_path_factory, source):
     assert not compare(source, tmp_path_factory.mktemp("fuzz")).failures

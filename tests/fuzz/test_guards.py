@@ -15,7 +15,6 @@ def run(seeds, folder):
     return sum((counts for counts, _ in results), Counter()), [each for _, wrong in results for each in wrong]
 
 
-@pytest.mark.exhaustive
 def test_accepted_guards_are_monotone(tmp_path):
     counts, wrong = run(range(12), tmp_path)
     assert not wrong
@@ -23,7 +22,6 @@ def test_accepted_guards_are_monotone(tmp_path):
     assert counts["refused unsound"] >= 12
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("owner", "check"), [(Signs, "is_natural"), (Totality, "shows")])
 def test_the_fuzzer_notices_a_check_that_always_passes(owner, check, monkeypatch, tmp_path):
     monkeypatch.setattr(owner, check, lambda *_: True)

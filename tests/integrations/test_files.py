@@ -32,7 +32,6 @@ def read(name: str) -> str:
 
 WORKFLOWS = {
     "tests": read(".github/workflows/tests.yml"),
-    "long": read(".github/workflows/long.yml"),
     "release": read(".github/workflows/release.yml"),
     "docs": read(".github/workflows/docs.yml"),
     "init": render_templates("quorate")[WORKFLOW],

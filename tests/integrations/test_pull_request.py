@@ -7,8 +7,6 @@ import subprocess
 import sys
 from pathlib import Path
 
-import pytest
-
 from .runner import WorkflowResult, install_stub, parse_yaml, run_steps
 
 CONFIGURATION = '[[check]]\nname = "room"\nmodel = "protocol/room.py"\nexactly = true\n'
@@ -55,7 +53,6 @@ def commit(repository: Path, message: str) -> None:
     run(repository, "git", *identity, "commit", "--message", message)
 
 
-@pytest.mark.exhaustive
 def test_bug_fails_the_workflow_and_its_trace_is_replayed_after_the_fix(tmp_path: Path) -> None:
     repository, machine = tmp_path / "our protocols", tmp_path / "machine"
     (repository / "protocol").mkdir(parents=True)

@@ -44,7 +44,6 @@ BROKEN: list[tuple[str, Protocol, int]] = [
 ]
 
 
-@pytest.mark.represented_by("log_terms-*", "decision*", "validity-*", "single_leader_per_epoch-*")
 @pytest.mark.parametrize(
     ("name", "protocol", "steps"), BROKEN, ids=[f"{name}-{type(protocol).__name__}" for name, protocol, _ in BROKEN]
 )

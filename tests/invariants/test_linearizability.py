@@ -123,14 +123,12 @@ def test_duplicate_written_value_is_rejected() -> None:
     assert not linearizable_log(History(twice))
 
 
-@pytest.mark.exhaustive
 def test_replicated_register_is_linearizable() -> None:
     result = check(ABD(), symmetry=True, exactly=True)
     assert result.verdict is Verdict.HOLDS
     assert not [warning for warning in result.warnings if "rank" not in warning]
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", ["abd-only-reads", "abd-takes-half"])
 def test_stale_read_is_a_violation(name: str) -> None:
     result = check(MUTANTS[name].instance(), properties=["linearizable_register"], symmetry=True)

@@ -55,8 +55,6 @@ def broken_rules(model, fault):
     return {each.name for seed in range(20) for each in violations(system, evaluator, Random(seed))}
 
 
-@pytest.mark.long_except("raft-lost", "paxos-restored", "zab-lost")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("fault", FAULTS)
 @pytest.mark.parametrize("name", MODELS)
 def test_no_rule_breaks_if_the_process_stays_silent(name, fault):
@@ -64,7 +62,6 @@ def test_no_rule_breaks_if_the_process_stays_silent(name, fault):
     assert broken_rules(MODELS[name], FAULTS[fault]) == set()
 
 
-@pytest.mark.exhaustive
 def test_the_same_walks_break_rules_if_lost_writes_are_not_recorded():
     assert {"match_sound", "quorum_log", "committed_is_durable"} <= broken_rules(Raft, LostDisk())
 
@@ -73,7 +70,6 @@ class ForgetsVote(Server):
     voted_for: Ref[Server] | None = volatile(None)
 
 
-@pytest.mark.exhaustive
 def test_rule_still_applies_to_an_ordinary_crash():
     class Both(Raft):
         faults: Faults = (Crash(), RestoredDisk())
@@ -82,7 +78,6 @@ def test_rule_still_applies_to_an_ordinary_crash():
     assert [moment.step.name for moment in result.violation.trace.moments[1:]] == ["timeout", "crash"]
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("fault", FAULTS)
 def test_first_violation_is_of_a_guarantee(fault):
     protocol = with_fault(Raft, FAULTS[fault])(terms=1, messages=4)

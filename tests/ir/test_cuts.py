@@ -144,7 +144,7 @@ def test_a_disk_fault_cuts_no_step():
     assert with_cut_steps(program) == (program, ())
 
 
-@pytest.mark.parametrize("limit", [2, pytest.param(20, marks=pytest.mark.exhaustive)])
+@pytest.mark.parametrize("limit", [2, 20])
 def test_cut_steps_match_the_reference_engine(limit):
     system = System(Store())
     states = [next(system.initial())[1].state]

@@ -143,8 +143,6 @@ def with_fields(world: EvaluatorState, owner: Ref[Any] | None, fields: dict[str,
     return changed
 
 
-@pytest.mark.long_except("[!m]*", "mutants.*Forgets*")
-@pytest.mark.represented_by("paxos.paxos.Paxos", "raft.raft.Raft", "registers.chain.Chain", "zoo.*")
 @pytest.mark.parametrize("model", MODELS, ids=title)
 def test_the_evaluator_agrees_with_python(model: type[Protocol]) -> None:
     twin, chooser = DifferentialHarness(model()), random.Random(title(model))

@@ -118,7 +118,6 @@ def by_evaluator(program: Program, system: System, state: State, name: str) -> A
         return ModelError
 
 
-@pytest.mark.represented_by("?")
 @pytest.mark.parametrize("seed", range(60))
 def test_python_and_the_evaluator_give_the_same_value(seed: int, tmp_path: Path) -> None:
     chooser = Random(seed)

@@ -28,7 +28,6 @@ def collections() -> Iterator[list[str]]:
     gc.callbacks.remove(note)
 
 
-@pytest.mark.exhaustive
 def test_garbage_is_not_collected_during_parsing(collections: list[str]) -> None:
     text = inspect.getsource(ast)
     ast.parse(text)

@@ -62,7 +62,6 @@ def test_result_compiles_like_a_handwritten_subclass() -> None:
     assert show(compile_model(made)) == written
 
 
-@pytest.mark.exhaustive
 def test_trace_names_the_substituted_process() -> None:
     result = check(Raft.with_process(Forgetful)(servers=2, terms=1, crashes=1), properties=["vote_once"])
     assert result.violation is not None

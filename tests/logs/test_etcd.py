@@ -52,14 +52,12 @@ def test_valid_logs_are_accepted_and_cover_every_step() -> None:
     assert [step for step, times in taken.items() if not times] == []
 
 
-@pytest.mark.represented_by("votes-twice*", "changes-at-once*")
 @pytest.mark.parametrize(("name", "line"), BUGS.items())
 def test_planted_bug_is_rejected_at_its_line(name: str, line: int) -> None:
     result = follow([path(name)], EtcdRaft(servers=5))
     assert (result.verdict, result.lines) == (Verdict.REFUSED, line)
 
 
-@pytest.mark.represented_by("confchange_v2_replace_leader", "slow_follower_after_compaction")
 @pytest.mark.parametrize("name", sorted(file.name.partition(".")[0] for file in (LOGS / "own").iterdir()))
 def test_etcd_test_scenarios_are_accepted(name: str) -> None:
     result = follow([path(f"own/{name}")], EtcdRaft(servers=7))
@@ -68,7 +66,6 @@ def test_etcd_test_scenarios_are_accepted(name: str) -> None:
     assert stops == UNSUPPORTED.get(name)
 
 
-@pytest.mark.exhaustive
 def test_proposal_with_several_entries_is_accepted_only_if_all_are_appended(tmp_path: Path) -> None:
     lines = read("batches").splitlines(keepends=True)
     names = [json.loads(line)["event"]["name"] for line in lines]
@@ -118,7 +115,6 @@ def test_node_ids_do_not_affect_the_verdict(tmp_path, ids):
         follow([str(log)], EtcdRaft(servers=2))
 
 
-@pytest.mark.represented_by("unsaved")
 @pytest.mark.parametrize("name", VALID)
 def test_one_log_per_server_is_accepted(tmp_path, name):
     for line in read(name).splitlines(keepends=True):

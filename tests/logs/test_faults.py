@@ -397,7 +397,6 @@ def mutate(events, rng):
     return events
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("model", "faulty"), [(Queued, ()), (Hearsay, ()), (Hearsay, (C,))])
 @pytest.mark.parametrize("seed", range(6))
 def test_validation_agrees_with_brute_force(model, faulty, seed):

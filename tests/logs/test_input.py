@@ -161,7 +161,6 @@ def assert_result_or_input_error(logs, protocol):
     assert logs[0].encode() in output.encode()
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("model", SAMPLES)
 @settings(max_examples=40, derandomize=True, deadline=None)
 @given(edits=st.lists(st.tuples(st.integers(0, 10_000), VALUES), min_size=1, max_size=2))
@@ -174,7 +173,6 @@ def test_mutated_json_never_causes_an_internal_error(write, model, edits):
     assert_result_or_input_error(write("\n".join(map(json.dumps, lines)).encode()), model())
 
 
-@pytest.mark.exhaustive
 @settings(max_examples=60, derandomize=True, deadline=None)
 @given(name=st.sampled_from(list(ENCODINGS)), start=st.integers(0, 160), cut=st.integers(0, 9), noise=st.binary())
 def test_mutated_bytes_never_cause_an_internal_error(write, name, start, cut, noise):

@@ -75,7 +75,6 @@ def test_size_can_replace_a_sequence() -> None:
     assert event.fields == {"log": Size(4000)}
 
 
-@pytest.mark.represented_by("raft.membership", "paxos")
 @pytest.mark.parametrize("name", [each.name for each in bundled.everything() if each.model._clusters])
 def test_random_walk_round_trips(name: str) -> None:
     found = next(each for each in bundled.everything() if each.name == name)

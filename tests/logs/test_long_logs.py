@@ -50,7 +50,6 @@ def with_invariant(protocol, holds):
 
 
 @pytest.mark.parametrize("net", NETWORKS, ids=str)
-@pytest.mark.represented_by("Bag(duplicates=1*")
 @settings(max_examples=15, derandomize=True, deadline=None)
 @given(seed=st.integers(0, 2**32))
 def test_rejects_exactly_where_the_reference_engine_does(net, seed):
@@ -85,7 +84,6 @@ def talk_with_lost_writes(rng):
 
 
 @pytest.mark.parametrize("net", [Bag(duplicates="times"), Bag(duplicates=3), MessageSet(), Fifo(loses=True)], ids=str)
-@pytest.mark.represented_by("Bag(duplicates='times'*")
 def test_lost_writes_get_the_same_verdict(net):
     protocol, seen = Talk.with_network(net)(), set()
     for seed in range(12):
@@ -98,7 +96,6 @@ def test_lost_writes_get_the_same_verdict(net):
     assert len(seen) > 2
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("eager")
 def test_etcd_logs_get_the_same_verdict():
     sizes = {"members": 5, "changes-at-once": 5}

@@ -24,7 +24,6 @@ from .helpers import first_rejected, split
 MODELS = [each for each in bundled.everything() if each.model._clusters]
 
 each_model = pytest.mark.parametrize("system", [pytest.param(each, id=each.name) for each in MODELS], indirect=True)
-some = pytest.mark.represented_by("raft", "paxos", "zab", "abd", "viewstamped")
 
 
 @pytest.fixture
@@ -53,20 +52,17 @@ def is_accepted(system: System, events: list[Observation]) -> bool:
     return first_rejected(system.protocol, events) is None
 
 
-@some
 @each_model
 def test_complete_log_is_accepted(system: System) -> None:
     assert all(is_accepted(system, events) for _, events in logs(system))
 
 
-@some
 @each_model
 def test_partial_log_is_accepted(system: System) -> None:
     for rng, events in logs(system):
         assert is_accepted(system, list(omit_details(events, rng)))
 
 
-@some
 @each_model
 def test_per_process_logs_are_accepted(system: System) -> None:
     for rng, events in logs(system):
@@ -76,8 +72,6 @@ def test_per_process_logs_are_accepted(system: System) -> None:
             assert all(validator.validate(event) for _, event in merger) or merger.guessed
 
 
-@pytest.mark.represented_by("paxos")
-@some
 @each_model
 def test_most_mutated_logs_are_rejected(system: System) -> None:
     tried = [mutate(system, events, rng) for rng, events in logs(system, 3)]

@@ -8,7 +8,6 @@ from quorate.checker import Verdict, check
 from quorate.models.registers.abd import ABD
 
 
-@pytest.mark.exhaustive
 def test_every_action_is_covered() -> None:
     result = check(ABD(), exactly=True)
     assert result.verdict is Verdict.HOLDS
@@ -16,7 +15,6 @@ def test_every_action_is_covered() -> None:
     assert set(result.cut) == {"messages", "operations"}
 
 
-@pytest.mark.long
 def test_servers_are_interchangeable_and_clients_are_not() -> None:
     plain, merged = check(ABD()), check(ABD(), symmetry=True)
     assert merged.symmetry == ("servers",)
@@ -24,13 +22,11 @@ def test_servers_are_interchangeable_and_clients_are_not() -> None:
     assert merged.distinct_states < plain.distinct_states
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("servers", [1, 2])
 def test_holds_with_fewer_servers(servers: int) -> None:
     assert check(ABD(servers=servers)).verdict is Verdict.HOLDS
 
 
-@pytest.mark.long
 def test_one_client_reads_what_it_wrote() -> None:
     result = check(ABD(clients=1, operations=2, messages=6))
     assert result.verdict is Verdict.HOLDS

@@ -72,7 +72,6 @@ def can_recover(run):
     return RecoveryChecker(run.system, goal).find_stuck(run.state) is None
 
 
-@pytest.mark.exhaustive
 def test_tendermint_recovers_after_a_faulty_validator_has_caused_different_locks():
     v, w = values(tendermint)
     run = Script(Tendermint(), faulty=[0])

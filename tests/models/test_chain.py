@@ -18,7 +18,6 @@ REPAIRS = {
 }
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("size", ["small", "medium"])
 def test_state_counts_match_the_recorded_size(size: str) -> None:
     result = check_size(Chain, size, symmetry=False)
@@ -28,7 +27,6 @@ def test_state_counts_match_the_recorded_size(size: str) -> None:
     assert (result.distinct_states, result.generated_states, result.depth) == Chain.size_named(size).figures
 
 
-@pytest.mark.exhaustive
 def test_every_repair_action_is_covered() -> None:
     result = check(Chain(), exactly=True)
     assert result.verdict is Verdict.HOLDS
@@ -36,14 +34,12 @@ def test_every_repair_action_is_covered() -> None:
     assert {name for name, times in result.actions.items() if times} > REPAIRS
 
 
-@pytest.mark.long
 def test_without_failures_nothing_is_repaired() -> None:
     result = check(Chain(failures=0))
     assert result.verdict is Verdict.HOLDS
     assert not REPAIRS & {name for name, times in result.actions.items() if times}
 
 
-@pytest.mark.long
 def test_two_servers_need_only_head_and_tail_repairs() -> None:
     result = check(Chain(servers=2, operations=2))
     assert result.verdict is Verdict.HOLDS
@@ -53,12 +49,10 @@ def test_two_servers_need_only_head_and_tail_repairs() -> None:
     }
 
 
-@pytest.mark.long
 def test_two_neighbours_of_four_may_fail() -> None:
     assert check(Chain(servers=4, failures=2)).verdict is Verdict.HOLDS
 
 
-@pytest.mark.long
 def test_one_server_is_head_and_tail() -> None:
     result = check(Chain(servers=1, operations=2))
     assert result.verdict is Verdict.HOLDS

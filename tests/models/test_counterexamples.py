@@ -26,7 +26,6 @@ def test_only_the_last_step_violates_the_property(name):
     assert replay(bug.instance(), STORED[name], bug.breaks) == bug.length, HINT
 
 
-@pytest.mark.represented_by("raft-counts-old-entries")
 @pytest.mark.parametrize("name", {bug.breaks: name for name, bug in BUGS.items()}.values())
 def test_each_property_explains_its_violation(name):
     system, moments = System(BUGS[name].instance()), []
@@ -39,7 +38,6 @@ def test_each_property_explains_its_violation(name):
     assert not any("@explanation" in sentence for sentence in sentences)
 
 
-@pytest.mark.represented_by("raft-forgets-vote")
 @pytest.mark.parametrize("name", [name for name in BUGS if name in MUTANTS])
 def test_the_same_steps_do_not_break_the_original(name):
     mutant = MUTANTS[name]

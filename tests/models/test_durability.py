@@ -151,8 +151,6 @@ FIXES = {
 """For each bug: the corrected model, and a step that must still be possible."""
 
 
-@pytest.mark.long_except("raft-commit-saved-before-entries", "raft-reused-server-id")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", FIXES)
 def test_fix_holds_at_the_bounds_of_the_bug(name):
     model, step = FIXES[name]

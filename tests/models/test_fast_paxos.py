@@ -14,14 +14,12 @@ def result() -> Result:
     return check(FastPaxos(acceptors=3), symmetry=True)
 
 
-@pytest.mark.exhaustive
 def test_holds_and_covers_every_action(result: Result) -> None:
     assert result.verdict is Verdict.HOLDS
     assert not [name for name, times in result.actions.items() if not times]
     assert not [warning for warning in result.warnings if "symmetry" not in warning]
 
 
-@pytest.mark.long
 def test_clients_acceptors_and_values_are_interchangeable(result: Result) -> None:
     assert result.symmetry == ("acceptors", "clients", "Value")
 
@@ -41,7 +39,6 @@ class UncheckedFastPaxos(FastPaxos):
         return True
 
 
-@pytest.mark.exhaustive
 def test_two_fast_quorums_and_a_classic_quorum_must_intersect() -> None:
     result = check(UncheckedFastPaxos(acceptors=3, fast_quorum=1))
     assert result.violation is not None
@@ -56,7 +53,6 @@ def test_two_fast_quorums_and_a_classic_quorum_must_intersect() -> None:
     assert not one & two & three
 
 
-@pytest.mark.long
 def test_classic_ballots_ignore_direct_client_proposals() -> None:
     result = check(FastPaxos(fast=0), symmetry=True)
     assert result.verdict is Verdict.HOLDS
@@ -64,14 +60,12 @@ def test_classic_ballots_ignore_direct_client_proposals() -> None:
     assert not result.actions["acceptors.on_ask"]
 
 
-@pytest.mark.long
 def test_holds_when_all_ballots_are_fast() -> None:
     result = check(FastPaxos(fast=2), symmetry=True)
     assert result.verdict is Verdict.HOLDS
     assert result.actions["proposers.let_clients_choose"]
 
 
-@pytest.mark.long
 def test_holds_with_an_acceptor_crash() -> None:
     result = check(FastPaxos(acceptor_crashes=1, clients=1), symmetry=True)
     assert result.verdict is Verdict.HOLDS
@@ -91,7 +85,6 @@ class CollisionRecovery(FastPaxos):
         return len(first) < 2 or all(v.value in first for v in self.votes() if v.ballot == 1 and self.is_chosen(v))
 
 
-@pytest.mark.long
 def test_after_a_collision_any_value_may_win() -> None:
     result = check(CollisionRecovery(acceptors=3, values=3), symmetry=True)
     assert result.violation is not None

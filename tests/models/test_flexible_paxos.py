@@ -35,7 +35,6 @@ def test_invalid_quorum_sizes_are_rejected_with_a_suggestion(acceptors: int, one
     assert re.findall(r"-p (\w+=\d+)", caught.value.instead) == [instead]
 
 
-@pytest.mark.exhaustive
 def test_majority_quorums_give_the_state_counts_of_paxos() -> None:
     flexible = check(FlexiblePaxos(acceptors=3, quorum_one=2, quorum_two=2), symmetry=True)
     paxos = check(Paxos(), symmetry=True)
@@ -43,14 +42,11 @@ def test_majority_quorums_give_the_state_counts_of_paxos() -> None:
     assert (flexible.distinct_states, flexible.generated_states) == (paxos.distinct_states, paxos.generated_states)
 
 
-@pytest.mark.long
 @pytest.mark.parametrize(("one", "two"), [(3, 1), (3, 2), (1, 3), (2, 3), (3, 3)])
 def test_holds_with_intersecting_quorums(one: int, two: int) -> None:
     assert check(FlexiblePaxos(acceptors=3, quorum_one=one, quorum_two=two), symmetry=True).verdict is Verdict.HOLDS
 
 
-@pytest.mark.long_except("3-1-2")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("acceptors", "one", "two"), [(2, 1, 1), (3, 1, 2), (3, 2, 1), (4, 2, 2), (5, 4, 1), (6, 3, 3)]
 )
@@ -64,7 +60,6 @@ def test_violation_names_the_disjoint_quorums(acceptors: int, one: int, two: int
     assert not quorums[0] & quorums[1]
 
 
-@pytest.mark.long
 @pytest.mark.parametrize(("acceptors", "one", "two", "steps"), [(3, 1, 2, 10), (3, 2, 1, 12), (4, 2, 2, 14)])
 def test_disjoint_quorums_violate_agreement(acceptors: int, one: int, two: int, steps: int) -> None:
     protocol = UncheckedFlexiblePaxos(acceptors=acceptors, quorum_one=one, quorum_two=two)

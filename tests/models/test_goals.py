@@ -7,8 +7,6 @@ import pytest
 from .goals import GOALS, steps_to
 
 
-@pytest.mark.long_except("chain-read", "viewstamped-commits", "raft-snapshot", "zab-delivery")
-@pytest.mark.represented_by("two-phase-commit", "paxos-decides")
 @pytest.mark.parametrize("name", GOALS)
 def test_goal_is_reached_at_the_recorded_depth(name: str) -> None:
     assert steps_to(GOALS[name].protocol) == GOALS[name].length

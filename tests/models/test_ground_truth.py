@@ -71,8 +71,6 @@ TRUTH = [
 ]
 
 
-@pytest.mark.represented_by("TwoPhaseCommit(managers=5)*", "AlternatingBit(*", "DieHard(*")
-@pytest.mark.long_except("[CESV]*", "Peterson*", "TransactionCommit*", "*managers=[36])", "PaxosSets(*ballots=3)*")
 @pytest.mark.parametrize("row", TRUTH, ids=str)
 def test_state_counts_match_independent_tools(row: Row) -> None:
     result = check(row.protocol, exactly=True, symmetry=row.symmetry)

@@ -14,7 +14,6 @@ STORED = read()
 CASES = {case.name: case for case in benchmark.cases()}
 
 
-@pytest.mark.represented_by("paxos-sets-ignores-promise")
 @pytest.mark.parametrize("name", STORED)
 def test_the_last_step_breaks_a_guarantee_that_the_original_keeps(name):
     case, (guarantee, parameters, labels) = CASES[name], STORED[name]
@@ -29,7 +28,6 @@ def test_only_bugs_with_a_broken_guarantee_are_run_without_rules():
     assert [case.name for case in benchmark.without_rules(CASES[name] for name in names)] == list(names[:2])
 
 
-@pytest.mark.exhaustive
 def test_deleting_the_rules_leaves_exactly_the_guarantees():
     def names_after_deletion():
         benchmark.delete_rules(Zab)

@@ -6,7 +6,6 @@ from quorate.checker import Verdict, check
 from quorate.models.kafka import Broker, Fetch, Kafka
 
 
-@pytest.mark.long
 @pytest.mark.parametrize(
     "bounds", [{"epochs": 4, "records": 2}, {"brokers": 3, "epochs": 4}], ids=["epochs", "brokers"]
 )
@@ -21,7 +20,6 @@ class RejoinsAtWatermark(Broker):
         return m.offset >= self.high_watermark
 
 
-@pytest.mark.long
 def test_rejoining_at_the_high_watermark_loses_data():
     result = check(Kafka.with_process(RejoinsAtWatermark)(brokers=3, epochs=4), any_messages=True)
     assert result.violation.name == "no_data_loss"

@@ -31,7 +31,6 @@ def taken(result: Result) -> set[str]:
     return {name for name, times in result.actions.items() if times}
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("protocol", [MultiPaxos, MultiPaxosTrimming])
 def test_state_counts_match_the_recorded_size(protocol: type[Protocol]) -> None:
     result = check_size(protocol, "small", symmetry=False)
@@ -40,7 +39,6 @@ def test_state_counts_match_the_recorded_size(protocol: type[Protocol]) -> None:
     assert not result.warnings
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("protocol", [MultiPaxos, MultiPaxosTrimming])
 def test_medium_size_has_no_dead_action_or_vacuous_property(protocol: type[Protocol]) -> None:
     result = check_size(protocol, "medium", symmetry=False)
@@ -49,7 +47,6 @@ def test_medium_size_has_no_dead_action_or_vacuous_property(protocol: type[Proto
     assert not result.warnings
 
 
-@pytest.mark.long
 def test_large_message_bound_prunes_nothing() -> None:
     result = check(MultiPaxos(ballots=3, messages=16))
     assert result.verdict is Verdict.HOLDS
@@ -57,7 +54,6 @@ def test_large_message_bound_prunes_nothing() -> None:
     assert not result.cut
 
 
-@pytest.mark.long
 def test_holds_with_a_crash_and_a_duplicate() -> None:
     result = check(MultiPaxos(crashes=1, duplicates=1, messages=8))
     assert result.verdict is Verdict.HOLDS
@@ -65,12 +61,10 @@ def test_holds_with_a_crash_and_a_duplicate() -> None:
     assert result.actions["replicas.on_accept (duplicate)"]
 
 
-@pytest.mark.long
 def test_trimming_actions_are_covered() -> None:
     assert taken(check(MultiPaxosTrimming(messages=8))) == STEPS | TRIMMING
 
 
-@pytest.mark.long
 def test_single_replica_decides_immediately() -> None:
     result = check(MultiPaxos(replicas=1, leaders=1, ballots=1, slots=2))
     assert result.verdict is Verdict.HOLDS
@@ -78,7 +72,6 @@ def test_single_replica_decides_immediately() -> None:
     assert result.distinct_states == 4
 
 
-@pytest.mark.long
 def test_one_leader_owns_every_ballot() -> None:
     one, two = (check(MultiPaxos(leaders=leaders, messages=8)) for leaders in (1, 2))
     assert one.verdict is two.verdict is Verdict.HOLDS

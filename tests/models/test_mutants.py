@@ -62,14 +62,6 @@ def test_every_property_of_a_protocol_has_a_mutant_that_breaks_it(bundled: Bundl
     assert {p.name for p in PropertyEvaluator(System(bundled.model())).properties} <= {m.breaks for m in related}
 
 
-@pytest.mark.long_except(
-    "chain-replies-at-head",
-    "multi-paxos-takes-half",
-    "paxos-promises-anything",
-    "viewstamped-returns-to-view",
-    "zab-coarse-commits-alone",
-)
-@pytest.mark.represented_by("raft-forgets-vote", "two-phase-commit-by-majority")
 @pytest.mark.parametrize("mutant", parameters(BREAKING))
 def test_mutant_is_detected_at_the_recorded_depth(mutant: Mutant) -> None:
     assert mutant.breaks
@@ -101,7 +93,6 @@ def originals() -> dict[str, tuple[Protocol, list[Mutant]]]:
     return found
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("title", originals())
 def test_the_original_holds_at_the_same_bounds(title: str) -> None:
     protocol, mutants = originals()[title]
@@ -125,8 +116,6 @@ SAME_STATE_COUNT = {
 }
 
 
-@pytest.mark.long_except("raft-counts-each-vote-of-three")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("mutant", parameters(CONTROLS))
 def test_negative_control_holds_and_changes_the_state_space(mutant: Mutant) -> None:
     unchanged = check(mutant.original(**mutant.parameters), symmetry=True)
@@ -147,8 +136,6 @@ SMALL = [
 ]
 
 
-@pytest.mark.long_except("raft-forgets-vote")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", SMALL)
 def test_symmetry_changes_neither_verdict_nor_length(name: str) -> None:
     mutant = MUTANTS[name]
@@ -157,7 +144,6 @@ def test_symmetry_changes_neither_verdict_nor_length(name: str) -> None:
     assert (result.violation.name, result.violation.length) == (mutant.breaks, mutant.length)
 
 
-@pytest.mark.exhaustive
 def test_a_step_invariant_over_pairs_is_explained_by_a_pair() -> None:
     result = check(MUTANTS["raft-forgets-vote"].instance(), properties=["vote_once"])
     assert result.violation

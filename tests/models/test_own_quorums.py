@@ -24,9 +24,6 @@ class Observed(Zab):
     servers: Cluster[Member] = cluster(4)
 
 
-pytestmark = pytest.mark.exhaustive
-
-
 def test_two_of_three_voters_make_a_transaction_durable():
     result = check(Observed(), properties=["committed_is_durable"])
     assert result.properties == {"committed_is_durable": "holds"}

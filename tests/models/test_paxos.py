@@ -49,8 +49,6 @@ class IndependentPaxos(Paxos):
     network: Network = Bag(copies=1)
 
 
-@pytest.mark.long_except("2-*")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("ballots", "states", "depth"), [(2, 4761, 19), (3, 328_509, 28)])
 def test_state_counts_match_an_independent_explorer(ballots: int, states: int, depth: int) -> None:
     # The counts come from a separate C++ program, without symmetry reduction.
@@ -79,7 +77,6 @@ def test_symmetry_excludes_proposers(result: Result) -> None:
     assert len(result.warnings) == 1
 
 
-@pytest.mark.exhaustive
 def test_symmetry_reduces_states_with_one_ballot() -> None:
     plain, merged = (check(Paxos(ballots=1), symmetry=on) for on in (False, True))
     assert plain.verdict is merged.verdict is Verdict.HOLDS
@@ -91,20 +88,17 @@ def test_recovery_properties_are_vacuous_with_one_ballot() -> None:
     assert vacuous == ["proposals_safe", "votes_safe", "quorums_intersect"]
 
 
-@pytest.mark.exhaustive
 def test_holds_when_every_role_can_crash() -> None:
     result = check(Paxos(ballots=1, values=1, proposer_crashes=1, acceptor_crashes=1, learner_crashes=1), symmetry=True)
     assert result.verdict is Verdict.HOLDS
     assert result.actions["crash"]
 
 
-@pytest.mark.long
 def test_holds_with_two_learners() -> None:
     result = check(Paxos(ballots=1, learners=2), symmetry=True)
     assert result.verdict is Verdict.HOLDS
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("acceptors", [1, 2, 4])
 def test_holds_with_other_acceptor_counts(acceptors: int) -> None:
     assert check(Paxos(acceptors=acceptors), symmetry=True).verdict is Verdict.HOLDS
@@ -118,7 +112,6 @@ class BoundedDuplicatesPaxos(Paxos):
     network: Network = Bag(copies=1, duplicates="duplicates")
 
 
-@pytest.mark.long
 @pytest.mark.parametrize(("duplicates", "steps"), [(1, 13), (2, 12)])
 def test_double_counted_promise_depth_depends_on_duplicates(duplicates: int, steps: int) -> None:
     result = check(BoundedDuplicatesPaxos(duplicates=duplicates), properties=["agreement"], symmetry=True)
@@ -141,7 +134,6 @@ class StaleProposer(CountsOldPromises):
         super().prepare(ballot, value)
 
 
-@pytest.mark.long
 @pytest.mark.parametrize(("candidate", "steps"), [(ConsumingPaxos, 14), (Paxos.with_process(StaleProposer), 15)])
 def test_stale_promise_depth_depends_on_network_and_clients(candidate: type[Paxos], steps: int) -> None:
     result = check(candidate(ballots=3), properties=["agreement"], symmetry=True)
@@ -149,12 +141,10 @@ def test_stale_promise_depth_depends_on_network_and_clients(candidate: type[Paxo
     assert result.violation.length == steps
 
 
-@pytest.mark.exhaustive
 def test_naming_a_value_disables_value_symmetry() -> None:
     assert check(Paxos.with_process(AdoptsGreatest)(ballots=1), symmetry=True).symmetry == ("acceptors",)
 
 
-@pytest.mark.long
 def test_learner_bugs_do_not_violate_agreement() -> None:
     for learner in (CountsEachAccepted, CountsAcrossBallots):
         candidate = Paxos.with_process(learner)(ballots=2)

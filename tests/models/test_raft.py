@@ -44,7 +44,6 @@ def test_every_bound_is_hit(result: Result) -> None:
     assert set(result.cut) == {"terms", "entries", "requests", "messages"}
 
 
-@pytest.mark.exhaustive
 def test_single_server_leads_and_commits_immediately() -> None:
     result = check(Raft(servers=1, terms=1))
     assert result.verdict is Verdict.HOLDS
@@ -60,7 +59,6 @@ def test_single_server_leads_and_commits_immediately() -> None:
     }
 
 
-@pytest.mark.exhaustive
 def test_holds_with_a_crash_and_a_duplicate() -> None:
     result = check(Raft(servers=2, crashes=1, duplicates=1), symmetry=True)
     assert result.verdict is Verdict.HOLDS
@@ -68,19 +66,16 @@ def test_holds_with_a_crash_and_a_duplicate() -> None:
     assert result.actions["servers.on_append_entries (duplicate)"]
 
 
-@pytest.mark.long
 def test_holds_with_two_values() -> None:
     result = check(Raft(servers=2, entries=2, requests=2, values=2), symmetry=True)
     assert result.verdict is Verdict.HOLDS
 
 
-@pytest.mark.long
 def test_a_batch_saves_messages() -> None:
     one, two = (raft_commit_batch(servers=2, terms=1, entries=2, requests=2, batch=size) for size in (1, 2))
     assert (steps_to(one), steps_to(two)) == (13, 10)
 
 
-@pytest.mark.long
 def test_a_batch_is_an_upper_bound() -> None:
     one, two = (check(Raft(servers=2, terms=1, entries=2, requests=2, batch=size)) for size in (1, 2))
     assert one.verdict is two.verdict is Verdict.HOLDS

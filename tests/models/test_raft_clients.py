@@ -2,14 +2,11 @@
 
 from __future__ import annotations
 
-import pytest
-
 from quorate.checker import Verdict, check
 from quorate.models.mutants import MUTANTS
 from quorate.models.raft.clients import ClientsRaft
 
 
-@pytest.mark.exhaustive
 def test_every_action_is_covered() -> None:
     result = check(ClientsRaft(), exactly=True)
     assert result.verdict is Verdict.HOLDS
@@ -17,7 +14,6 @@ def test_every_action_is_covered() -> None:
     assert not [warning for warning in result.warnings if warning.startswith((*result.actions, "linearizable"))]
 
 
-@pytest.mark.long
 def test_single_server_answers_reads_immediately() -> None:
     result = check(ClientsRaft(servers=1, reads=2, requests=2, entries=2), properties=["linearizable_log"])
     assert result.verdict is Verdict.HOLDS
@@ -25,7 +21,6 @@ def test_single_server_answers_reads_immediately() -> None:
     assert not [warning for warning in result.warnings if "linearizable" in warning]
 
 
-@pytest.mark.exhaustive
 def test_stale_read_misses_a_completed_append() -> None:
     mutant = MUTANTS["raft-clients-of-an-old-leader"]
     result = check(mutant.instance(), properties=["linearizable_log"])

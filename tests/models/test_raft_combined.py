@@ -31,7 +31,6 @@ class LeaseTransferRaft(LeaseRaft):
     servers: Cluster[LeaseTransferServer] = cluster(2)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("protocol", [SteadyLeaseRaft, LeaseTransferRaft])
 def test_extensions_combine_by_inheritance_and_every_step_is_taken(protocol: type[Protocol]) -> None:
     result = check(protocol(), exactly=True)
@@ -39,7 +38,6 @@ def test_extensions_combine_by_inheritance_and_every_step_is_taken(protocol: typ
     assert not result.warnings
 
 
-@pytest.mark.long
 def test_lease_kept_during_transfer_allows_a_stale_read() -> None:
     """A leader has to give up its lease before it hands over, and this one does not."""
     result = check_by(
@@ -70,7 +68,6 @@ class QueueRaft(ReadIndexRaft):
     servers: Cluster[QueueServer] = cluster(2)
 
 
-@pytest.mark.exhaustive
 def test_per_context_acknowledgements_match_read_index() -> None:
     """With one follower, counting per context is equivalent to counting per server."""
     of_queue, of_numbers = (check(protocol(terms=1, reads=2)) for protocol in (QueueRaft, ReadIndexRaft))
@@ -90,7 +87,6 @@ class SameContextRaft(ReadIndexRaft):
     servers: Cluster[SameContextServer] = cluster(3)
 
 
-@pytest.mark.long
 def test_reused_context_allows_a_stale_read() -> None:
     result = check_by(
         SameContextRaft(messages=3, entries=2, requests=2, reads=2), properties=["read_current"], symmetry=True

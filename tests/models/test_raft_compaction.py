@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from quorate.checker import Verdict, check
 from quorate.models.language import Cluster, Invariants, Ref, StepInvariants, cluster, invariant
 from quorate.models.raft import Server
@@ -12,7 +10,6 @@ from quorate.models.raft.compaction import CompactingServer, RaftCompaction
 from .goals import steps_to
 
 
-@pytest.mark.exhaustive
 def test_holds_and_covers_every_action() -> None:
     result = check(RaftCompaction(), exactly=True)
     assert result.verdict is Verdict.HOLDS
@@ -31,7 +28,6 @@ class ForgetsSnapshot(RaftCompaction):
         return all(server.snapshot <= server.commit for server in self.servers)
 
 
-@pytest.mark.long
 def test_restart_restores_the_commit_index_from_the_snapshot() -> None:
     assert steps_to(ForgetsSnapshot(servers=3, terms=1)) is None
 
@@ -49,7 +45,6 @@ class ReadsDiscardedRaft(RaftCompaction):
     servers: Cluster[ReadsDiscardedServer] = cluster(3)
 
 
-@pytest.mark.exhaustive
 def test_reading_a_discarded_entry_fails_an_assertion() -> None:
     result = check(ReadsDiscardedRaft(terms=1, crashes=0), symmetry=True)
     assert result.violation

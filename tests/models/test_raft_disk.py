@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-import pytest
-
 from quorate.checker import Verdict, check
 from quorate.invariants.logs import committed_log_append_only
 from quorate.models.language import StepInvariants
 from quorate.models.raft.disk import DiskRaft
 
 
-@pytest.mark.exhaustive
 def test_holds_and_covers_every_action() -> None:
     result = check(DiskRaft(), exactly=True)
     assert result.verdict is Verdict.HOLDS
@@ -18,7 +15,6 @@ def test_holds_and_covers_every_action() -> None:
     assert result.actions["servers.flush"]
 
 
-@pytest.mark.long
 def test_holds_with_three_servers() -> None:
     assert check(DiskRaft(servers=3), symmetry=True).verdict is Verdict.HOLDS
 
@@ -29,7 +25,6 @@ class KeepsWhatItCommitted(DiskRaft):
     step_invariants: StepInvariants = (committed_log_append_only,)
 
 
-@pytest.mark.long
 def test_leader_can_lose_an_unflushed_committed_entry() -> None:
     result = check(KeepsWhatItCommitted(servers=3, terms=1, messages=3), symmetry=True)
     assert result.violation
@@ -37,6 +32,5 @@ def test_leader_can_lose_an_unflushed_committed_entry() -> None:
     assert "crash" in str(result.violation.trace.moments[-1].step)
 
 
-@pytest.mark.long
 def test_two_servers_commit_only_flushed_entries() -> None:
     assert check(KeepsWhatItCommitted(servers=2)).verdict is Verdict.HOLDS

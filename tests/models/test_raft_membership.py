@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from quorate.checker import Result, Verdict, check
 from quorate.models.language import Protocol
 from quorate.models.raft.joint import JointRaft
@@ -17,8 +15,6 @@ def holds(protocol: Protocol, symmetry: bool = True) -> Result:
     return result
 
 
-@pytest.mark.pinned
-@pytest.mark.exhaustive
 def test_two_servers_cover_every_action() -> None:
     for protocol in (MembershipRaft(), JointRaft()):
         result = holds(protocol)
@@ -27,7 +23,6 @@ def test_two_servers_cover_every_action() -> None:
         assert set(result.cut) >= {"entries", "messages", "terms"}
 
 
-@pytest.mark.long
 def test_founders_disable_server_symmetry() -> None:
     result = holds(LearnersRaft())
     assert result.symmetry == ()
@@ -35,7 +30,6 @@ def test_founders_disable_server_symmetry() -> None:
     assert result.actions["servers.add"]
 
 
-@pytest.mark.long
 def test_configuration_properties_are_vacuous_without_changes() -> None:
     for protocol in (MembershipRaft(changes=0), JointRaft(changes=0)):
         result = holds(protocol)
@@ -47,7 +41,6 @@ def test_configuration_properties_are_vacuous_without_changes() -> None:
         } <= unused
 
 
-@pytest.mark.long
 def test_only_single_server_changes_need_a_prior_commit() -> None:
     early, late = (holds(MembershipRaft(entries=length, changes=1)) for length in (1, 2))
     assert not early.actions["servers.remove"]

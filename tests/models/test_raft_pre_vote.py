@@ -13,7 +13,6 @@ from quorate.models.raft.steady import SteadyRaft
 from .goals import raft_pre_vote_begins_term, steps_to
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("protocol", [PreVoteRaft, CheckQuorumRaft, SteadyRaft])
 def test_holds_and_covers_every_action(protocol: type[Protocol]) -> None:
     result = check(protocol(), exactly=True)
@@ -21,13 +20,11 @@ def test_holds_and_covers_every_action(protocol: type[Protocol]) -> None:
     assert not result.warnings
 
 
-@pytest.mark.long
 def test_term_does_not_advance_without_room_for_vote_requests() -> None:
     # Two pre-vote requests fill the network, leaving no capacity for the vote requests.
     assert steps_to(raft_pre_vote_begins_term(servers=3, messages=2)) is None
 
 
-@pytest.mark.long
 def test_holds_with_a_crash() -> None:
     result = check(SteadyRaft(crashes=1))
     assert result.verdict is Verdict.HOLDS

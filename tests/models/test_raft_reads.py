@@ -12,7 +12,6 @@ from quorate.models.raft.reads import ReadIndexRaft
 from .goals import raft_read_index, steps_to
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("protocol", [ReadIndexRaft, LeaseRaft])
 def test_holds_and_covers_every_action(protocol: type[Protocol]) -> None:
     result = check(protocol(), exactly=True)
@@ -21,12 +20,10 @@ def test_holds_and_covers_every_action(protocol: type[Protocol]) -> None:
     assert "reads" in result.cut
 
 
-@pytest.mark.long
 def test_a_read_of_one_server_takes_no_round_of_heartbeats() -> None:
     assert steps_to(raft_read_index(servers=1, terms=1)) == 3
 
 
-@pytest.mark.long
 def test_no_read_before_an_entry_of_the_term_is_committed() -> None:
     assert steps_to(raft_read_index(servers=3, terms=2, messages=3, requests=0)) is None
 
@@ -50,7 +47,6 @@ class TwoLeasesByDrift(TwoLeases):
         return True
 
 
-@pytest.mark.long
 def test_clock_assumption_prevents_overlapping_leases() -> None:
     assert steps_to(TwoLeases(servers=3, messages=2)) is None
     assert steps_to(TwoLeasesByDrift(servers=3, messages=2)) is not None

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from quorate.checker import Verdict, check
 from quorate.models.language import Cluster, cluster
 from quorate.models.raft.compaction import RaftCompaction
@@ -26,7 +24,6 @@ class JointSnapshotRaft(SnapshotRaft):
     servers: Cluster[JointSnapshotServer] = cluster(3)
 
 
-@pytest.mark.long
 def test_snapshots_combine_with_joint_consensus() -> None:
     result = check(JointSnapshotRaft(entries=2, requests=2), symmetry=True, exactly=True)
     assert result.verdict is Verdict.HOLDS

@@ -41,17 +41,13 @@ def small_searches():
             yield pytest.param(model, size, False, id=f"{case.id}-unreduced")
 
 
-@pytest.mark.long_except("*-least")
-@pytest.mark.represented_by("paxos-small-least", "two_phase_commit-*")
 @pytest.mark.parametrize(("model", "size", "symmetry"), list(small_searches()))
-@pytest.mark.pinned
 def test_state_counts_match_the_recorded_size(model, size, symmetry):
     result = check_size(model, size.name, symmetry=symmetry)
     assert result.verdict is Verdict.HOLDS
     assert state_counts(result) == (size.symmetric if symmetry else size.figures)
 
 
-@pytest.mark.long
 @pytest.mark.parametrize(("model", "size"), list(sized("medium")))
 def test_medium_size_has_no_dead_action_or_vacuous_property(model: type[Protocol], size: Size) -> None:
     result = check_size(model, size.name, symmetry=size.symmetric is not None)

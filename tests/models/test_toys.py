@@ -17,7 +17,6 @@ BROKEN = [
 ]
 
 
-@pytest.mark.represented_by("one_value_acknowledged")
 @pytest.mark.parametrize(("toy", "broken", "steps"), BROKEN, ids=[name for _, name, _ in BROKEN])
 def test_toy_is_violated_at_the_expected_depth(toy: Protocol, broken: str, steps: int) -> None:
     result = check(toy, properties=[broken])

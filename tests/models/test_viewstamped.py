@@ -34,7 +34,6 @@ def state_counts(result: Result) -> tuple[int, int, int]:
     return result.distinct_states, result.generated_states, result.depth
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("protocol", PROTOCOLS)
 def test_state_counts_match_the_recorded_size(protocol: type[Protocol]) -> None:
     result = check_size(protocol, "small", symmetry=False)
@@ -43,7 +42,6 @@ def test_state_counts_match_the_recorded_size(protocol: type[Protocol]) -> None:
     assert not result.warnings
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("protocol", PROTOCOLS)
 def test_medium_size_has_no_dead_action_or_vacuous_property(protocol: type[Protocol]) -> None:
     result = check_size(protocol, "medium", symmetry=False)
@@ -52,42 +50,36 @@ def test_medium_size_has_no_dead_action_or_vacuous_property(protocol: type[Proto
     assert not result.warnings
 
 
-@pytest.mark.exhaustive
 def test_every_action_is_covered() -> None:
     result = check(ViewstampedReplication(), exactly=True)
     assert result.verdict is Verdict.HOLDS
     assert {name for name, times in result.actions.items() if times} == STEPS
 
 
-@pytest.mark.long
 def test_large_message_bound_prunes_only_views_and_operations() -> None:
     result = check(ViewstampedReplication(messages=20))
     assert result.verdict is Verdict.HOLDS
     assert set(result.cut) == {"views", "operations"}
 
 
-@pytest.mark.long
 def test_two_crashes_break_the_protocol_of_the_paper() -> None:
     violation = check(ViewstampedReplication(messages=8, crashes=2), properties=["leader_completeness"]).violation
     assert violation
     assert violation.length == 17
 
 
-@pytest.mark.long
 def test_two_crashes_are_safe_with_the_view_on_disk() -> None:
     result = check(ViewstampedStableView(messages=8, crashes=2))
     assert result.verdict is Verdict.HOLDS
     assert not result.warnings
 
 
-@pytest.mark.long
 def test_holds_with_a_duplicate() -> None:
     result = check(ViewstampedReplication(messages=6, crashes=0, duplicates=1))
     assert result.verdict is Verdict.HOLDS
     assert result.actions["replicas.on_start_view (duplicate)"]
 
 
-@pytest.mark.long
 def test_single_replica_decides_immediately() -> None:
     result = check(ViewstampedReplication(replicas=1, crashes=0))
     assert result.verdict is Verdict.HOLDS

@@ -36,7 +36,6 @@ def state_counts(result: Result) -> tuple[int, int, int]:
     return result.distinct_states, result.generated_states, result.depth
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("protocol", PROTOCOLS)
 def test_medium_size_has_no_dead_action_or_vacuous_property(protocol: type[Protocol]) -> None:
     result = check_size(protocol, "medium", symmetry=True)
@@ -45,19 +44,16 @@ def test_medium_size_has_no_dead_action_or_vacuous_property(protocol: type[Proto
     assert not result.warnings
 
 
-@pytest.mark.exhaustive
 def test_every_action_is_covered() -> None:
     result = check_size(Zab, "small", symmetry=True)
     assert {name for name, times in result.actions.items() if times} == STEPS
 
 
-@pytest.mark.exhaustive
 def test_every_bound_is_hit_and_no_other() -> None:
     result = check_size(Zab, "small", symmetry=True)
     assert set(result.cut) == {"epochs", "transactions", "timeouts"}
 
 
-@pytest.mark.long
 def test_connections_stay_open_without_crashes_or_timeouts() -> None:
     result = check(Zab(epochs=3, transactions=2), symmetry=True)
     assert result.verdict is Verdict.HOLDS
@@ -65,27 +61,23 @@ def test_connections_stay_open_without_crashes_or_timeouts() -> None:
     assert not result.actions["servers.on_closed"]
 
 
-@pytest.mark.exhaustive
 def test_holds_with_two_servers() -> None:
     result = check(Zab(servers=2, epochs=3, transactions=2, crashes=1, timeouts=1), symmetry=True)
     assert result.verdict is Verdict.HOLDS
     assert {name for name, times in result.actions.items() if times} == STEPS
 
 
-@pytest.mark.long
 def test_holds_with_four_servers() -> None:
     result = check(Zab(servers=4, timeouts=1), symmetry=True)
     assert result.verdict is Verdict.HOLDS
 
 
-@pytest.mark.long
 def test_election_by_zxid_is_safe_with_one_transaction() -> None:
     mutant = MUTANTS["zab-coarse-elects-by-zxid"]
     result = check(mutant.protocol(**{**mutant.parameters, "transactions": 1}), symmetry=True)
     assert result.verdict is Verdict.HOLDS
 
 
-@pytest.mark.long
 def test_two_promises_of_an_epoch_lose_no_data() -> None:
     mutant = MUTANTS["zab-promises-twice"]
     data = ["leader_completeness", "prefix_consistency", "committed_is_durable"]

@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-import pytest
-
 from quorate.checker import Verdict, check
 from quorate.models.zab.election import Election
 
 from .explored import check_size
 
 
-@pytest.mark.exhaustive
 def test_every_action_is_covered() -> None:
     result = check(Election(), exactly=True)
     assert result.verdict is Verdict.HOLDS
@@ -18,7 +15,6 @@ def test_every_action_is_covered() -> None:
     assert set(result.cut) == {"timeouts"}
 
 
-@pytest.mark.exhaustive
 def test_state_counts_match_with_one_round() -> None:
     result = check_size(Election, "small", symmetry=False)
     assert result.verdict is Verdict.HOLDS
@@ -26,7 +22,6 @@ def test_state_counts_match_with_one_round() -> None:
     assert (result.distinct_states, result.generated_states, result.depth) == Election.size_named("small").figures
 
 
-@pytest.mark.long
 def test_state_counts_match_with_two_rounds() -> None:
     result = check_size(Election, "medium", symmetry=False)
     assert result.verdict is Verdict.HOLDS
@@ -34,7 +29,6 @@ def test_state_counts_match_with_two_rounds() -> None:
     assert (result.distinct_states, result.generated_states, result.depth) == Election.size_named("medium").figures
 
 
-@pytest.mark.long
 def test_tie_breaking_by_id_disables_symmetry() -> None:
     result = check(Election(timeouts=0), symmetry=True)
     assert result.symmetry == ()

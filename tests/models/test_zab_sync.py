@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from quorate.checker import Verdict, check
 from quorate.models.zab.sync import ZabSync
 
@@ -11,14 +9,12 @@ from .explored import check_size
 from .goals import zab_sync_diff
 
 
-@pytest.mark.long
 def test_every_step_but_failures_is_taken() -> None:
     result = check(ZabSync(), exactly=True, engine="reference")
     assert result.verdict is Verdict.HOLDS
     assert {name for name, times in result.actions.items() if not times} == {"crash", "time_out", "lose_leader"}
 
 
-@pytest.mark.long
 def test_state_counts_match_the_recorded_size() -> None:
     result = check_size(ZabSync, "small", symmetry=False)
     assert result.verdict is Verdict.HOLDS
@@ -26,7 +22,6 @@ def test_state_counts_match_the_recorded_size() -> None:
     assert (result.distinct_states, result.generated_states, result.depth) == ZabSync.size_named("small").figures
 
 
-@pytest.mark.exhaustive
 def test_state_counts_match_under_symmetry() -> None:
     result = check_size(ZabSync, "small", symmetry=True)
     assert result.verdict is Verdict.HOLDS
@@ -34,7 +29,6 @@ def test_state_counts_match_under_symmetry() -> None:
     assert (result.distinct_states, result.generated_states, result.depth) == ZabSync.size_named("small").symmetric
 
 
-@pytest.mark.long
 def test_medium_size_has_no_dead_action_or_vacuous_property() -> None:
     result = check_size(ZabSync, "medium", symmetry=True)
     assert result.verdict is Verdict.HOLDS
@@ -42,7 +36,6 @@ def test_medium_size_has_no_dead_action_or_vacuous_property() -> None:
     assert (result.distinct_states, result.generated_states, result.depth) == ZabSync.size_named("medium").symmetric
 
 
-@pytest.mark.long
 def test_follower_behind_the_cache_never_receives_a_diff() -> None:
     kept = zab_sync_diff(epochs=2, transactions=2, timeouts=1, remembered=1)
     assert check(kept, symmetry=True).verdict is Verdict.HOLDS

@@ -191,7 +191,6 @@ for n in range(300):
 """
 
 
-@pytest.mark.exhaustive
 def test_two_processes_share_a_folder(tmp_path: Path) -> None:
     command = [sys.executable, "-c", SHARED, str(tmp_path)]
     processes = [subprocess.Popen([*command, name]) for name in ("x", "y")]

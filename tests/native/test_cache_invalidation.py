@@ -153,7 +153,6 @@ def key(text: str, folder: Path, monkeypatch: pytest.MonkeyPatch) -> str:
     return str(caught.value)
 
 
-@pytest.mark.exhaustive
 def test_different_models_have_different_keys(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     texts = {"nothing": MODEL, **{what: MODEL.replace(*change) for what, change in CHANGES.items()}}
     keys = {what: key(text, tmp_path, monkeypatch) for what, text in texts.items()}

@@ -175,7 +175,6 @@ def compilations(monkeypatch):
     return calls
 
 
-@pytest.mark.represented_by("Exact", "TwoBoundsInOneSet")
 @pytest.mark.parametrize("model", [Everything, Queued, Exact, overflowing.TwoBoundsInOneSet, overflowing.SequenceInSet])
 def test_one_text_takes_the_steps_of_every_instance(model):
     protocols = neighbours(model)
@@ -203,7 +202,6 @@ class Grid(Protocol):
         return self.total <= 15
 
 
-@pytest.mark.exhaustive
 def test_many_instances_of_an_action_share_a_kernel_and_take_the_same_steps(monkeypatch):
     monkeypatch.setattr("quorate.checker.engines.native.lower.steps.step.specialise_action", pytest.fail)
     native = search(Grid(), "native", ceiling_of([Grid(), Grid(terms=7)]))
@@ -243,7 +241,6 @@ def test_code_of_another_model_is_not_reused():
     assert ["BOUNDS" in each.code.tables for each in harnesses] == [True, False]
 
 
-@pytest.mark.exhaustive
 def test_searches_at_all_bounds_share_one_compilation(compilations):
     protocols = neighbours(Everything)[1:-2:2]
     ceiling = ceiling_of(protocols)
@@ -253,7 +250,6 @@ def test_searches_at_all_bounds_share_one_compilation(compilations):
     assert len(compilations) == 1
 
 
-@pytest.mark.exhaustive
 def test_forked_workers_share_their_code(compilations):
     protocols = [Everything(terms=1), Everything(terms=2)]
     ceiling = ceiling_of(protocols)
@@ -267,7 +263,6 @@ def test_forked_workers_share_their_code(compilations):
     ]
 
 
-@pytest.mark.exhaustive
 def test_walks_stay_within_their_own_bounds(compilations):
     protocols = [Everything(crashes=0, duplicates=0), Everything(entries=0), Everything(terms=4)]
     ceiling, walks = ceiling_of(protocols), WalkOptions(300, 30)
@@ -286,8 +281,6 @@ def test_walks_stay_within_their_own_bounds(compilations):
 WITH_BOUNDS = {name: entry.model for name, entry in ZOO.items() if int in map(type, entry.model._defaults.values())}
 
 
-@pytest.mark.exhaustive
-@pytest.mark.long_except("Lossy", "Breaking", "Counter")
 @pytest.mark.parametrize("model", WITH_BOUNDS.values(), ids=WITH_BOUNDS)
 def test_zoo_at_neighbouring_bounds(model):
     protocols = neighbours(model)
@@ -297,7 +290,6 @@ def test_zoo_at_neighbouring_bounds(model):
         assert search(protocol, "native", ceiling, **limited) == search(protocol, "reference", **limited)
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("shown", [*bundled.everything()], ids=lambda shown: shown.name)
 def test_bundled_protocols_at_neighbouring_bounds(shown):
     protocols = neighbours(shown.model)

@@ -18,7 +18,6 @@ WORDS = st.one_of(st.integers(-3, 9), st.integers(-(1 << 63), (1 << 63) - 1), st
 INPUTS = st.lists(st.tuples(st.lists(WORDS, min_size=SIZE, max_size=SIZE), WORDS, WORDS), min_size=2, max_size=4)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("optimise", ["quick", "full"])
 @examples(40)
 @given(random=st.randoms(use_true_random=False), inputs=INPUTS)

@@ -29,49 +29,33 @@ def model(name: str) -> Protocol:
     return bundled.model(**{**bundled.parameters, **SMALLER.get(name, {})})
 
 
-@pytest.mark.long_except("abd-plain", "viewstamped-plain", "zab.coarse-symmetric")
-@pytest.mark.represented_by("peterson-*", "two_phase_commit-*", "paxos-symmetric", "raft-symmetric")
 @pytest.mark.parametrize("symmetry", [False, True], ids=["plain", "symmetric"])
 @pytest.mark.parametrize("name", MODELS)
 def test_engines_agree_on_bundled_models(name: str, symmetry: bool) -> None:
     check(model(name), threads=[1, 3], symmetry=symmetry)
 
 
-@pytest.mark.long_except(
-    "mutant:chain-replies-at-head",
-    "mutant:raft-forgets-vote",
-    "mutant:viewstamped-returns-to-view",
-    "mutant:zab-coarse-commits-alone",
-)
-@pytest.mark.represented_by("mutant:paxos-promises-anything", "mutant:two-phase-commit-by-majority")
 @pytest.mark.parametrize("name", QUICK)
 def test_engines_agree_on_mutants(name: str) -> None:
     check(model(name), threads=[2])
 
 
-@pytest.mark.long_except("mutant:raft-forgets-vote", "mutant:paxos-promises-anything")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", QUICK)
 def test_engines_agree_on_mutants_with_symmetry(name: str) -> None:
     check(model(name), symmetry=True)
 
 
-@pytest.mark.long_except("mutant:chain-acknowledges-at-once")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", QUICK[:4])
 def test_engines_agree_when_continuing_after_violations(name: str) -> None:
     check(model(name), go_on=True, limits=Limits(depth=8))
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("name", [n for n in BUGS if n not in QUICK])
 def test_engines_agree_on_first_states_of_deep_mutants(name: str) -> None:
     check(model(name), limits=FEW)
 
 
 # CI explores the other Raft extensions in test_sizes.py, where the native engine cross-checks each branch.
-@pytest.mark.long_except("[!r]*", "raft", "raft.etcd", "raft.snapshots")
-@pytest.mark.represented_by("peterson")
 @pytest.mark.parametrize("name", MODELS)
 def test_engines_agree_at_depth_limit(name: str) -> None:
     check(model(name), threads=[2], limits=Limits(depth=6))

@@ -122,7 +122,6 @@ def require_agreement(problem: Problem, link: Link = interpreted_model, **option
     return explorer.statistics.generated
 
 
-@pytest.mark.exhaustive
 @examples(30)
 @given(st.integers(0, 10**6))
 def test_engines_agree_on_generated_protocols(seed: int) -> None:
@@ -132,8 +131,6 @@ def test_engines_agree_on_generated_protocols(seed: int) -> None:
         require_agreement(problem, threads=1 + seed % 3)
 
 
-@pytest.mark.long_except("raft-crash", "paxos-ballots")
-@pytest.mark.represented_by("two_phase_commit")
 @pytest.mark.parametrize("name", BUNDLED)
 def test_engines_agree_on_bundled_protocols(name: str) -> None:
     problem = problem_of(load(name.partition("-")[0]).model(**BUNDLED[name]), symmetry=True)
@@ -324,7 +321,6 @@ def test_engines_agree_on_edge_cases(protocol: type[Protocol], symmetry: bool) -
     require_agreement(problem_of(protocol(), symmetry=symmetry))
 
 
-@pytest.mark.represented_by("Restarted")
 @pytest.mark.parametrize("protocol", [Restarted, Gone])
 def test_engines_agree_on_faults_with_multiword_fields(protocol: type[Protocol]) -> None:
     require_agreement(problem_of(protocol(), symmetry=True), compiled_model, threads=2)
@@ -402,7 +398,6 @@ def test_top_bit_differences_do_not_collide() -> None:
         assert process_lookup_key([5, 7]) != process_lookup_key([5 ^ first, 7 ^ second])
 
 
-@pytest.mark.exhaustive
 def test_messages_are_permuted_with_their_state() -> None:
     problem = problem_of(load("paxos").model(acceptors=2, ballots=1, values=2), symmetry=True)
     orbits = [orbit.members for orbit in problem.symmetry.orbits]
@@ -440,7 +435,6 @@ def test_rehash_preserves_control_states() -> None:
         assert new[2 * slot + 1] == place
 
 
-@pytest.mark.exhaustive
 def test_messages_follow_every_permutation_of_a_large_cluster() -> None:
     problem = problem_of(load("raft").model(servers=5, terms=1, entries=0, requests=0), symmetry=True)
     (code, kernels), (orbit,) = kernels_of(problem), problem.symmetry.orbits

@@ -182,7 +182,6 @@ def test_tables_and_blocks_grow_during_search(threads: int, sizes: AllocationSiz
     assert 10**4 * 8 < explorer.usage.memory["table"] <= (2**15 + 2**13) * 8
 
 
-@pytest.mark.represented_by("2457-interpret_program")
 @pytest.mark.parametrize("link", [interpret_program, compile_program])
 @pytest.mark.parametrize("bad", [0x999, 0x595, 0x800])
 def test_counterexample_matches_reference_engine(link: Link, bad: int) -> None:

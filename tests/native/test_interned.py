@@ -156,16 +156,12 @@ def agree(protocol, settings=FORCED, **options):
         return check(protocol, **options), searches
 
 
-@pytest.mark.long_except("duplicating", "single-copies", "disconnecting")
-@pytest.mark.represented_by("lossy-fifo")
 @pytest.mark.parametrize("name", VARIANTS)
 def test_networks_and_faults(name):
     _, searches = agree(VARIANTS[name](), go_on=True)
     assert set(searches) == {"interned"}
 
 
-@pytest.mark.long_except("lossy-fifo")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", VARIANTS)
 def test_symmetry(name):
     _, searches = agree(VARIANTS[name](peers=3, askers=1), symmetry=True, threads=[1, 3])
@@ -209,20 +205,17 @@ class Overtaken(Gossip):
 LARGE_CACHES = FORCED._replace(widths=Widths())
 
 
-@pytest.mark.represented_by("Counted")
 @pytest.mark.parametrize("broken", [Unanswered, Counted, Deaf, Lonely, Overtaken], ids=lambda each: each.__name__)
 def test_a_cached_verdict_hides_no_violation(broken):
     result, searches = agree(broken(), LARGE_CACHES)
     assert (result.verdict, searches) == (Verdict.VIOLATED, ["interned", "interned"])
 
 
-@pytest.mark.exhaustive
 def test_the_second_pass_under_symmetry_is_on_packed_states():
     result, searches = agree(Deaf(), symmetry=True)
     assert (result.verdict, searches) == (Verdict.VIOLATED, ["interned", "packed"])
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("limits", [Limits(depth=3), Limits(states=7)], ids=["depth", "states"])
 def test_limits_and_deadlocks(limits):
     result, searches = agree(Gossip(), limits=limits, deadlock=True)
@@ -237,7 +230,6 @@ class Narrow(Gossip):
     faults: Faults = (Crash(times="crashes"),)
 
 
-@pytest.mark.exhaustive
 def test_code_for_higher_bounds_keeps_to_those_of_the_search():
     protocols = [Narrow(), Narrow(messages=1, duplicates=0, crashes=0), Narrow(askers=1, messages=2)]
     program = compile_model(Narrow)
@@ -255,7 +247,6 @@ class Watchful(Gossip):
         return len(after.under_way(Tell)) < 2
 
 
-@pytest.mark.exhaustive
 def test_a_step_invariant_on_messages_keeps_states_packed():
     result, searches = agree(Watchful())
     assert (result.verdict, set(searches)) == (Verdict.VIOLATED, {"packed"})
@@ -290,7 +281,6 @@ class Counting(Protocol):
         return all(each.count == 0 or each.sent == 6 for each in self.counters)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("widths", [Widths(lane_bits=8), Widths(messages=4)], ids=["ids", "messages"])
 def test_the_search_starts_again_if_something_does_not_fit(widths):
     result, searches = agree(Counting(), FORCED._replace(widths=widths), threads=[3])
@@ -300,14 +290,12 @@ def test_the_search_starts_again_if_something_does_not_fit(widths):
 EAGER = FORCED._replace(always=False, min_states=0, load_work=0, compile_work=0)
 
 
-@pytest.mark.exhaustive
 def test_a_search_changes_to_cached_kernels_and_back_if_they_do_not_pay():
     agree(Counting())
     assert agree(Counting(), EAGER)[1] == ["packed", "interned"]
     assert agree(Counting(), EAGER._replace(trial_states=50))[1] == ["packed", "interned", "packed"]
 
 
-@pytest.mark.exhaustive
 def test_a_small_search_stays_packed():
     with tuned(Tuning()) as searches:
         assert check_by(Gossip(), engine="native", exactly=True).exhaustive
@@ -324,8 +312,6 @@ def test_the_estimate_of_remaining_states_follows_the_levels():
 # Planted faults
 
 
-@pytest.mark.long_except("handler")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("site", SITES)
 def test_a_deep_mistranslation_is_caught_through_the_tables(site, monkeypatch):
     mistranslate(monkeypatch, InlineFrame, site)
@@ -344,8 +330,6 @@ KERNEL_FAULTS = {
 }
 
 
-@pytest.mark.long_except("a disconnection*", "a message*")
-@pytest.mark.represented_by("a partition blocks nothing")
 @pytest.mark.parametrize("fault", KERNEL_FAULTS)
 def test_a_fault_in_the_kernels_is_caught(fault, monkeypatch):
     broken, right, wrong = KERNEL_FAULTS[fault]
@@ -356,7 +340,6 @@ def test_a_fault_in_the_kernels_is_caught(fault, monkeypatch):
         check_by(broken(), engine="native", exactly=True, symmetry="permuted" in fault)
 
 
-@pytest.mark.exhaustive
 def test_a_view_that_omits_a_field_is_caught(monkeypatch):
     monkeypatch.setattr(isolated, "_views", lambda context, nodes: ((),) * len(context.system.refs))
     with tuned(), pytest.raises(SelfCheckFailed):
@@ -366,21 +349,18 @@ def test_a_view_that_omits_a_field_is_caught(monkeypatch):
 # Other models
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("symmetry", [False, True], ids=["plain", "symmetric"])
 @pytest.mark.parametrize("name", [name for name, shown in ZOO.items() if "fails after" not in shown.summary])
 def test_the_zoo(name, symmetry):
     agree(ZOO[name].model(), symmetry=symmetry, go_on=True, deadlock=True)
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("symmetry", [False, True], ids=["plain", "symmetric"])
 @pytest.mark.parametrize("name", MODELS)
 def test_bundled_models(name, symmetry):
     agree(model(name), symmetry=symmetry, threads=[3])
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("name", QUICK)
 def test_mutants(name):
     assert agree(model(name))[0].verdict is Verdict.VIOLATED

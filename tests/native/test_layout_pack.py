@@ -58,8 +58,6 @@ def packing_of(protocol: Protocol) -> Packing:
     return Packing(layout_of(protocol))
 
 
-@pytest.mark.long_except
-@pytest.mark.represented_by("{'keepers'*", "{'nodes'*", "{'acceptors'*")
 @pytest.mark.parametrize(
     "protocol",
     [*models().values(), *(Keepers(keepers=n, top=top) for n, top in SIZES)],
@@ -101,7 +99,6 @@ def test_as_many_processes_as_fit_share_a_word() -> None:
     assert (wide.records["keepers"].per_word, wide.words, wide.bits) == (1, 3, 3 * 34 + 8)
 
 
-@pytest.mark.exhaustive
 def test_bundled_models_pack_into_the_expected_word_counts() -> None:
     words = {
         name: Packing(layout_and_states(name)[0]).words
@@ -167,7 +164,6 @@ class Large(Protocol):
         return True
 
 
-@pytest.mark.represented_by("a set", "an int")
 @pytest.mark.parametrize(
     ("fits", "too_large", "what"),
     [

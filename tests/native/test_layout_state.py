@@ -41,8 +41,6 @@ def assert_round_trip(layout: StateLayout, states: list[State]) -> None:
     assert len({cells for cells, _ in seen}) == len({words for _, words in seen}) == len(states)
 
 
-@pytest.mark.long_except
-@pytest.mark.represented_by("paxos.paxos.Paxos", "raft.raft.Raft", "registers.chain.Chain", "zab.zab.Zab")
 @pytest.mark.parametrize("name", NAMES)
 def test_bundled_model_states_round_trip(name: str) -> None:
     layout, states = layout_and_states(name)
@@ -57,8 +55,6 @@ def test_generated_model_states_round_trip(drawn: Drawn | Wide) -> None:
         assert_round_trip(layout, first_states(layout.system, 60))
 
 
-@pytest.mark.long_except
-@pytest.mark.represented_by("paxos.paxos.Paxos", "raft.raft.Raft", "registers.chain.Chain", "zab.zab.Zab")
 @pytest.mark.parametrize("name", NAMES)
 def test_state_components_are_at_their_declared_offsets(name: str) -> None:
     layout, states = layout_and_states(name)
@@ -80,8 +76,6 @@ def test_state_components_are_at_their_declared_offsets(name: str) -> None:
     assert network.unflatten(cells[network.base : network.base + network.cells]) == state.network
 
 
-@pytest.mark.long_except
-@pytest.mark.represented_by("paxos.paxos.Paxos", "raft.raft.Raft", "registers.chain.Chain", "zab.zab.Zab")
 @pytest.mark.parametrize("name", NAMES)
 def test_field_type_and_domain_give_the_same_representation(name: str) -> None:
     protocol = models()[name]
@@ -96,8 +90,6 @@ def test_field_type_and_domain_give_the_same_representation(name: str) -> None:
             assert pad_sequences(found) == layout.field(owner, field.name)[1]
 
 
-@pytest.mark.long_except
-@pytest.mark.represented_by("paxos.paxos.Paxos", "raft.raft.Raft", "registers.chain.Chain", "zab.zab.Zab")
 @pytest.mark.parametrize("name", NAMES)
 def test_interpreted_kernels_pack_and_unpack_bundled_states(name: str) -> None:
     layout, states = layout_and_states(name)
@@ -110,7 +102,6 @@ def test_interpreted_kernels_pack_and_unpack_bundled_states(name: str) -> None:
         assert (found[0].cells, found[1].cells) == ([*cells, -7], [*words, -7])
 
 
-@pytest.mark.exhaustive
 @examples(25)
 @given(st.sampled_from(NAMES), st.data())
 def test_packing_kernels_match_python_on_arbitrary_cells(name: str, data: st.DataObject) -> None:

@@ -97,8 +97,6 @@ def test_map_with_too_many_keys_is_rejected() -> None:
         RepCache(instance_of(RAFT)).of_type(ir.MapT(ir.Int(0, 5000), ir.Bool()))
 
 
-@pytest.mark.long_except
-@pytest.mark.represented_by("Paxos", "Raft", "Chain", "Zab")
 @pytest.mark.parametrize("protocol", models().values(), ids=lambda p: type(p).__name__)
 def test_most_expression_types_in_bundled_models_have_a_representation(protocol: Protocol) -> None:
     instance = instance_of(protocol)

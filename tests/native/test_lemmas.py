@@ -111,7 +111,6 @@ class Posted(Telling):
 NETWORKS = [Telling, InQueues, Posted]
 
 
-@pytest.mark.represented_by("Posted")
 @pytest.mark.parametrize("model", NETWORKS)
 def test_lemma_is_checked_only_on_request(model: type[Protocol]) -> None:
     result = check(model())
@@ -126,7 +125,6 @@ def _violated(model: type[Protocol], name: str) -> Result:
     return found
 
 
-@pytest.mark.represented_by("Posted")
 @pytest.mark.parametrize("model", NETWORKS)
 def test_equal_messages_count_once(model: type[Protocol]) -> None:
     found = _violated(model, "few").violation
@@ -134,7 +132,6 @@ def test_equal_messages_count_once(model: type[Protocol]) -> None:
     assert found.length == 3  # one step sends up to three copies of a message
 
 
-@pytest.mark.represented_by("Posted")
 @pytest.mark.parametrize("model", NETWORKS)
 def test_a_violated_lemma_replays(model: type[Protocol]) -> None:
     found = _violated(model, "heard_late").violation
@@ -201,7 +198,6 @@ class Queued(Protocol):
         return self.under_way(Count, skip=0) == self.under_way(Count)
 
 
-@pytest.mark.exhaustive
 def test_skip_leaves_out_the_front_of_each_queue() -> None:
     names = [name for name in vars(Queued) if callable(vars(Queued)[name])]
     result = check(Queued(), properties=names, go_on=True)

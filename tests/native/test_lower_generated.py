@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import tempfile
 
-import pytest
 from hypothesis import given
 
 from ..examples import examples
@@ -14,7 +13,6 @@ from ..reference.wide import Wide, wide_protocols
 from .lowering import check_lowering
 
 
-@pytest.mark.exhaustive
 @examples(60)
 @given(protocols())
 def test_single_class_protocols_match_reference(drawn: Drawn) -> None:
@@ -23,7 +21,6 @@ def test_single_class_protocols_match_reference(drawn: Drawn) -> None:
     assert not harness.asked
 
 
-@pytest.mark.exhaustive
 @examples(60)
 @given(wide_protocols())
 def test_protocols_with_faults_and_history_match_reference(drawn: Wide) -> None:

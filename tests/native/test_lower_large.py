@@ -97,7 +97,6 @@ class Post(Protocol):
         return all(len(self.letters[i][i]) == 0 for i in self.domain(Server))
 
 
-@pytest.mark.exhaustive
 def test_nested_maps_of_sequences_match_reference() -> None:
     harness = LoweringHarness(Post())
     for state in harness.reached(150):
@@ -132,7 +131,6 @@ def test_handler_moves_a_large_value() -> None:
     assert not check_lowering(Desk()).asked
 
 
-@pytest.mark.exhaustive
 def test_code_grows_by_less_than_two_lines_per_cell() -> None:
     short, long = (LoweringHarness(Post(channel=channel)).code for channel in (6, 12))
     added = long.packing.layout.cells - short.packing.layout.cells
@@ -140,8 +138,6 @@ def test_code_grows_by_less_than_two_lines_per_cell() -> None:
     assert long.text.count("\n") - short.text.count("\n") < 2 * added
 
 
-@pytest.mark.long_except("maps", "sequences")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("group", ["sequences", "maps", "optionals", "products", "locals"])
 def test_in_memory_lowering_of_small_values_matches_reference(
     group: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch

@@ -215,7 +215,6 @@ PROBES = {
 }
 
 
-@pytest.mark.represented_by("values")
 @pytest.mark.parametrize("group", PROBES)
 def test_evaluation_order_matches_reference(group: str, tmp_path: Path) -> None:
     assert not check_probes(tmp_path, MODEL, PROBES[group], 12, compiled=True).asked

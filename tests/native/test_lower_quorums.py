@@ -46,16 +46,12 @@ def check_walks(harness, walks=4):
     assert harness.compared > 5 * len(harness.asked)
 
 
-@pytest.mark.long_except("*-search", "broadcasts-*", "cuts-walks", "conditions-*")
-@pytest.mark.represented_by("broadcasts-search", "cuts-search", "lying-bag-walks")
 @pytest.mark.parametrize("walks", [False, True], ids=["search", "walks"])
 @pytest.mark.parametrize("name", MODELS)
 def test_steps_match_the_reference_engine(name, walks):
     check_walks(LoweringHarness(MODELS[name], walks=walks))
 
 
-@pytest.mark.long_except("Voting", "LyingBag")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("model", [Voting, Whispering, Reporting, LyingBag, Operated])
 def test_code_for_higher_bounds_forges_and_hears_only_what_exists(model):
     protocols = [model(rounds=1), model(rounds=2)]
@@ -65,7 +61,6 @@ def test_code_for_higher_bounds_forges_and_hears_only_what_exists(model):
     check_walks(harnesses[0])
 
 
-@pytest.mark.represented_by("broadcasts")
 @pytest.mark.parametrize("name", ["broadcasts", "two-liars", "sends", "wide-bits", "slots", "lying-bag", "conditions"])
 def test_representatives_match_the_reference_engine(name):
     canon = Canon(MODELS[name])
@@ -87,7 +82,6 @@ def test_part_of_a_broadcast_is_refused():
         layout.network.flatten(layout.envelopes.all_at(0)[:1])
 
 
-@pytest.mark.exhaustive
 @examples(20)
 @given(sources())
 def test_generated_queries_match_the_reference_engine(drawn):

@@ -59,8 +59,6 @@ def with_invariants(rng: Random, count: int) -> str:
     return model
 
 
-@pytest.mark.long_except("?")
-@pytest.mark.represented_by("0", "1")
 @pytest.mark.parametrize("seed", range(40))
 def test_random_expressions_match_reference(seed: int, tmp_path: Path) -> None:
     rng = Random(seed)

@@ -266,8 +266,6 @@ def check_with_walks(protocol: Protocol, most: int, seed: int = 0, slots: int = 
     return harness
 
 
-@pytest.mark.long_except("MessageSet()-sent", "*loses=True)-plain")
-@pytest.mark.represented_by("Bag(copies=1)-under way")
 @pytest.mark.parametrize("asked", MESSAGE_QUERIES)
 @pytest.mark.parametrize("network", NETWORKS)
 def test_networks_match_reference(network: str, asked: str, tmp_path: Path) -> None:
@@ -275,8 +273,6 @@ def test_networks_match_reference(network: str, asked: str, tmp_path: Path) -> N
     assert harness.compared > len(harness.asked)  # a state that overflows the message slots falls back
 
 
-@pytest.mark.long_except("Fifo(capacity=2)-Partition(times=1), Crash*")
-@pytest.mark.represented_by("Bag(capacity=3)-Partition(times=1), Crash(times=1, stays_down=True), Crash(times=1),")
 @pytest.mark.parametrize("faults", FAULTS)
 @pytest.mark.parametrize("network", ["MessageSet()", "Bag(capacity=3)", "Fifo(capacity=2)"])
 def test_faults_match_reference(faults: str, network: str, tmp_path: Path) -> None:
@@ -284,8 +280,6 @@ def test_faults_match_reference(faults: str, network: str, tmp_path: Path) -> No
     assert harness.compared > len(harness.asked)  # a state that overflows the message slots falls back
 
 
-@pytest.mark.long_except("Fifo(capacity=2)-Crash(times=2),")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("faults", [faults for faults in FAULTS if "Crash" in faults])
 @pytest.mark.parametrize("network", ["MessageSet()", "Bag(capacity=3)", "Fifo(capacity=2)"])
 def test_restarts_match_reference(faults: str, network: str, tmp_path: Path) -> None:
@@ -294,8 +288,6 @@ def test_restarts_match_reference(faults: str, network: str, tmp_path: Path) -> 
     assert harness.compared > len(harness.asked)  # a state that overflows the message slots falls back
 
 
-@pytest.mark.long_except("MessageSet()-sent")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("asked", MESSAGE_QUERIES)
 @pytest.mark.parametrize("network", ["MessageSet()", "Fifo()"])
 def test_message_domains_too_large_for_a_bit_set_match_reference(network: str, asked: str, tmp_path: Path) -> None:
@@ -303,8 +295,6 @@ def test_message_domains_too_large_for_a_bit_set_match_reference(network: str, a
     assert harness.compared > len(harness.asked)  # a state that overflows the message slots falls back
 
 
-@pytest.mark.long_except("paxos.paxos.Paxos", "raft.raft.Raft")
-@pytest.mark.represented_by("classic.peterson.Peterson")
 @pytest.mark.parametrize("model", bundled(), ids=title)
 def test_bundled_models_match_reference(model: type[Protocol]) -> None:
     # A message set only grows, and a search would double its slots until they suffice.

@@ -22,7 +22,6 @@ PREDICATES_PER_INVARIANT = 2
 """Predicates per invariant, to stay within the limit of 60 invariants. Only one is active in each state."""
 
 
-@pytest.mark.represented_by("arithmetic")
 @pytest.mark.parametrize("group", PROBES)
 def test_expressions_in_steps_match_reference(group: str, tmp_path: Path) -> None:
     harness = check_probes(tmp_path, MODEL, PROBES[group], 10)
@@ -36,8 +35,6 @@ def single_assignments(group: str) -> list[tuple[str, str]]:
     return [(field, text) for field, text in parts if field.isidentifier()]
 
 
-@pytest.mark.long_except("sequences")
-@pytest.mark.represented_by("maps")
 @pytest.mark.parametrize("group", [group for group in PROBES if single_assignments(group)])
 def test_expressions_in_properties_match_reference(group: str, tmp_path: Path) -> None:
     model = MODEL.replace("    PROBES\n", "    QUESTIONS\n")

@@ -74,7 +74,6 @@ def optimised_during_a_run(build, options):
     return [each.function("größe", 1)(3) for each in ready]
 
 
-@pytest.mark.exhaustive
 def test_a_repeated_run_optimises_without_a_delay(build, monkeypatch):
     monkeypatch.setattr(tiering, "DELAY_SECONDS", 10**9)
     monkeypatch.setattr(tiering, "WANTED_SECONDS", 10**9)
@@ -97,7 +96,6 @@ def test_a_chain_of_short_functions_is_not_copied_into_every_caller():
     assert len(code.object) < 50_000
 
 
-@pytest.mark.exhaustive
 def test_the_compiler_works_with_more_than_1024_open_files():
     limits = resource.getrlimit(resource.RLIMIT_NOFILE)
     if 0 <= limits[1] < 1200:

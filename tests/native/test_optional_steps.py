@@ -47,8 +47,6 @@ CASES = {
 }
 
 
-@pytest.mark.long_except("forged-quorum", "split")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("protocol", "name", "verdict"), CASES.values(), ids=CASES)
 def test_verdicts(protocol, name, verdict):
     assert check(protocol, properties=[name], exactly=True, engine="native", threads=1).verdict is verdict

@@ -5,8 +5,6 @@ from __future__ import annotations
 from itertools import product
 from pathlib import Path
 
-import pytest
-
 from quorate.checker import check
 from quorate.models.semantics import Outcome
 
@@ -49,7 +47,6 @@ SMALL = (0, 1, -1, 7, 2**7, -(2**7))
 LARGE = (2**31, -(2**31), 2**31 + 1, 2**61, -(2**61), MAX_INT, -MAX_INT)
 
 
-@pytest.mark.exhaustive
 def test_large_arithmetic_matches_reference_or_falls_back(tmp_path: Path) -> None:
     probes = "".join(PROBE.format(number=number, text=text) for number, text in enumerate(EXPRESSIONS))
     harness = LoweringHarness(load(tmp_path, HEAD + MODEL + probes).Drawn(), compiled=True)

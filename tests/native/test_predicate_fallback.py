@@ -2,8 +2,6 @@
 
 from typing import Annotated
 
-import pytest
-
 from quorate.checker import Verdict, check
 from quorate.checker.core.warning import WarningKind
 from quorate.models.language import Protocol, Range, WeakFairness, action, eventually, require, shared
@@ -24,7 +22,6 @@ class Growing(Protocol):
         return large * large > 1_099_511_627_776 * large
 
 
-@pytest.mark.exhaustive
 def test_an_overflowing_predicate_causes_a_warning():
     result = check(Growing(), properties=["is_huge"], exactly=True, engine="native", threads=1)
     assert result.verdict is Verdict.HOLDS

@@ -28,8 +28,6 @@ MODELS = {
 }
 
 
-@pytest.mark.long_except("broadcasts-symmetric", "cuts-plain")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("symmetry", [False, True], ids=["plain", "symmetric"])
 @pytest.mark.parametrize("name", MODELS)
 def test_engines_agree(name, symmetry):
@@ -37,8 +35,6 @@ def test_engines_agree(name, symmetry):
     assert result.distinct_states > 20
 
 
-@pytest.mark.long_except("broadcasts")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", MODELS)
 def test_a_sharded_search_resumes_from_a_checkpoint(name, tmp_path):
     options = {"symmetry": True, "exactly": True, "go_on": True}
@@ -49,8 +45,6 @@ def test_a_sharded_search_resumes_from_a_checkpoint(name, tmp_path):
     assert (resumed.distinct_states, resumed.properties) == (wanted.distinct_states, wanted.properties)
 
 
-@pytest.mark.long_except("StraightBag-interned")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("model", "states"),
     [(StraightBag, "interned"), (StraightQueues, "interned"), (Wiped, "interned"), (LyingBag, "packed")],
@@ -61,7 +55,6 @@ def test_states_are_interned_only_if_tables_can_express_the_steps(model, states)
     assert set(searches) == {states}
 
 
-@pytest.mark.exhaustive
 def test_walks_find_an_equivocation():
     result = simulate(Voting(), engine="native", walks=2000, seed=1)
     assert (result.verdict, result.violation.name) == (Verdict.VIOLATED, "agreement")

@@ -25,14 +25,11 @@ def test_kernels_with_room_take_every_step(model):
     assert bool(harness.room) == (model is not overflowing.FilteredDict)
 
 
-@pytest.mark.exhaustive
-@pytest.mark.long_except("MapKey", "MessageField")
 @pytest.mark.parametrize("model", overflowing.OVERFLOWING, ids=lambda model: model.__name__)
 def test_search_equals_the_reference_without_a_warning(model):
     assert agreement.check(model(), exactly=True, symmetry=True).exhaustive
 
 
-@pytest.mark.exhaustive
 def test_reference_engine_expands_one_state_before_the_restart(monkeypatch):
     states, expanded = [], NativeModel.expanded
     monkeypatch.setattr(NativeModel, "expanded", lambda self, words: states.append(words) or expanded(self, words))
@@ -40,13 +37,11 @@ def test_reference_engine_expands_one_state_before_the_restart(monkeypatch):
     assert (result.distinct_states, result.cut, len(states)) == (127, {"terms": 128}, 1)
 
 
-@pytest.mark.exhaustive
 def test_discarded_step_with_too_many_messages_gets_more_slots():
     result = check(overflowing.TooManyMessages(), exactly=True, engine="native")
     assert (result.distinct_states, fallback_lines(result)) == (3, [])
 
 
-@pytest.mark.long
 def test_walks_and_temporal_checks_stay_native():
     walked = simulate(overflowing.SetMember(), walks=20, engine="native")
     live = check(overflowing.Live(), exactly=True, engine="native", properties=["advances"])
@@ -55,8 +50,6 @@ def test_walks_and_temporal_checks_stay_native():
     assert fallback_lines(walked) == fallback_lines(live) == []
 
 
-@pytest.mark.exhaustive
-@pytest.mark.long_except("Overflowing64Bits*")
 @pytest.mark.parametrize(
     ("model", "remark"), [(overflowing.TooFarOut, "# far out"), (overflowing.Overflowing64Bits, "# too large")]
 )
@@ -67,14 +60,12 @@ def test_remaining_fallback_names_the_line(model, remark):
     assert line.endswith(remark)
 
 
-@pytest.mark.exhaustive
 def test_checkpointed_search_keeps_its_layout_and_names_the_line(tmp_path):
     result = check(overflowing.SetMember(), exactly=True, scale=Scale(checkpoint=str(tmp_path / "saved")))
     assert (result.distinct_states, result.cut) == (7, {"terms": 8})
     assert [line.strip() for line in fallback_lines(result)] == ["self.seen.add((flag, self.term))"]
 
 
-@pytest.mark.exhaustive
 def test_model_without_a_roomier_layout_keeps_the_first(monkeypatch):
     monkeypatch.setattr(room.Room, "extra", lambda self, need: 5000 * self.is_used * need.startswith("members"))
     result = check(overflowing.SetMember(), exactly=True, engine="native")

@@ -243,10 +243,6 @@ every_model = pytest.mark.parametrize("model", MODELS)
 every_network = pytest.mark.parametrize("network", NETWORKS)
 
 
-@pytest.mark.long_except
-@pytest.mark.represented_by(
-    "identities-set-symmetric", "symbols-bag-symmetric", "records-lossy queues-plain", "pairs-merging bag-symmetric"
-)
 @pytest.mark.parametrize("symmetry", [False, True], ids=["plain", "symmetric"])
 @every_network
 @every_model
@@ -255,8 +251,6 @@ def test_both_engines_explore_the_same_states(model: str, network: str, symmetry
     assert result.distinct_states > 5
 
 
-@pytest.mark.long_except
-@pytest.mark.represented_by("symbols-lossy queues")
 @every_network
 @every_model
 def test_messages_are_delivered_in_the_same_order(model: str, network: str) -> None:
@@ -264,8 +258,6 @@ def test_messages_are_delivered_in_the_same_order(model: str, network: str) -> N
         check(with_network(model, network), threads=[1], limits=Limits(states=states))
 
 
-@pytest.mark.long_except
-@pytest.mark.represented_by("records-bag")
 @every_network
 @every_model
 def test_walks_are_the_same_on_any_number_of_threads(model: str, network: str) -> None:
@@ -285,8 +277,6 @@ def test_envelope_indices_and_codes_follow_delivery_order(model: str) -> None:
     assert everything == sorted(everything, key=canon.system.key) == sorted(everything, key=envelopes.code)
 
 
-@pytest.mark.long_except
-@pytest.mark.represented_by("pairs-set", "optional in a log-merging bag")
 @every_network
 @every_model
 def test_both_engines_permute_messages_identically(model: str, network: str) -> None:

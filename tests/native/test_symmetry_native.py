@@ -80,8 +80,6 @@ def assert_one_form(canon: Canon, state: State) -> None:
     assert {tuple(canon.found(canon.packing.decode(image))) for image in images} == {tuple(found)}
 
 
-@pytest.mark.long_except
-@pytest.mark.represented_by("paxos.paxos.Paxos", "raft.raft.Raft", "two_phase_commit.TwoPhaseCommit")
 @pytest.mark.parametrize("name", sorted(models()))
 def test_bundled_model_representatives_match_reference(name: str) -> None:
     canon = canon_of(name)
@@ -100,8 +98,6 @@ def test_some_bundled_models_have_orbits_of_each_kind() -> None:
     assert kinds == {(True, False), (False, False), (False, True)}
 
 
-@pytest.mark.long_except("{'managers': 8}*")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("protocol", "exact"),
     [
@@ -120,7 +116,6 @@ def test_large_orbit_representatives_match_reference(protocol: Protocol, exact: 
     assert_canonical(canon, random_walk(canon, 60, rng), rng)
 
 
-@pytest.mark.exhaustive
 @examples(60)
 @given(st.one_of(protocols(), wide_protocols()), st.randoms(use_true_random=False))
 def test_generated_model_representatives_match_reference(drawn: Drawn | Wide, rng: random.Random) -> None:
@@ -270,16 +265,12 @@ def canon_of_kinds(number: int) -> Canon:
     return Canon(KINDS[number], slots=128)
 
 
-@pytest.mark.long_except("InBag{'nodes': 3*")
-@pytest.mark.represented_by("InQueues{'nodes': 1*")
 @pytest.mark.parametrize("number", range(len(KINDS)), ids=lambda n: f"{type(KINDS[n]).__name__}{KINDS[n].parameters}")
 def test_representatives_match_reference_for_every_value_type(number: int) -> None:
     canon, rng = canon_of_kinds(number), random.Random(7)
     assert_canonical(canon, [randomise_fields(canon, s, rng) for s in random_walk(canon, 120, rng)], rng)
 
 
-@pytest.mark.long_except
-@pytest.mark.represented_by("InBag{'nodes': 3*network*", "InQueues{'nodes': 1*-sent")
 @pytest.mark.parametrize("kept", [("network", "faults", "sent"), ("faults", "sent"), ("sent",)], ids=" ".join)
 @pytest.mark.parametrize("number", range(len(KINDS)), ids=lambda n: f"{type(KINDS[n]).__name__}{KINDS[n].parameters}")
 def test_network_faults_and_history_break_ties(number: int, kept: tuple[str, ...]) -> None:

@@ -302,7 +302,6 @@ def test_the_reference_engine_counts_a_state_with_a_process_down_once() -> None:
     assert reduced.statistics.distinct == len(set(map(problem.symmetry.canonical, control_states(reduced))))
 
 
-@pytest.mark.exhaustive
 def test_sync_points_leave_the_number_of_crashes_unlimited() -> None:
     protocol = load("raft.fsync").model()
     assert unlimited_crash_bounds(compile_model(protocol)) == ("crashes",)
@@ -336,7 +335,6 @@ def _unchecked(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(crosscheck.SearchCheck, "state", lambda *_: 2**62)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("_unchecked")
 @pytest.mark.parametrize("fault", FAULTS)
 def test_a_planted_fault_changes_the_result(fault: str) -> None:
@@ -404,22 +402,18 @@ class Idling(Quorum):
         return all(each.x < 2 for each in self.voters)
 
 
-@pytest.mark.exhaustive
 def test_an_action_that_only_passes_its_guard_counts_as_taken() -> None:
     result = check(Idling(), exactly=True, any_messages=True, engine="native")
     assert result.actions["voters.decide"] > 0
     assert result.warnings == ()
 
 
-@pytest.mark.exhaustive
 def test_shards_take_a_guarded_step_after_the_sends_that_enable_it(tmp_path: Path) -> None:
     result = check(Relayed(), exactly=True, any_messages=True, scale=Scale(disk=tmp_path))
     assert result.any_messages
     assert [each.name for each in result.violations] == ["undecided"]
 
 
-@pytest.mark.pinned
-@pytest.mark.exhaustive
 @examples(20, phases=[Phase.generate])
 @given(st.integers(0, 10**6))
 def test_all_searches_agree_on_generated_protocols(seed: int) -> None:

@@ -280,7 +280,6 @@ def _unchecked(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(crosscheck.SearchCheck, "state", lambda *_: 2**62)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("_unchecked")
 @pytest.mark.parametrize("fault", FAULTS)
 def test_a_planted_fault_changes_the_result(fault: str) -> None:
@@ -290,7 +289,6 @@ def test_a_planted_fault_changes_the_result(fault: str) -> None:
         require_agreement(problem_of(model(), symmetry=True), link)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("fault", ["failure-is-silence", "classes-ignore-effects", "inboxes-are-not-permuted"])
 def test_the_cross_checks_find_a_planted_fault(fault: str) -> None:
     model, right, wrong = FAULTS[fault]
@@ -299,7 +297,6 @@ def test_the_cross_checks_find_a_planted_fault(fault: str) -> None:
         explorer_of(problem_of(model(), symmetry=True), link).run()
 
 
-@pytest.mark.exhaustive
 def test_the_cross_checks_find_a_union_that_is_not_permuted(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(crosscheck, "FIRST_STATES", 100)
     link = partial(interpreted_model, kernels=mutated_kernels("bit = bits[i << 6 | ctz(left)]", "bit = ctz(left)"))
@@ -328,7 +325,6 @@ class Overheard(Either):
         return len(self.under_way(Note)) < 3
 
 
-@pytest.mark.exhaustive
 def test_a_handler_that_ignores_observed_messages_counts_as_taken() -> None:
     result = check(Overheard(), exactly=True, any_messages=True, engine="native")
     assert result.actions["choosers.on_note"] > 0
@@ -350,8 +346,6 @@ def test_one_thread_stops_at_the_same_counts(monkeypatch: pytest.MonkeyPatch) ->
     assert len(seen[0]) > 3
 
 
-@pytest.mark.pinned
-@pytest.mark.exhaustive
 @examples(40, phases=[Phase.generate])
 @given(st.integers(0, 10**6))
 def test_engines_agree_on_mixtures_of_features(seed: int) -> None:
@@ -372,7 +366,6 @@ def test_engines_agree_on_mixtures_of_features(seed: int) -> None:
         assert generated[0] == generated[1]
 
 
-@pytest.mark.exhaustive
 def test_kernels_for_one_shape_agree_with_the_general_ones() -> None:
     model = compiled_model(problem_of(load("raft").model(crashes=1), symmetry=True))
     found = []

@@ -63,7 +63,6 @@ def assert_same_whenever_it_changes(
         assert program.step is not before, "the run ended before the swap"
 
 
-@pytest.mark.represented_by("1108-2")
 @pytest.mark.parametrize("threads", [1, 2])
 @pytest.mark.parametrize("bad", [-1, 0x454])
 def test_code_swap_preserves_search_result(bad: int, threads: int) -> None:
@@ -75,7 +74,6 @@ def test_code_swap_preserves_search_result(bad: int, threads: int) -> None:
     assert_same_whenever_it_changes(explore, Counters(3, 5, bad), "expand", range(1, 3 * 5 + 2))  # at each level
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("bad", [-1, 0x50])
 def test_code_swap_preserves_walks(bad: int, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("quorate.checker.engines.native.engine.walk_layout.FAMILY", 1)  # one kernel call each
@@ -103,7 +101,6 @@ def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return tmp_path
 
 
-@pytest.mark.exhaustive
 def test_optimised_code_is_used_and_cached(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     changed = []
 
@@ -126,7 +123,6 @@ def test_optimised_code_is_used_and_cached(folder: Path, monkeypatch: pytest.Mon
     assert changed == [True]
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("fate", [signal.SIGKILL, signal.SIGINT, signal.SIGSTOP])
 def test_search_survives_optimiser_failure(folder: Path, monkeypatch: pytest.MonkeyPatch, fate: signal.Signals) -> None:
     """The compiler is killed, interrupted or suspended."""

@@ -43,19 +43,16 @@ def compare_steps(protocol: Protocol, length: int) -> None:
     assert harness.compared
 
 
-@pytest.mark.represented_by("Crashing", "InQueue")
 @pytest.mark.parametrize("shown", ZOO.values(), ids=ZOO)
 def test_moves_give_the_reference_steps_in_the_zoo(shown: ZooEntry) -> None:
     compare_steps(shown.model(), 10)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("number", range(len(NETWORKS)))
 def test_moves_give_the_reference_steps_on_every_network(tmp_path: Path, number: int) -> None:
     compare_steps(build_protocol(tmp_path, NETWORKS[number], FAULTS[number % len(FAULTS)], "under way"), 30)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("protocol", [Raft(entries=2, requests=2, crashes=1, messages=4), Zab()], ids=["raft", "zab"])
 def test_skipped_properties_agree_along_a_walk(protocol: Protocol) -> None:
     compare_steps(protocol, 40)
@@ -108,7 +105,6 @@ class Assumed(Crowded):
         return all(a.sent <= b.sent + 1 for a in self.writers for b in self.writers)
 
 
-@pytest.mark.represented_by("Crowded")
 @pytest.mark.parametrize("model", [Crowded, Constrained, Assumed])
 def test_a_step_that_other_processes_blocked_is_tried_again(model: type[Protocol]) -> None:
     # Every maximal execution has six writes and six deliveries, so a shorter first walk has lost a step.
@@ -116,7 +112,6 @@ def test_a_step_that_other_processes_blocked_is_tried_again(model: type[Protocol
         assert simulate(model(), walks=1, seed=seed, engine="native").generated_states == 13
 
 
-@pytest.mark.exhaustive
 def test_walks_reach_exactly_the_reachable_states() -> None:
     walked = simulate(Constrained(), walks=2 * FAMILY, engine="native")
     assert walked.distinct_states == check(Constrained(), engine="reference").distinct_states
@@ -158,7 +153,6 @@ def test_steering_follows_a_chain_of_rare_steps() -> None:
     assert simulate(Safe(), walks=FAMILY, engine="native").verdict is Verdict.VIOLATED
 
 
-@pytest.mark.exhaustive
 def test_steered_walks_do_not_depend_on_the_thread_count() -> None:
     runs = [simulate(Constrained(), walks=3 * FAMILY + 5, steps=9, engine="native", threads=n) for n in (1, 3)]
     one, other = ((run.generated_states, run.distinct_states, dict(run.actions)) for run in runs)

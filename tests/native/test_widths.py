@@ -107,7 +107,6 @@ def lowering_error(folder: Path, text: str) -> NotNative | None:
     return None
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("claim", "fits", "too_many"),
     [(ON_STEP, (1, 30, 31), (32, 33, 64, 65)), (INVARIANT, (1, 31, 32, 33, 59, 60), (61, 62, 63, 64, 65))],
@@ -143,13 +142,11 @@ def test_witness_count_limit_is_enforced(many: int, fits: bool, tmp_path: Path) 
     assert (lowering_error(tmp_path, f"def moved(p: Drawn) -> bool:\n    return p.n > 1\n\n{text}") is None) is fits
 
 
-@pytest.mark.represented_by("64")
 @pytest.mark.parametrize("many", [62, 63, 64, 65])
 def test_process_counts_near_word_size_match_reference(many: int, tmp_path: Path) -> None:
     assert lowering_error(tmp_path, CROWD.format(many=many)) is None
 
 
-@pytest.mark.represented_by("63", "65")
 @pytest.mark.parametrize("many", [31, 32, 33, 62, 63, 64, 65, 126, 127])
 def test_collection_sizes_near_word_size_match_reference(many: int, tmp_path: Path) -> None:
     names = "\n".join(f"    N{n} = {n}" for n in range(many))

@@ -10,7 +10,7 @@ from quorate.checker.core import Coverage, Result, StopReason, Verdict, Violatio
 from quorate.checker.core.recovery import RecoveryResult
 from quorate.checker.core.temporal import TemporalCoverage
 from quorate.checker.frontend import translations
-from quorate.checker.pipeline import execute, phases, plan, rules
+from quorate.checker.pipeline import execute, plan
 from quorate.checker.reporting.formats import ReportCase
 from quorate.checker.strategies import problem, temporal_bounds
 from quorate.models.language import always_eventually, design_rule, invariant, recovery_goal
@@ -74,7 +74,6 @@ class Stage:
         monkeypatch.setattr(execute, "StuckSearch", self._recover)
         monkeypatch.setattr(execute, "search_with_automatic_bounds", self._search)
         monkeypatch.setattr(temporal_bounds, "check_with_increasing_bounds", self._check_temporal)
-        monkeypatch.setattr(phases, "request_guarantees", rules.request_guarantees)
         for name in ("shrink_result", "describe_stuck", "require_progress"):
             monkeypatch.setattr(execute, name, lambda result, *_: result)
         monkeypatch.setattr(execute, "diagnose", lambda *_: None)

@@ -75,7 +75,6 @@ def test_only_a_newly_disabled_kind_of_step_is_reported():
     assert masked(Promises(crashes=1)) == []
 
 
-@pytest.mark.exhaustive
 def test_a_hidden_crash_makes_the_default_check_inconclusive(given_bounds):
     result = check_for(Promises.with_process(Forgets)())
     assert (result.verdict, "expires_late" in result.reason, "crash" in result.reason) == ("inconclusive", True, True)
@@ -102,13 +101,11 @@ def test_only_a_forgetful_lease_server_gets_another_field():
     assert list(ClearsOnRestart._declared) == list(LeaseServer._declared)
 
 
-@pytest.mark.long
 @pytest.mark.parametrize(("server", "verdict"), [(ForgetsLeader, "violated"), (WaitsAfterRestart, "holds")])
 def test_a_vote_after_a_restart_breaks_the_lease(server, verdict):
     protocol = LeaseRaft.with_process(server)(servers=3, crashes=1, messages=2)
     assert check(protocol, properties=["lease_excludes_others"], symmetry=True).verdict == verdict
 
 
-@pytest.mark.long
 def test_the_lease_assumption_is_caught_disabling_a_crash():
     assert masked(LeaseRaft.with_process(ClearsOnRestart)(crashes=1, messages=3)) == [("leases_end_first", "crash")]

@@ -98,8 +98,6 @@ def python(model, change, parameters):
     return str(check_for(load(model, [change]).model(**parameters)))
 
 
-@pytest.mark.represented_by("crash-*", "duplicate-ci", "assert-cli", "assert-ci", "assert-compare")
-@pytest.mark.long_except("assert-*", "crash-*", "duplicate-*", "raft_crash-cli", "raft_*-ci", "raft_*-assertion")
 @pytest.mark.parametrize("entry_point", [cli, deadlock, compare, ci, plugin, assertion, python])
 @pytest.mark.parametrize("bug", BUGS)
 def test_every_entry_point_finds_the_bug_and_its_command_reproduces_it(bug, entry_point):
@@ -111,14 +109,12 @@ def test_every_entry_point_finds_the_bug_and_its_command_reproduces_it(bug, entr
         assert json.loads(failing(f"{command} --format json"))["violation"]["property"] in output
 
 
-@pytest.mark.exhaustive
 def test_reproduction_keeps_the_parameters_and_property_that_the_user_gave():
     output = failing("check ballot.py:Election --with bugs.py:BothBugs -p crashes=1 --time 10m --property cast_once")
     again = json.loads(failing(re.search(r"quorate (check .*)", output)[1] + " --format json"))
     assert (again["violation"]["property"], again["parameters"]["crashes"]) == ("cast_once", 1)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("change", "status"), [("CountsDuplicates", 0), ("BothBugs", 1)])
 def test_expected_violation_hides_no_other_at_higher_bounds(change, status):
     configure("ballot.py:Election", f"bugs.py:{change}", {}, 'expect = "violated: counted_once"')
@@ -176,7 +172,6 @@ def test_likely_fingerprint_collision_warns(monkeypatch, probability, warnings):
     assert ["--hash-seed 1" in text for text in check(Election(crashes=0)).warnings] == [True] * warnings
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("change", "keys", "status"),
     [
@@ -190,7 +185,6 @@ def test_assertions_and_deadlocks_can_be_expected(change, keys, status):
     assert quorate("ci").exit_code == status
 
 
-@pytest.mark.exhaustive
 def test_expected_assertion_does_not_excuse_an_unfinished_deadlock_search(monkeypatch):
     def explore(plan, compiled, options, real=execute._explore):
         return real(plan, compiled, replace(options, limits=Limits(depth=1)) if plan.deadlock else options)
@@ -200,7 +194,6 @@ def test_expected_assertion_does_not_excuse_an_unfinished_deadlock_search(monkey
     assert quorate("ci").exit_code == 3
 
 
-@pytest.mark.exhaustive
 def test_configured_check_resumes_from_nothing_and_warns_despite_an_expected_violation():
     keys = 'checkpoint = "run"\nresume = true\nexpect = "violated: counted_once"'
     configure("ballot.py:Election", "bugs.py:BothBugs", {}, keys)
@@ -227,14 +220,12 @@ def write_version(name, *replacements):
     Path(name).write_text(text)
 
 
-@pytest.mark.exhaustive
 def test_compare_does_not_call_a_shared_violation_fixed():
     write_version("base.py", ("return 1", "return min(2, self.counted + 1)"))
     report = json.loads(quorate("compare base.py base.py -p voters=1 --time 1h --format json").stdout)
     assert (report["answer"], report["wider"]["candidate"]["verdict"]) == ("same", "violated")
 
 
-@pytest.mark.exhaustive
 def test_compare_checks_assertions_if_the_base_violates_every_property():
     broken = ("< 2 for", "< 1 for")
     write_version("base.py", broken)
@@ -243,7 +234,6 @@ def test_compare_checks_assertions_if_the_base_violates_every_property():
     assert "assertion" in failing(command)
 
 
-@pytest.mark.exhaustive
 def test_compare_and_assert_holds_show_a_network_fallback():
     write_version("narrow.py", ("voter.cast < 2", "voter.cast < self.messages"))
     with warnings.catch_warnings(record=True, action="error") as shown:
@@ -253,7 +243,6 @@ def test_compare_and_assert_holds_show_a_network_fallback():
         assert warning in " ".join(quorate(f"compare narrow.py narrow.py -p voters=1 {option}").output.split())
 
 
-@pytest.mark.exhaustive
 def test_both_searches_of_a_deadlock_check_resume():
     command = "check ballot.py -p voters=1 --deadlock --checkpoint run"
     assert quorate(f"{command} --resume").exit_code == 2

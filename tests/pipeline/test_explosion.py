@@ -39,7 +39,6 @@ def disabled(diagnosis, name):
     return [each for each in diagnosis.disabled if each.name == name]
 
 
-@pytest.mark.exhaustive
 def test_fields_and_messages_are_ranked_by_their_distinct_values():
     found = diagnose(large.Sensors(), states=400)
     assert [(each.name, each.values, each.ghost) for each in found.fields] == [
@@ -65,7 +64,6 @@ def test_unbounded_network_is_sampled_without_the_capacity():
     assert not disabled(found, "network_reduction")
 
 
-@pytest.mark.represented_by("Ranked-*", "NeedsMessage-*")
 @pytest.mark.parametrize(
     ("model", "name", "line"),
     [
@@ -135,7 +133,6 @@ def test_model_error_beyond_the_search_does_not_change_the_result():
     assert diagnose(large.FailsLater(), states=35).fields[0].name == "y"
 
 
-@pytest.mark.exhaustive
 def test_limit_before_the_first_state_is_diagnosed_under_automatic_bounds(monkeypatch):
     def give_up(*_, **__):
         raise LimitExceeded(Stop.at_time(1))
@@ -186,8 +183,6 @@ ENTRY_POINTS = {
 }
 
 
-@pytest.mark.long_except("ci", "pytest", "python", "notebook")
-@pytest.mark.represented_by("check")
 @pytest.mark.parametrize("entry_point", ENTRY_POINTS)
 def test_every_entry_point_shows_the_diagnosis(project, monkeypatch, entry_point):
     monkeypatch.setattr(plan, "_limits", lambda request: Limits(states=50))  # some entry points can only limit time
@@ -204,6 +199,5 @@ def test_json_has_the_documented_keys(project):
     assert Path("large.py").read_text().splitlines()[symmetry["line"] - 1].endswith("# Ranked")
 
 
-@pytest.mark.exhaustive
 def test_documented_example_matches():
     assert_console_examples(PAGE, count=1)

@@ -21,7 +21,6 @@ def test_killed_compiler_is_not_a_model_error(monkeypatch):
         check(Election(), cached=False, engine="native")
 
 
-@pytest.mark.exhaustive
 def test_automatic_bounds_report_the_fallback_of_an_earlier_job(monkeypatch):
     def run(program, problem, *others, real=exhaustive.run_natively):
         if problem.system.protocol.crashes == 0:

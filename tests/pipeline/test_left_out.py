@@ -98,14 +98,12 @@ def test_report_names_every_property_that_is_left_out():
     assert all(name in row for name in kinds)
 
 
-@pytest.mark.represented_by("Adds")
 @pytest.mark.parametrize("model", [Adds, AddsStep, Lists, Overrides, Inherits])
 def test_false_invariant_of_a_subclass_is_violated(model):
     found = prove(model(), jobs=1)
     assert (found.outcome, found.violation.length, found.warnings) == (ProofOutcome.VIOLATED, 3, ())
 
 
-@pytest.mark.exhaustive
 def test_invariant_of_a_subclass_is_searched_within_the_users_bounds_unless_others_are_named():
     assert prove(Adds(top=3), jobs=1).violation.name == "extra"
     assert prove(Adds(top=3), unbounded=["top"], jobs=1).violation.takes == {"top": 3}

@@ -67,7 +67,6 @@ def tabulate(stage, phases):
         yield from (f"{' + '.join(pair)}{option} | {row}".rstrip() for row, option in rows.items())
 
 
-@pytest.mark.represented_by("safety+remainder")
 @pytest.mark.parametrize("phases", PAIRS, ids="+".join)
 def test_combined_result(stage, phases):
     head = "outcomes | verdict | phases run | violations | reason | counts, coverage | end | properties | warnings"
@@ -86,7 +85,6 @@ OPTIONS = {
 }
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("options", OPTIONS)
 def test_undecided_phase_never_passes(stage, options):
     failing = [phase for phase in PHASES if phase != "guarantees"]  # it only runs once the check has failed
@@ -146,7 +144,6 @@ class Asserts(mirror.Mirroring):
         assert all(writer.version > 0 for writer in self.writers)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("model", "keys", "status"),
     [

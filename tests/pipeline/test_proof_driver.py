@@ -174,7 +174,6 @@ def test_a_proof_class_with_its_own_error_is_rejected() -> None:
         proof(Typo())
 
 
-@pytest.mark.represented_by("Forgetful-None")
 @pytest.mark.parametrize("invariants", [None, SAFE], ids=["None", "named"])
 @pytest.mark.parametrize(
     ("process", "needed"), [(Forgetful, {"crashes": 1}), (Late, {"leases": 3})], ids=["Forgetful", "Late"]
@@ -190,7 +189,6 @@ def test_a_bug_beyond_the_default_bounds_is_violated(process, needed, invariants
     assert found.violation.takes == needed
 
 
-@pytest.mark.exhaustive
 def test_the_users_bounds_hold_for_the_proof_and_the_search() -> None:
     found = proof(Declared.with_process(Forgetful)(crashes=0))
     assert (found.outcome, found.disabled) == (ProofOutcome.PROVED, ("no crash (crashes=0)",))
@@ -198,7 +196,6 @@ def test_the_users_bounds_hold_for_the_proof_and_the_search() -> None:
     assert proof(Declared.with_process(Forgetful)(crashes=0), lemmas=()).outcome is ProofOutcome.NOT_PROVED
 
 
-@pytest.mark.exhaustive
 def test_the_native_search_raises_only_the_lifted_bounds(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(proof_search.ViolationSearch, "_surveys", (None, False))
     model = Declared.with_process(Forgetful)
@@ -207,7 +204,6 @@ def test_the_native_search_raises_only_the_lifted_bounds(monkeypatch: pytest.Mon
     assert proof(model(crashes=0), lemmas=()).outcome is ProofOutcome.NOT_PROVED
 
 
-@pytest.mark.exhaustive
 def test_weak_lemmas_are_not_a_violation() -> None:
     found = proof(Fencing())
     assert (found.outcome, found.answer, found.violation) == (ProofOutcome.NOT_PROVED, Answer.NOT_INDUCTIVE, None)
@@ -221,13 +217,11 @@ class OwnLemma(Declared.with_process(Careless)):
         return all(s.written <= s.granted for s in self.stores)
 
 
-@pytest.mark.exhaustive
 def test_inherited_lemmas_do_not_break_the_proof_of_a_subclass() -> None:
     found = proof(OwnLemma())
     assert (found.outcome, found.lemmas, len(found.warnings)) == (ProofOutcome.PROVED, ("own",), 1)
 
 
-@pytest.mark.exhaustive
 def test_a_bound_that_cannot_be_encoded_is_kept_and_still_searched() -> None:
     found = proof(Counted())
     assert (found.outcome, found.unbounded, found.bounds) == (ProofOutcome.PROVED, ("rounds",), ("slots=1",))
@@ -263,7 +257,6 @@ class Raising(Forgetful):
         require((True, True)[2 if self.seen > self.granted else 0])
 
 
-@pytest.mark.exhaustive
 def test_open_execution_obligations_narrow_the_scope_unless_a_failure_is_real() -> None:
     found = proof(Fencing.with_process(Checked)(), ("natural",))
     assert (found.outcome, found.unbounded, found.disabled) == (ProofOutcome.PROVED, (), ("no crash (crashes=0)",))
@@ -303,7 +296,6 @@ class Truncates(Climbs):
         return self.copy == self.count
 
 
-@pytest.mark.exhaustive
 def test_the_bound_of_a_ghost_field_does_not_hide_a_violation() -> None:
     assert check(Truncates(leases=3), engine="reference").violation is None
     assert proof(Climbs(leases=3, marks=1)).outcome is ProofOutcome.VIOLATED
@@ -320,7 +312,6 @@ def test_the_bound_of_a_ghost_field_does_not_hide_a_violation() -> None:
         (Fencing, {"lemmas": ()}, []),
     ],
 )
-@pytest.mark.exhaustive
 def test_inference_runs_unless_the_user_chose_the_lemmas(model, options, expected, monkeypatch) -> None:
     seeds = []
     monkeypatch.setattr(proof_driver, "infer_lemmas", lambda protocol, invariants, given, **_: seeds.append(given))
@@ -328,7 +319,6 @@ def test_inference_runs_unless_the_user_chose_the_lemmas(model, options, expecte
     assert seeds == expected
 
 
-@pytest.mark.exhaustive
 def test_wrong_inferred_lemmas_prove_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
     source = "@lemma\ndef wishful(self) -> bool:\n    return all(s.seen == 0 for s in self.stores)"
     wrong = Inferred(with_lemmas(Fencing, source, {})(), ("wishful",), source, ())

@@ -14,7 +14,6 @@ from quorate.checker.core.focus import Focus
 from quorate.checker.core.warning import WarningKind, select_warnings
 from quorate.checker.engines.native.engine import NativeWalker
 from quorate.checker.frontend import compile_model
-from quorate.checker.pipeline import phases, rules
 from quorate.checker.reporting import brief, text
 from quorate.checker.strategies import pursuit
 from quorate.checker.strategies.changes import Change
@@ -44,7 +43,6 @@ EXTEND = Pursuit.extend
 @pytest.fixture
 def with_pursuit(given_bounds, monkeypatch):
     """Explore only the given bounds, so that whatever lies higher is left to the pursuit."""
-    monkeypatch.setattr(phases, "request_guarantees", rules.request_guarantees)
     monkeypatch.setattr(Pursuit, "extend", EXTEND)
     monkeypatch.setattr(pursuit, "DEEP_WALKS", 4096)
 
@@ -121,7 +119,6 @@ def test_walks_favour_changed_steps_and_those_that_enable_a_missing_one():
     assert change.focus(["tickers.ring"]).titles == {"tickers.ring", "tickers.tick"}
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("changed", "verdict"), [(RingsLate, "violated"), (RestsLate, "holds"), (NeverRests, "inconclusive")]
 )
@@ -137,7 +134,6 @@ def test_fixed_bounds_only_warn_about_an_added_action():
     assert (result.verdict, idle_steps(result)) == ("holds", ["tickers.rest"])
 
 
-@pytest.mark.exhaustive
 def test_only_an_unreachable_branch_gets_a_warning_with_its_line(with_pursuit):
     result = check_for(Clock.with_process(Branches)())
     [warning] = [each for each in result.warnings if "branch" in each]
@@ -185,7 +181,6 @@ def reports(result):
     return brief.report(result, str), text.report(result)
 
 
-@pytest.mark.exhaustive
 def test_the_harm_is_reported_before_the_rule_and_no_waiver_is_suggested(with_pursuit):
     result = check_for(Harms())
     assert [each.name for each in result.violations] == ["is_safe", "stays_low"]
@@ -193,12 +188,10 @@ def test_the_harm_is_reported_before_the_rule_and_no_waiver_is_suggested(with_pu
     assert not any("--waive" in each for each in reports(result))
 
 
-@pytest.mark.long
 def test_a_waived_rule_still_leads_to_its_harm(with_pursuit):
     assert [each.name for each in check_for(Harms(), waive=["stays_low"]).violations] == ["is_safe"]
 
 
-@pytest.mark.exhaustive
 def test_a_waiver_is_suggested_only_after_the_minimum(with_pursuit):
     result = check_for(Drifts())
     assert all("--waive stays_low" in each and "most=" in each for each in reports(result))
@@ -210,7 +203,6 @@ def test_fixed_bounds_suggest_no_waiver():
     assert not any("--waive" in each for each in reports(check(Drifts(), engine="reference")))
 
 
-@pytest.mark.long_except("RaisesAndHarms-*")
 @pytest.mark.parametrize(("model", "names"), [(Raises, ["stays_low"]), (RaisesAndHarms, ["is_safe", "stays_low"])])
 def test_an_error_after_a_broken_rule_hides_no_violation(with_pursuit, model, names):
     result = check_for(model())
@@ -235,7 +227,6 @@ def walk(protocol, names, focus, walks=64, steps=60):
     return run_on_engine("native", compile_problem(protocol, names), options, None, walker, walks=True).result()
 
 
-@pytest.mark.exhaustive
 def test_a_guide_is_noted_and_never_reported():
     guided = Focus(guides=("stays_low",))
     result = walk(Drifts(), ["is_safe"], guided)
@@ -253,7 +244,6 @@ class KeepsMatchIndex(Server):
         self.next_index = Map({server: 1 for server in self.members(Server)})
 
 
-@pytest.mark.long
 def test_a_bug_that_needs_five_servers_is_found_with_every_rule_waived():
     protocol = Raft.with_process(KeepsMatchIndex)()
     result = check_for(protocol, waive=check(protocol, limits=Limits(states=1)).design_rules, recovery=False)
@@ -271,7 +261,6 @@ class HeedsLateReplies(Server):
             super().acknowledge(m, sender)
 
 
-@pytest.mark.long
 def test_phased_walks_deliver_a_reply_after_two_changes_of_leader():
     protocol = Raft.with_process(HeedsLateReplies)(servers=5, terms=15, entries=3, requests=15, messages=25)
     result = walk(protocol, ["match_sound"], Focus(phased=True), walks=3 * pursuit.DEEP_WALKS, steps=pursuit.DEEP_STEPS)

@@ -109,7 +109,6 @@ def test_lost_reduction_is_reported_without_a_warning(model, name, source):
     assert_reported(result, name, source)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("given_bounds")
 @pytest.mark.parametrize(("model", "name", "source"), CAUSES.values(), ids=CAUSES)
 def test_automatic_bounds_report_a_lost_reduction(model, name, source):

@@ -10,7 +10,6 @@ from typing import Annotated
 import pytest
 
 from quorate.checker import check, check_for
-from quorate.checker.pipeline import phases, rules
 from quorate.models.language import ModelError, Protocol, Range, action, design_rule, invariant, shared
 from quorate.models.raft import Raft
 from quorate.models.semantics import System
@@ -45,11 +44,6 @@ class Overflows(Counter):
         return self.count < 3
 
 
-@pytest.fixture
-def with_guarantees(given_bounds, monkeypatch):
-    monkeypatch.setattr(phases, "request_guarantees", rules.request_guarantees)
-
-
 def test_waived_rule_is_skipped_and_reported():
     assert check(Counter(), engine="reference").design_rules == ("stays_low",)
     result = check(Counter(), waive=["stays_low"], engine="reference")
@@ -80,20 +74,17 @@ def test_the_guarantees_of_the_raft_paper_are_no_design_rules():
     assert [labels[name] for name in (*paper, "state_machine_safety", "vote_once")] == [False] * 5 + [True]
 
 
-@pytest.mark.exhaustive
-def test_broken_rule_and_guarantee_are_both_reported_with_their_commands(with_guarantees):
+def test_broken_rule_and_guarantee_are_both_reported_with_their_commands(given_bounds):
     commands = re.findall(r"^rerun +quorate (.*)", failing(f"check {__file__}:Overflows"), re.MULTILINE)
     found = {json.loads(failing(f"{command} --format json"))["violation"]["property"] for command in commands}
     assert found == {"stays_low", "is_natural"}
 
 
-@pytest.mark.exhaustive
-def test_broken_rule_alone_is_still_a_violation(with_guarantees):
+def test_broken_rule_alone_is_still_a_violation(given_bounds):
     result = check_for(Counter())
     assert (result.verdict, len(result.violations), result.guarantees.verdict) == ("violated", 1, "holds")
 
 
-@pytest.mark.exhaustive
 def test_configuration_waives_a_rule(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     text = f'[[check]]\nname = "it"\nmodel = "{__file__}:Counter"\nexactly = true\n'

@@ -100,7 +100,6 @@ def test_an_installed_dependency_may_have_other_bytecode_unless_it_was_edited(mo
     assert cache.exists()
 
 
-@pytest.mark.exhaustive
 def test_a_model_that_pytest_rewrote_is_verified(model):
     test = Path("test_relay.py")
     body = (

@@ -15,7 +15,6 @@ STATUS = {
 }
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("command", STATUS)
 def test_exit_status(model, command):
     done = subprocess.run([sys.executable, "-m", "quorate.checker", *command.split()], capture_output=True, text=True)

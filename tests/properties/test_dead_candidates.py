@@ -74,7 +74,6 @@ def verdict(protocol, **options):
     return result.verdict
 
 
-@pytest.mark.represented_by("RaftWithNeverCommits", "PaxosWithNeverLearns", "OnlyAborts")
 @pytest.mark.parametrize(
     "protocol",
     [
@@ -95,7 +94,6 @@ def test_dead_candidate_is_inconclusive(protocol):
     assert verdict(protocol) is Verdict.INCONCLUSIVE
 
 
-@pytest.mark.exhaustive
 def test_selecting_a_property_does_not_hide_a_dead_candidate():
     assert verdict(Raft.with_process(NeverLeads)(servers=2, terms=1), properties=["vote_once"]) is Verdict.INCONCLUSIVE
 

@@ -51,7 +51,6 @@ def test_fairness_of_a_process_covers_its_retransmissions():
     assert explore(tills.LossyShop()).properties["is_charged"] is Verdict.HOLDS
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "run",
     [
@@ -66,14 +65,11 @@ def test_every_search_takes_it(run):
     assert run(Shop.with_process(tills.Misdirects)()).verdict is Verdict.VIOLATED
 
 
-@pytest.mark.exhaustive
 def test_a_proof_covers_it():
     assert prove(tills.ProvableShop(), ["charges_the_price"], unbounded=["most"])
     assert not prove(tills.ProvableShop.with_process(tills.InflatesLate)(), ["charges_the_price"], unbounded=["most"])
 
 
-@pytest.mark.exhaustive
-@pytest.mark.long_except("UncompiledWrong")
 @pytest.mark.parametrize("process", [tills.InflatesLate, tills.UncompiledWrong], ids=lambda process: process.__name__)
 def test_automatic_bounds_find_one_that_is_wrong_above_the_declared_bounds(process):
     model = Shop.with_process(process)
@@ -81,7 +77,6 @@ def test_automatic_bounds_find_one_that_is_wrong_above_the_declared_bounds(proce
     assert check_for(model()).parameters["most"] == 3
 
 
-@pytest.mark.exhaustive
 @FLOODED
 def test_a_network_without_bounds_gets_one_and_a_warning(network):
     result = explore(Shop.with_network(network)(banks=1, most=1))
@@ -90,7 +85,6 @@ def test_a_network_without_bounds_gets_one_and_a_warning(network):
     assert explore(lossy(banks=1, most=1), properties=["is_charged"]).verdict is Verdict.HOLDS
 
 
-@pytest.mark.exhaustive
 @FLOODED
 def test_a_true_repeat_reaches_a_handler_that_is_not_idempotent(network):
     model = Shop.with_process(tills.CountingBank).with_network(network)
@@ -98,7 +92,6 @@ def test_a_true_repeat_reaches_a_handler_that_is_not_idempotent(network):
     assert replay(violation.trace, model).outcome is Replay.REPRODUCED
 
 
-@pytest.mark.long
 def test_automatic_bounds_finish_on_a_network_without_bounds():
     result = check_for(Shop.with_network(Fifo())(banks=1, most=1))
     assert (result.verdict, any("in flight" in warning for warning in result.warnings)) == (Verdict.HOLDS, True)
@@ -124,7 +117,6 @@ def test_the_reference_engine_runs_one_that_cannot_be_compiled():
     assert explore(Shop.with_process(tills.UncompiledWrong)(most=3), engine="auto").verdict is Verdict.VIOLATED
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("run", [lambda p: explore(p, engine="native"), lambda p: bmc(p, 2), prove])
 def test_other_engines_refuse_one_that_cannot_be_compiled(run):
     with pytest.raises(ModelError) as raised:
@@ -144,7 +136,6 @@ def takes_resend(protocol):
     return "replicas.resend_commit" in System(protocol).step_names()
 
 
-@pytest.mark.exhaustive
 def test_only_an_unchanged_bundled_protocol_at_fixed_bounds_omits_them():
     assert not takes_resend(plan_searches(MultiPaxos(), CheckRequest(exactly=True)).protocol)
     assert takes_resend(plan_searches(MultiPaxos(), CheckRequest()).protocol)
@@ -153,7 +144,6 @@ def test_only_an_unchanged_bundled_protocol_at_fixed_bounds_omits_them():
         assert takes_resend(model())
 
 
-@pytest.mark.exhaustive
 def test_a_trace_with_a_bundled_retransmission_can_be_continued():
     never = f"any(rank(m.sender) > 0 for m in self.under_way({Commit.__name__}))"
     protocol = MultiPaxos(replicas=2, leaders=1, ballots=1)
@@ -162,7 +152,6 @@ def test_a_trace_with_a_bundled_retransmission_can_be_continued():
     assert explore(protocol, begin=trace).verdict is Verdict.HOLDS
 
 
-@pytest.mark.long
 def test_the_bundled_protocols_hold_with_their_retransmissions():
     models = [load(each.name).model for each in bundled.everything()]
     resending = [model for model in models if declared_retransmissions(model)]

@@ -340,7 +340,6 @@ def test_expected_violation_does_not_hide_a_stuck_state():
     assert [each.name for each in run_check(ExpectedToLag(), request).violations] == ["catches_up", "is_unwritten"]
 
 
-@pytest.mark.exhaustive
 def test_sampler_leaves_the_step_out():
     model = changed(mirror.PausesAtTwo)()
     assert check_for(model, properties=["catches_up"], without=["writers.toggle"]).verdict == "holds"
@@ -352,12 +351,10 @@ class Jams(Pruned):
         super().order()
 
 
-@pytest.mark.exhaustive
 def test_small_model_is_sampled_well_above_its_bounds():
     assert check_for(Jams(), properties=["sells"]).parameters == {"tickets": 5}
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("model", "goal", "warnings"), [(Mirroring, "catches_up", 1), (TwoPhaseSites, "all_decide", 0)]
 )

@@ -53,7 +53,6 @@ STUCK = {
 }
 
 
-@pytest.mark.represented_by("reference-*")
 @pytest.mark.parametrize("name", STUCK)
 @pytest.mark.parametrize("engine", ["reference", "native"])
 def test_stuck_state_has_a_shortest_trace_and_its_certainty(engine, name):
@@ -64,7 +63,6 @@ def test_stuck_state_has_a_shortest_trace_and_its_certainty(engine, name):
     assert [result.violation.length, report.certain, report.down] == expected
 
 
-@pytest.mark.represented_by("reference")
 @pytest.mark.parametrize("engine", ["reference", "native"])
 def test_unbounded_network_gives_the_same_verdicts(engine):
     assert recover(Mirroring, engine=engine, any_messages=True)

@@ -13,7 +13,6 @@ from quorate.checker import check, check_for, replay, shrink
 from quorate.checker.frontend import compile_model
 from quorate.checker.frontend.overrides import specification_warnings
 from quorate.checker.loading.bundled import everything
-from quorate.checker.pipeline import phases, rules
 from quorate.checker.strategies.recovery import sampling, search
 from quorate.checker.workflows.compare.definitions import Definitions
 from quorate.models.language.recovery import recovery_goals
@@ -46,7 +45,6 @@ def test_default_check_finds_a_stuck_state_and_its_command_reproduces_it(with_re
     assert (report["violation"]["kind"], report["recovery"][0]["certain"]) == ("stuck", True)
 
 
-@pytest.mark.exhaustive
 def test_other_entry_points_check_recovery_by_default(with_recovery):
     configure()
     assert "catches_up" in failing("ci --report junit=out.xml --report sarif=out.sarif")
@@ -56,7 +54,6 @@ def test_other_entry_points_check_recovery_by_default(with_recovery):
         assert_holds(Mirroring.with_process(mirror.Pausing)())
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("keys", "status"),
     [("no-recovery = true", 0), ('expect = "violated: catches_up"', 0), ("exactly = true\nrecovery = true", 1)],
@@ -66,7 +63,6 @@ def test_configuration_controls_recovery(with_recovery, keys, status):
     assert quorate("ci").exit_code == status
 
 
-@pytest.mark.exhaustive
 def test_sampling_finds_a_stuck_state_beyond_the_declared_bounds(with_recovery):
     model = Mirroring.with_process(mirror.PausesAtTwo)
     assert check(model(), recovery=True)
@@ -74,7 +70,6 @@ def test_sampling_finds_a_stuck_state_beyond_the_declared_bounds(with_recovery):
     assert (result.violation.kind, result.violation.length, result.parameters["versions"]) == ("stuck", 3, 2)
 
 
-@pytest.mark.exhaustive
 def test_pass_says_how_much_was_checked(with_recovery, monkeypatch):
     (whole,) = check_for(Mirroring()).recovery
     monkeypatch.setattr(search, "EXHAUSTIVE_WORK", 1)
@@ -114,10 +109,6 @@ def test_shrinking_removes_steps_and_lowers_bounds():
     assert (long.length, short.length, short.takes) == (3, 1, {})
 
 
-@pytest.mark.long_except(
-    "raft-keeps-transfer-flag", "raft-leaves-before-commit", "raft-skips-*", "raft-waits-*", "zab-*"
-)
-@pytest.mark.represented_by("two-phase-commit-blocks")
 @pytest.mark.parametrize("name", STUCK_MUTANTS)
 def test_stuck_mutant_is_safe_and_gets_stuck(name):
     report = json.loads(failing(f"check mutant:{name} --symmetry --format json"))
@@ -125,8 +116,6 @@ def test_stuck_mutant_is_safe_and_gets_stuck(name):
     assert (report["violation"]["property"], report["violation"]["length"]) == (known.breaks, known.length)
 
 
-@pytest.mark.long_except("raft.steady_transfer", "zab", "multi_paxos", "flexible_paxos", "two_phase_sites")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "bundled", [each for each in everything() if recovery_goals(each.model)], ids=lambda each: each.name
 )
@@ -148,15 +137,12 @@ def test_candidate_that_changes_a_goal_gets_a_warning_and_is_a_reported_change()
     assert {change[:3] for change in new.changes_since(old)} == {("recovery goal", goal, "changed") for goal in goals}
 
 
-@pytest.mark.exhaustive
 def test_short_time_budget_still_checks_some_states_and_warns():
     result = check_for(Mirroring(), 0.001, properties=["catches_up"])
     assert (result.verdict, result.recovery[0].states > 0, len(result.warnings)) == ("holds", True, 1)
 
 
-@pytest.mark.exhaustive
-def test_broken_design_rule_does_not_hide_a_stuck_state(with_recovery, monkeypatch):
-    monkeypatch.setattr(phases, "request_guarantees", rules.request_guarantees)
+def test_broken_design_rule_does_not_hide_a_stuck_state(with_recovery):
     result = check_for(mirror.BreaksARule())
     assert [(each.name, each.kind) for each in result.violations] == [
         ("catches_up", "stuck"),
@@ -164,7 +150,6 @@ def test_broken_design_rule_does_not_hide_a_stuck_state(with_recovery, monkeypat
     ]
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("process", [mirror.Resuming, mirror.PausesAtTwo])
 def test_result_does_not_depend_on_the_number_of_threads(process):
     model = Mirroring.with_process(process)()
@@ -173,7 +158,6 @@ def test_result_does_not_depend_on_the_number_of_threads(process):
     assert alone.recovery[0].sampled > 0
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("number", [signal.SIGKILL, signal.SIGTERM])
 def test_lost_sampling_worker_is_inconclusive(number, monkeypatch):
     monkeypatch.setattr(sampling, "take_walk", lambda *arguments: signal.raise_signal(number))
@@ -181,7 +165,6 @@ def test_lost_sampling_worker_is_inconclusive(number, monkeypatch):
     assert (result.verdict, result.stop_reason, result.interrupted) == ("inconclusive", "worker_lost", False)
 
 
-@pytest.mark.exhaustive
 def test_goal_that_raises_only_at_wider_bounds_is_an_error_at_its_line():
     Path("wider.py").write_text(
         "from mirror import Mirroring, recovery_goal\n\n"

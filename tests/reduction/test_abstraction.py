@@ -186,7 +186,6 @@ def test_abstraction_changes_only_the_network(protocol: Protocol) -> None:
     assert (type(free).__name__, free.parameters) == (type(protocol).__name__, protocol.parameters)
 
 
-@pytest.mark.exhaustive
 def test_engines_agree_on_the_abstract_protocol() -> None:
     result = check_by_both(without_bounds(Table()), properties=["somebody_waits"])
     assert result.violation is not None
@@ -341,7 +340,6 @@ def test_concretisation_preserves_the_kind_of_crash() -> None:
     assert len(crashes) == 2
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", ["raft-votes-for-less", "multi-paxos-takes-half"])
 def test_mutant_counterexamples_are_concretised(name: str) -> None:
     mutant = MUTANTS[name]

@@ -35,7 +35,7 @@ from quorate.models.semantics import Kind, System
 
 from ..programs import compile_once
 
-ENGINES = ["reference", pytest.param("native", marks=pytest.mark.exhaustive)]
+ENGINES = ["reference", "native"]
 
 
 @message

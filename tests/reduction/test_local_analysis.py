@@ -97,8 +97,6 @@ def test_overflowing_moves_and_crashes_give_the_same_reduction(monkeypatch: pyte
     assert any(native.dead[2].values())
 
 
-@pytest.mark.long_except("raft", "paxos", "viewstamped")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "name", ["raft", "paxos", "viewstamped", "abd", "multi_paxos", "raft.reads", "raft.membership"]
 )
@@ -107,7 +105,6 @@ def test_bundled_protocols_give_the_same_reduction(name: str) -> None:
     assert same(natively=True) == same(natively=False)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("seed", range(3))
 def test_random_protocols_give_the_same_reduction(seed: int, tmp_path: Path) -> None:
     same = partial(reduction_of, tables(seed).protocol(tmp_path))

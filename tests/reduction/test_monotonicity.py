@@ -7,8 +7,6 @@ from pathlib import Path
 from random import Random
 from typing import Any
 
-import pytest
-
 from quorate.checker.reduction.monotonicity import Monotonicity, MonotonicityScope, network_readers
 from quorate.models.language import Process
 from quorate.models.semantics import State, System
@@ -65,7 +63,6 @@ def answers(process: Process, question: str) -> Iterator[bool]:
             continue
 
 
-@pytest.mark.exhaustive
 def test_predicates_have_the_predicted_monotonicity(tmp_path: Path) -> None:
     chooser = Random(1)
     texts = [text for _, text in zip(range(QUESTIONS), questions(chooser), strict=False)]

@@ -124,7 +124,6 @@ def test_spurious_violation_falls_back_to_the_bounded_network() -> None:
     assert result.bounded
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", ["raft-forgets-vote", "paxos-votes-unpromised", "raft-forgets-own-vote"])
 def test_trace_reported_as_shortest_is_shortest(name: str) -> None:
     mutant = MUTANTS[name]

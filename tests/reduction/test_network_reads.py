@@ -243,8 +243,6 @@ def test_transition_relation_that_reads_the_network_prevents_the_reduction(model
     assert who in find_network_reads(compile_once(model), []).why_not
 
 
-@pytest.mark.long_except
-@pytest.mark.represented_by("paxos.fast_paxos.FastPaxos", "viewstamped.viewstamped.*", "zab.zab.Zab")
 @pytest.mark.parametrize("model", bundled(), ids=title)
 def test_bundled_properties_allow_the_reduction(model: type[Protocol]) -> None:
     program = compile_once(model)

@@ -56,8 +56,6 @@ SMALL = {
 }
 
 
-@pytest.mark.long_except("raft-plain", "paxos-crash-symmetric", "abd-plain", "viewstamped-symmetric")
-@pytest.mark.represented_by("two_phase_commit-symmetric")
 @pytest.mark.parametrize("symmetry", [False, True], ids=["plain", "symmetric"])
 @pytest.mark.parametrize("name", SMALL)
 def test_reduction_preserves_control_states(name: str, symmetry: bool) -> None:
@@ -79,8 +77,6 @@ def require_agreement(problem: Problem, whole: ReferenceExplorer) -> None:
         assert reconstruct_trace(finding, problem).violated == finding.name
 
 
-@pytest.mark.pinned
-@pytest.mark.exhaustive
 @examples(100)
 @given(st.integers(0, 10**6))
 def test_reduction_agrees_on_random_protocols(seed: int) -> None:
@@ -140,8 +136,6 @@ def test_unpredicted_message_fails_the_self_check() -> None:
         run_search(replace(problem, reduction=fewer))
 
 
-@pytest.mark.long_except("paxos-counts-each-accepted", "two-phase-commit-times-out")
-@pytest.mark.represented_by("raft-takes-half-of-two")
 @pytest.mark.parametrize(
     "name",
     [

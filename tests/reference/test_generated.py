@@ -8,7 +8,6 @@ import sys
 import tempfile
 from pathlib import Path
 
-import pytest
 from hypothesis import assume, given
 
 from quorate.checker import Verdict
@@ -46,8 +45,6 @@ def explored(drawn: Drawn) -> Naive:
         raise
 
 
-@pytest.mark.pinned
-@pytest.mark.exhaustive
 @examples(150)
 @given(protocols())
 def test_the_checker_agrees_with_a_naive_search(drawn: Drawn) -> None:
@@ -65,7 +62,6 @@ def test_the_checker_agrees_with_a_naive_search(drawn: Drawn) -> None:
         assert figures == (len(naive.seen), naive.generated, naive.depth, dict(naive.cut))
 
 
-@pytest.mark.exhaustive
 @examples(60)
 @given(protocols())
 def test_symmetry_changes_no_verdict_and_counts_orbits(drawn: Drawn) -> None:

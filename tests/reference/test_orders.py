@@ -77,9 +77,6 @@ def classify(drawn: Drawing, folder: str) -> str:
     return "free" if merged.symmetry.orbits or drawn.kind.item == "Colour" else "asymmetric"
 
 
-@pytest.mark.pinned
-@pytest.mark.long_except("0")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("seed", range(2))
 def test_order_analysis_is_sound(seed: int, tmp_path: Path) -> None:
     said = Counter(classify(drawn, str(tmp_path)) for drawn in itertools.islice(drawings(seed), COUNT))

@@ -268,7 +268,6 @@ def test_model_without_a_property_is_rejected(run: Callable[[Protocol], Result])
     assert "@invariant" in caught.value.instead
 
 
-@pytest.mark.exhaustive
 def test_deadlock_check_or_assertion_counts_as_a_property() -> None:
     assert check(Bare(), deadlock=True).violation is not None
     assert check(AssertingDeep()).violation is not None
@@ -294,7 +293,6 @@ def test_the_state_graph_has_every_state_and_step() -> None:
         check(Walk()).state_graph(max_states=3)
 
 
-@pytest.mark.represented_by("protocol0")
 @pytest.mark.parametrize("protocol", [Walk(), Broken(), Fenced(), Counter()])
 def test_search_is_deterministic(protocol: Protocol) -> None:
     def states(result: Result) -> list[State | None]:

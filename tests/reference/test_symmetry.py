@@ -132,7 +132,6 @@ class Pointed(Protocol):
     invariants = (staffed,)
 
 
-@pytest.mark.exhaustive
 def test_symmetry_is_disabled_for_too_many_permutations() -> None:
     result = check(Pointed(), symmetry=True)
     assert (result.distinct_states, result.symmetry) == (2**9, ())

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import tempfile
 
-import pytest
 from hypothesis import assume, given
 
 from ..examples import examples
@@ -22,8 +21,6 @@ def explored(drawn: Wide) -> NaiveWide:
         raise
 
 
-@pytest.mark.exhaustive
-@pytest.mark.pinned
 @examples(40)
 @given(wide_protocols())
 def test_the_checker_agrees_with_a_naive_search(drawn: Wide) -> None:

@@ -28,7 +28,6 @@ def test_a_class_defined_after_the_fork_is_not_replaced_by_another():
         worker.receive()
 
 
-@pytest.mark.exhaustive
 def test_automatic_bounds_find_a_violation_in_a_local_model():
     class Lamp(Process):
         on: bool = durable(False)

@@ -34,8 +34,6 @@ from quorate.models.language import (
     sync,
 )
 
-pytestmark = pytest.mark.exhaustive
-
 
 @message(signed=True)
 class Vote:

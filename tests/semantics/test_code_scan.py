@@ -3,8 +3,6 @@
 import subprocess
 import sys
 
-import pytest
-
 HELPER = """
 from quorate.models.language import Map
 
@@ -36,7 +34,6 @@ assert check(Model(), engine="reference").violation.length == 2
 """
 
 
-@pytest.mark.exhaustive
 def test_helper_in_a_submodule_may_assign_an_item_of_a_map(tmp_path):
     (tmp_path / "helpers").mkdir()
     (tmp_path / "helpers/flags.py").write_text(HELPER)
@@ -45,7 +42,6 @@ def test_helper_in_a_submodule_may_assign_an_item_of_a_map(tmp_path):
     subprocess.run([sys.executable, "model.py"], cwd=tmp_path, check=True)
 
 
-@pytest.mark.exhaustive
 def test_model_may_have_the_name_of_a_standard_module(tmp_path):
     (tmp_path / "sched.py").write_text(MODEL.format(step="self.flags[key] = True"))
     subprocess.run([sys.executable, "-c", "import sched; sched.Model"], cwd=tmp_path, check=True)

@@ -91,7 +91,6 @@ class Votes(Protocol):
         return sum(1 for p in self.voters if p.leads()) < 2
 
 
-@pytest.mark.represented_by("parameters[0-2]-*")
 @pytest.mark.parametrize("symmetry", [False, True], ids=["plain", "symmetric"])
 @pytest.mark.parametrize(
     ("parameters", "verdict"),
@@ -137,7 +136,6 @@ class Candidate(Votes):
     voters: Cluster[Turned] = cluster(2)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("eager", [False, True])
 def test_subclass_can_redeclare_parameters(eager: bool) -> None:
     result = check(Candidate(eager=eager), threads=[1, 3])

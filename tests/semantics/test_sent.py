@@ -289,7 +289,6 @@ def test_call_that_cannot_be_compiled_raises():
         _after_one_step(System(OutsideTheLanguage())).silent()
 
 
-@pytest.mark.long
 def test_bundled_protocols_have_the_assumed_facts():
     models = {each.model for each in (*bundled.everything(), *bundled.mutants())}
     assert {(each.calls_sent, each.error) for each in map(translate_for_facts, models)} == {

@@ -175,6 +175,5 @@ class Palette(Protocol):
         return len(self.seen) < 2
 
 
-@pytest.mark.exhaustive
 def test_set_literals_are_stored_as_immutable_values() -> None:
     assert both(Palette()).verdict is Verdict.HOLDS

@@ -6,7 +6,6 @@ outside it, root is not needed, and every process ends with it.
 
 import os
 import secrets
-import shutil
 import subprocess
 import sys
 import time
@@ -46,8 +45,7 @@ STAY = "echo $$\nexec cat"  # until the test closes the pipe, or is killed
 def is_available():
     """Return whether this user can create such a network."""
     probe = "ip link add switch type bridge && ip link add one type veth peer name other"
-    tools = all(map(shutil.which, ("ip", "nsenter", "unshare")))
-    return tools and subprocess.run([*SANDBOX, "sh", "-c", probe], capture_output=True).returncode == 0
+    return subprocess.run([*SANDBOX, "sh", "-c", probe], capture_output=True).returncode == 0
 
 
 class Hosts:

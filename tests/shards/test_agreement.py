@@ -42,29 +42,22 @@ def require_agreement(protocol: Protocol, engine: str = "reference", **options: 
     assert comparable(found) == comparable(summarise_check(protocol, engine=engine, **options))
 
 
-@pytest.mark.long_except("Fenced", "Asserting", "BadProperty", "In*")
-@pytest.mark.represented_by("Strayed", "Lamps")
 @pytest.mark.parametrize("name", ZOO)
 def test_engines_agree_on_language_features(name: str) -> None:
     for go_on in (False, True):
         require_agreement(ZOO[name].model(), deadlock=True, go_on=go_on, symmetry=True)
 
 
-@pytest.mark.long_except("paxos_sets")
-@pytest.mark.represented_by("two_phase_commit")
 @pytest.mark.parametrize("name", MODELS)
 def test_engines_agree_on_bundled_models(name: str) -> None:
     require_agreement(model(name), "native", symmetry=True)
 
 
-@pytest.mark.long_except("mutant:two-phase-*", "mutant:paxos-sets-*")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", QUICK[::6])
 def test_known_bugs_have_the_same_counterexample(name: str) -> None:
     require_agreement(model(name), "native")
 
 
-@pytest.mark.exhaustive
 @examples(20)
 @given(wide_protocols())
 def test_engines_agree_on_generated_protocols(drawn: Wide) -> None:
@@ -80,7 +73,6 @@ def test_engines_agree_at_depth_limit(depth: int) -> None:
     )
 
 
-@pytest.mark.exhaustive
 def test_trace_stays_shortest_when_predecessors_are_truncated(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(shard, "MAX_PREDECESSORS", 1)
     protocol = model("mutant:two-phase-commit-by-majority")
@@ -112,14 +104,11 @@ class Crowded(Crowd):
         return True
 
 
-@pytest.mark.represented_by("Crowded", "Rally", "Ring")
 @pytest.mark.parametrize("protocol", [Alone, Archive, Crowded, Outside, Rally, Ring])
 def test_engines_agree_on_unbounded_edge_cases(protocol: type[Protocol]) -> None:
     assert summarise_unbounded(protocol(), scale=Scale(shards=3)) == summarise_unbounded(protocol(), engine="reference")
 
 
-@pytest.mark.long_except("paxos-crash")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", ["paxos-crash", "multi_paxos", "raft-crash", "viewstamped", "abd"])
 def test_engines_agree_on_unbounded_bundled_protocols(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(search, "MANY_STATES", 1)
@@ -127,7 +116,6 @@ def test_engines_agree_on_unbounded_bundled_protocols(name: str, monkeypatch: py
     assert summarise_unbounded(protocol, scale=Scale(shards=3)) == summarise_unbounded(protocol, engine="reference")
 
 
-@pytest.mark.exhaustive
 @examples(20)
 @given(st.integers(0, 10**6))
 def test_engines_agree_on_unbounded_generated_protocols(seed: int) -> None:
@@ -149,8 +137,6 @@ LARGER: dict[str, tuple[Protocol, dict[str, Any]]] = {
 }
 
 
-@pytest.mark.long_except("bounded")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", LARGER)
 def test_result_is_independent_of_shards_threads_and_memory(
     name: str, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
@@ -183,8 +169,6 @@ BROKEN = {
 }
 
 
-@pytest.mark.long_except("none", "a key on disk*")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("rule", BROKEN)
 def test_kernel_mutation_is_detected(rule: str, monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     expected, (right, wrong) = summarise_unbounded(Raft()), BROKEN[rule]

@@ -58,8 +58,6 @@ def checkpoint_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return tmp_path
 
 
-@pytest.mark.long_except("bounded")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", LARGER)
 def test_repeated_resume_with_different_shard_counts(
     name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
@@ -79,7 +77,6 @@ def test_repeated_resume_with_different_shard_counts(
     )
 
 
-@pytest.mark.exhaustive
 def test_violation_is_reported_without_trace_when_interrupted(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     with monkeypatch.context() as patch:
         fail(patch, Shard, "find_predecessors", {1}, KeyboardInterrupt())
@@ -102,7 +99,6 @@ def test_interrupt_does_not_trigger_bounded_fallback(
     assert (result.verdict, result.usage.resumed) == (Verdict.VIOLATED, stopped.usage.checkpoint)
 
 
-@pytest.mark.exhaustive
 def test_out_of_memory_search_resumes_with_disk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     shrink_budget(monkeypatch)
     assert resume(tmp_path).stop_reason is StopReason.MEMORY
@@ -113,7 +109,6 @@ def test_out_of_memory_search_resumes_with_disk(tmp_path: Path, monkeypatch: pyt
     assert comparable_fields(result) == summarise_check(COMMIT)
 
 
-@pytest.mark.exhaustive
 def test_resume_restores_message_slot_count(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(running, "SLOTS", 2)
     resume(tmp_path, Asking(), limits=Limits(depth=6))
@@ -134,7 +129,6 @@ def test_resume_restores_bounded_fallback(tmp_path: Path) -> None:
     )
 
 
-@pytest.mark.exhaustive
 def test_symmetry_flag_matters_only_with_bounded_messages(tmp_path: Path) -> None:
     first = check(Asking(), any_messages=True, scale=Scale(tmp_path / "any"))
     again = resume(tmp_path / "any", Asking(), any_messages=True, symmetry=True)
@@ -148,7 +142,6 @@ def test_symmetry_flag_matters_only_with_bounded_messages(tmp_path: Path) -> Non
         resume(tmp_path, Asking(), any_messages=True, deadlock=True, symmetry=True)
 
 
-@pytest.mark.exhaustive
 def test_a_full_disk_costs_one_level(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     with monkeypatch.context() as patch:
         fail(patch, os, "pwrite", range(10, 999), OSError(errno.ENOSPC, "No space left on device"))
@@ -158,7 +151,6 @@ def test_a_full_disk_costs_one_level(tmp_path: Path, monkeypatch: pytest.MonkeyP
     assert comparable_fields(resume(tmp_path)) == summarise_check(COMMIT)
 
 
-@pytest.mark.represented_by("holds-exchange-calls0-True")
 @pytest.mark.parametrize("is_kept", [True, False])
 @pytest.mark.parametrize(("method", "calls"), [("exchange", {2, 7}), ("each", {0, 6, 24})])
 @pytest.mark.parametrize("protocol", [COMMIT, WRONG], ids=["holds", "violated"])
@@ -179,7 +171,6 @@ def test_repeated_shard_loss_stops_search(tmp_path: Path, monkeypatch: pytest.Mo
     assert "it died" in result.reason
 
 
-@pytest.mark.represented_by("options1-model was")
 @pytest.mark.parametrize(
     ("options", "why"),
     [

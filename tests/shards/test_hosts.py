@@ -1,6 +1,7 @@
 """A cluster of three hosts, which talk only over a network, gives the counts of one machine and survives a cut link."""
 
 import json
+import shutil
 import sys
 
 import pytest
@@ -8,9 +9,8 @@ import pytest
 from quorate.checker import check
 from quorate.models.raft import Raft
 
+from ..tools import give_up, require_package
 from .hosts import ADDRESSES, HEAD, SECONDS, hosts, is_available, wait_until
-
-pytestmark = pytest.mark.long
 
 CHECK = (sys.executable, "-P", "-m", "quorate.checker", "check", "--cluster", HEAD, "--format", "json")
 
@@ -22,9 +22,11 @@ def folder(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def cluster(folder):
-    pytest.importorskip("ray")
+    require_package("ray")
+    if not all(map(shutil.which, ("ip", "nsenter", "unshare"))):
+        give_up("ip, nsenter or unshare is not installed: run .ci/tools")
     if not is_available():
-        pytest.skip("needs ip, nsenter, unshare and user namespaces")
+        pytest.skip("the kernel does not let this user create network namespaces")
     with hosts(folder) as started:
         yield started
 

@@ -31,7 +31,6 @@ def required_parameters(result: Result) -> dict[str, object]:
     return dict(result.violation.takes)
 
 
-@pytest.mark.represented_by("Forgetful*")
 @pytest.mark.parametrize(
     ("protocol", "expected", "length"),
     [(Forgetful(), {"crashes": 1}, 3), (Climb(), {"height": 6}, 6), (Ladders(), {"height": 6}, 6)],
@@ -46,7 +45,6 @@ def test_finds_a_bug_hidden_by_the_default_bounds(protocol: Protocol, expected: 
     assert result.parameters == {**protocol.parameters, **expected}
 
 
-@pytest.mark.exhaustive
 def test_stops_when_no_bound_can_be_raised() -> None:
     result = check_for(Peterson(), AMPLE_SECONDS)
     assert result.verdict is Verdict.HOLDS
@@ -55,7 +53,6 @@ def test_stops_when_no_bound_can_be_raised() -> None:
     assert result.distinct_states == check(Peterson()).distinct_states
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("a_few_bounds")
 def test_passing_result_matches_an_exhaustive_check_at_its_parameters() -> None:
     result = check_for(Endless(), 4.0)
@@ -65,7 +62,6 @@ def test_passing_result_matches_an_exhaustive_check_at_its_parameters() -> None:
 
 
 @pytest.mark.usefixtures("a_few_bounds")
-@pytest.mark.exhaustive
 def test_vacuous_wider_search_keeps_the_earlier_verdict() -> None:
     # with a third caller no broadcast fits the network, so no step is enabled
     result = check_for(Counting(), 4.0)
@@ -73,7 +69,6 @@ def test_vacuous_wider_search_keeps_the_earlier_verdict() -> None:
     assert "calls_are_known" in result.bounded
 
 
-@pytest.mark.exhaustive
 def test_initial_state_violation_counts_only_at_the_given_bounds() -> None:
     result = check_for(Shaky(), AMPLE_SECONDS)
     assert result.verdict is Verdict.HOLDS
@@ -81,7 +76,6 @@ def test_initial_state_violation_counts_only_at_the_given_bounds() -> None:
     assert check_for(Shaky(height=4), AMPLE_SECONDS).verdict is Verdict.VIOLATED
 
 
-@pytest.mark.exhaustive
 def test_literal_range_overflow_at_wider_bounds_is_a_warning() -> None:
     result = check_for(Strict(), AMPLE_SECONDS)
     assert (result.verdict, result.parameters) == (Verdict.HOLDS, {"height": 2})
@@ -89,13 +83,11 @@ def test_literal_range_overflow_at_wider_bounds_is_a_warning() -> None:
 
 
 @pytest.mark.usefixtures("a_few_bounds")
-@pytest.mark.exhaustive
 def test_disabled_steps_stay_disabled_at_all_bounds() -> None:
     result = check_for(Forgetful(), 3.0, without=["crash"])
     assert (result.verdict, result.without) == (Verdict.HOLDS, ("crash",))
 
 
-@pytest.mark.exhaustive
 def test_asymmetric_model_is_searched_without_symmetry(monkeypatch: pytest.MonkeyPatch) -> None:
     original = search.run_job
 
@@ -110,7 +102,6 @@ def test_asymmetric_model_is_searched_without_symmetry(monkeypatch: pytest.Monke
     assert any(warning.endswith("injected asymmetry") for warning in result.warnings)
 
 
-@pytest.mark.exhaustive
 def test_killed_simulations_do_not_stop_the_exhaustive_search(monkeypatch: pytest.MonkeyPatch) -> None:
     original = search.run_job
 
@@ -123,7 +114,6 @@ def test_killed_simulations_do_not_stop_the_exhaustive_search(monkeypatch: pytes
     assert required_parameters(check_for(Climb(), AMPLE_SECONDS)) == {"height": 6}
 
 
-@pytest.mark.represented_by("1-violated-violation-9")
 @pytest.mark.parametrize("number", [signal.SIGKILL, signal.SIGTERM])
 @pytest.mark.parametrize(
     ("deaths", "verdict", "reason"), [(1, "violated", "violation"), (2, "inconclusive", "worker_lost")]
@@ -153,7 +143,6 @@ def test_killed_job_is_retried_once_and_never_passes(until_decided, monkeypatch,
 
 
 @pytest.mark.usefixtures("a_few_bounds")
-@pytest.mark.exhaustive
 def test_violation_counts_even_if_its_trace_is_not_recovered(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     original, seen = search.run_job, tmp_path / "seen"
 
@@ -195,7 +184,6 @@ def test_wider_simulation_finds_a_bug_above_the_bounds() -> None:
     assert (required_parameters(result), result.violation and result.violation.length) == ({"crashes": 1}, 3)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("protocol", [Forgetful(), Endless()], ids=["found", "nothing"])
 def test_seeded_simulation_is_independent_of_thread_count(protocol: Protocol) -> None:
     one, other = (simulate(protocol, wider=True, walks=60, seed=5, threads=threads) for threads in (1, 2))
@@ -210,7 +198,6 @@ def test_simulation_without_violation_reports_its_coverage() -> None:
     assert (result.coverage.walked, result.coverage.seen) == (result.generated_states, None)
 
 
-@pytest.mark.exhaustive
 def test_model_error_names_the_raised_bounds() -> None:
     with pytest.raises(ModelFailed, match=r"\(with height="):
         check_for(Dividing(), AMPLE_SECONDS)

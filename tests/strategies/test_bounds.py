@@ -5,8 +5,6 @@ from __future__ import annotations
 from itertools import islice
 from random import Random
 
-import pytest
-
 from quorate.checker.frontend import compile_model
 from quorate.checker.ir.roles import ParameterRole, classify_parameters
 from quorate.checker.strategies.auto_bounds.schedule import ITERATION_TIME_SHARE, BoundSchedule
@@ -61,7 +59,6 @@ def test_raising_to_invalid_bounds_changes_nothing() -> None:
     assert bounds.increase(bounds.given, "crashes") == {**bounds.given, "crashes": 1}
 
 
-@pytest.mark.exhaustive
 def test_wider_bounds_never_decrease_and_sampling_is_seeded() -> None:
     bounds = make_bounds(Raft())
     samples = [bounds.sample(Random(seed)) for seed in range(20)]

@@ -10,8 +10,6 @@ from quorate.models.raft import Raft
 from quorate.models.semantics import System
 from quorate.models.semantics.properties import properties
 
-pytestmark = pytest.mark.long
-
 
 @pytest.fixture(autouse=True)
 def minimum_only(monkeypatch):

@@ -134,12 +134,10 @@ def test_lost_search_is_not_replaced_by_a_weaker_one():
     assert minimum.next_attempt(JobResult(attempts(Council())[0])) is None
 
 
-@pytest.mark.exhaustive
 def test_preset_known_to_be_too_large_skips_the_search():
     assert [job.walks for job in attempts(Election())] == [True]
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("searches_only")
 def test_pass_reports_both_searches_and_what_either_exercised():
     result = check_for(Council())
@@ -151,14 +149,12 @@ def test_pass_reports_both_searches_and_what_either_exercised():
     assert (result.warnings, result.coverage.simulated_only) == ((), None)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("searches_only")
 def test_bug_in_the_second_round_is_found_without_walks_or_time():
     result = check_for(BrokenCouncil())
     assert (result.verdict, result.parameters["members"], result.parameters["eras"]) == ("violated", 3, 2)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("searches_only")
 def test_too_many_states_are_simulated_and_reported(monkeypatch):
     monkeypatch.setattr(minimum, "MAX_GENERATED_STATES", 8)
@@ -172,7 +168,6 @@ def test_too_many_states_are_simulated_and_reported(monkeypatch):
 CONSENSUS = [each for each in everything() if any(name in each.name for name in ("raft", "paxos", "zab"))]
 
 
-@pytest.mark.represented_by("zab.coarse", "fast_paxos")
 @pytest.mark.parametrize("bundled", CONSENSUS, ids=lambda each: each.name)
 def test_bundled_protocols_get_three_servers_and_a_second_round(bundled):
     protocol = bundled.model()
@@ -182,7 +177,6 @@ def test_bundled_protocols_get_three_servers_and_a_second_round(bundled):
         assert next(parameters[name] for name in rounds if name in parameters) >= 2
 
 
-@pytest.mark.long
 @pytest.mark.parametrize(
     "bundled",
     [each for each in CONSENSUS if hasattr(each.model, "leaders_ever") and each.model is not Election],

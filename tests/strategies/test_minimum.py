@@ -116,7 +116,6 @@ def test_cluster_sizes_respect_the_model_and_the_user(protocol, name, sizes):
     assert {job.parameters[name] for job in plan(protocol)[1]} == sizes
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("no_budget")
 def test_single_process_bug_is_found_after_the_budget_and_reproduces():
     result = check_for(Alone())
@@ -133,7 +132,6 @@ def test_exception_with_one_process_skips_that_size(model):
     assert "nodes=1" in outcome.invalid.warning
 
 
-@pytest.mark.exhaustive
 def test_initial_violation_with_four_voters_does_not_hide_other_violations():
     def run_with_four(model):
         query, jobs = plan(model())
@@ -180,7 +178,6 @@ def test_unfinished_minimum_is_a_warning_with_an_explicit_budget(monkeypatch):
     assert any("minimum" in warning for warning in result.warnings)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("no_budget")
 def test_state_limit_falls_back_to_bounded_messages(monkeypatch):
     monkeypatch.setattr(search, "MAX_UNBOUNDED_STATES", 2)
@@ -188,7 +185,6 @@ def test_state_limit_falls_back_to_bounded_messages(monkeypatch):
     assert (result.verdict, result.bounded, result.coverage.minimum_met) == ("holds", search.TOO_MANY_STATES, True)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("no_budget")
 def test_lack_of_time_does_not_fall_back_to_bounded_messages(monkeypatch):
     monkeypatch.setattr(search, "run_job", lambda query, job, end: run_job(query, job, 0.0))

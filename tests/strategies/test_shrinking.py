@@ -161,7 +161,6 @@ def test_quorum_sizes_are_protocol_constants() -> None:
     assert {name for name, role in found.items() if role is ParameterRole.RULE} == {"quorum_one", "quorum_two"}
 
 
-@pytest.mark.exhaustive
 def test_shrinks_the_cluster_and_rematches_messages() -> None:
     protocol = MUTANTS["raft-forgets-vote"].protocol
     wide = protocol(servers=4, terms=3, crashes=2, messages=4)

@@ -187,7 +187,6 @@ def test_large_model_has_no_further_searches():
     assert next_sizes(Raft()) == []
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("model", [Argument, Source])
 def test_bug_is_found_without_time_or_random_walks(model, monkeypatch):
     monkeypatch.setattr(driver, "DEFAULT_BUDGET_SECONDS", -60.0)
@@ -196,7 +195,6 @@ def test_bug_is_found_without_time_or_random_walks(model, monkeypatch):
     assert (result.verdict, result.parameters) == ("violated", model(floors=4).parameters)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("until_decided")
 @pytest.mark.parametrize(
     ("model", "complete", "unraised"),

@@ -186,8 +186,6 @@ def test_a_search_that_ran_out_of_time_is_not_replaced():
     assert minimum.next_attempt(JobResult(series(3, 2), stopped)) is None
 
 
-@pytest.mark.long_except("FourthRound*")
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("searches_only")
 @pytest.mark.parametrize(
     ("model", "name", "value"),
@@ -198,7 +196,6 @@ def test_deep_bug_is_found_without_walks_or_time(model, name, value):
     assert (result.verdict, result.parameters[name], label_raised(result.coverage)) == ("violated", value, "requires")
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("searches_only")
 def test_a_pass_names_the_thin_bounds_that_it_covered():
     result = check_for(Realm())
@@ -226,7 +223,6 @@ def run_without_end(query, job, end):
     return run_job(query, job, end)
 
 
-@pytest.mark.exhaustive
 def test_a_spare_worker_walks_while_the_initial_search_stalls(monkeypatch):
     monkeypatch.setattr(search, "STALLED_SECONDS", 0.1)
     monkeypatch.setattr(search, "run_job", run_without_end)

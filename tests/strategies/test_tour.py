@@ -152,7 +152,6 @@ def covered_targets(trace: Trace) -> set[CoverageTarget]:
     }
 
 
-@pytest.mark.exhaustive
 def test_wider_tour_covers_targets_above_the_bounds() -> None:
     low = Stores(crashes=0)
     assert "crash" in tour(low, steps=20).missed

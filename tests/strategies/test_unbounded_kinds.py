@@ -86,7 +86,7 @@ class Drowsy(Town):
         return all(each.awake == after.sleepers[each.id].awake for each in self.sleepers)
 
 
-@pytest.mark.parametrize("engine", ["reference", pytest.param("native", marks=pytest.mark.exhaustive)])
+@pytest.mark.parametrize("engine", ["reference", "native"])
 @pytest.mark.parametrize(("model", "verdict"), [(Town, Verdict.HOLDS), (Drowsy, Verdict.VIOLATED)])
 def test_step_invariant_beside_a_property_that_calls_sent(model, verdict, engine):
     result = check(model(), any_messages=True, engine=engine)

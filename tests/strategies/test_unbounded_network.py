@@ -24,7 +24,6 @@ def check_unbounded(protocol: Listening, *properties: str, go_on: bool = False) 
     return check(protocol, properties=properties, go_on=go_on, any_messages=True, engine="reference")
 
 
-@pytest.mark.exhaustive
 def test_passing_result_has_no_message_bounds() -> None:
     result = check_for(Hearing(), 600.0)
     assert (result.verdict, result.any_messages) == (Verdict.HOLDS, True)
@@ -89,7 +88,6 @@ def test_asymmetric_model_falls_back_to_bounded_messages(monkeypatch: pytest.Mon
     assert result.bounded == "renaming listeners changes what a state can do"
 
 
-@pytest.mark.exhaustive
 def test_memory_exhaustion_falls_back_to_bounded_messages(monkeypatch: pytest.MonkeyPatch) -> None:
     original = search.run_job
 

@@ -147,7 +147,7 @@ def coverage_warnings(result):
     return {text for text in result.warnings if any(word in text for word in ("taken", "vacuous", "effect"))}
 
 
-ENGINES = ["reference", pytest.param("native", marks=pytest.mark.exhaustive)]
+ENGINES = ["reference", "native"]
 
 
 @pytest.mark.parametrize("coins", [1, 2])
@@ -217,7 +217,6 @@ def test_undecided_witness_does_not_hold(monkeypatch):
     assert any(text.startswith("serves_payers may be vacuous") for text in result.warnings)
 
 
-@pytest.mark.long
 def test_unfinished_native_probe_confirms_a_witness(monkeypatch):
     _use_probes(monkeypatch, Probe("native", 2_000))
     result = unbounded(Resending.with_network(Bag(copies=10**6))(coins=2))
@@ -244,7 +243,6 @@ def test_violation_that_only_a_probe_finds_is_an_internal_error():
         probes.pursue(probes.Targets(["machines.vend"], []), compiled, [Probe("reference", 100)], Options(), ())
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("coins", "verdict"), [(1, Verdict.INCONCLUSIVE), (2, Verdict.HOLDS)])
 def test_sharded_search_has_the_same_claims(coins, verdict, tmp_path):
     result = unbounded(MustVend(coins=coins), "native", scale=Scale(checkpoint=str(tmp_path / "run"), shards=2))

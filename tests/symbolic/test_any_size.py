@@ -61,7 +61,6 @@ def proof(folder, leads="self.is_quorum(self.votes)", network="MessageSet()", fa
     return prove(load(folder, text).Election(), ["one_leader"], **options)
 
 
-@pytest.mark.represented_by("built-in")
 @pytest.mark.parametrize(
     "leads",
     [
@@ -76,7 +75,6 @@ def test_every_way_to_write_a_majority_is_proved(leads, tmp_path):
     assert (found.answer, found.any) == (Answer.PROVED, ("nodes",))
 
 
-@pytest.mark.exhaustive
 def test_quorum_that_is_a_majority_only_of_three_is_not_proved(tmp_path):
     assert proof(tmp_path, "len(self.votes) >= 2", any=[]).answer is Answer.PROVED
     assert proof(tmp_path, "len(self.votes) >= 2").answer is not Answer.PROVED

@@ -53,8 +53,6 @@ def reference_length(protocol: Protocol, depth: int, properties: list[str] | Non
     return next((v.length for v in result.violations if v.length <= depth), None)
 
 
-@pytest.mark.long_except("paxos-sets-tells-promise", "raft-takes-half-of-two")
-@pytest.mark.represented_by("two-phase-commit-by-majority")
 @pytest.mark.parametrize("name", QUICK)
 def test_mutant_is_found_at_its_shortest_length(name: str) -> None:
     mutant = MUTANTS[name]

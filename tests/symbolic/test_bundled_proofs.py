@@ -34,9 +34,7 @@ def with_all_proofs(model):
     return reduce(with_proof, proof_classes(model), model)
 
 
-@pytest.mark.long_except("Paxos")
 @pytest.mark.parametrize("model", [Paxos, Raft, Zab])
-@pytest.mark.pinned
 def test_default_proof_bounds_only_the_clusters(model):
     found = prove(model(), **UNHURRIED)
     assert (found.answer, found.invariants) == (Answer.PROVED, declared_proof(model).invariants)
@@ -44,7 +42,6 @@ def test_default_proof_bounds_only_the_clusters(model):
     assert (found.disabled, found.dropped, found.weakened) == ((), {}, ())
 
 
-@pytest.mark.long
 def test_tendermint_is_proved_for_any_rounds_and_values():
     found = prove(Tendermint(), **UNHURRIED)
     assert (found.answer, found.invariants) == (Answer.PROVED, ("agreement",))
@@ -55,7 +52,6 @@ def test_tendermint_is_proved_for_any_rounds_and_values():
     assert (found.disabled, found.dropped, found.weakened) == ((), {}, ())
 
 
-@pytest.mark.long
 @pytest.mark.parametrize(
     ("model", "invariant", "cluster"), [(Paxos, "agreement", "acceptors"), (Raft, "single_leader_per_epoch", "servers")]
 )
@@ -73,7 +69,6 @@ def test_hints_name_lemmas(model):
     assert hinted <= {*own, *(each.__name__ for each in model.lemmas)}
 
 
-@pytest.mark.long
 @pytest.mark.parametrize(
     ("model", "parameters"),
     [
@@ -105,7 +100,6 @@ def breaks_default_proof(mutant):
     return declared is not None and mutant.breaks in declared.invariants
 
 
-@pytest.mark.long_except("paxos-forgets-promise", "raft-votes-by-length", "zab-keeps-history")
 @pytest.mark.parametrize("name", [name for name, mutant in MUTANTS.items() if breaks_default_proof(mutant)])
 def test_step_of_a_mutant_that_breaks_the_hypothesis_is_not_proved(name):
     """The step starts in a state that satisfies the whole hypothesis, so proving its obligation would be unsound."""

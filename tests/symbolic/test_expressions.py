@@ -46,8 +46,6 @@ def context(request: pytest.FixtureRequest, corpus: Protocol) -> EncodingContext
     return EncodingContext(compile_model(corpus), dict(corpus.parameters), frozenset(request.param))
 
 
-@pytest.mark.long_except("bounded-0", "top+most-0")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("seed", range(2))
 def test_corpus_matches_the_evaluator_on_symbolic_fields(context: EncodingContext, corpus: Protocol, seed: int) -> None:
     asked = {name: symbolic for name in FUNCTIONS if (symbolic := run_symbolic(context, name, None))}
@@ -80,7 +78,6 @@ def random_process(context: EncodingContext, rng: Random) -> Plain:
     return dict(zip(names, drawn_node(rng), strict=True))
 
 
-@pytest.mark.represented_by("0-*")
 @pytest.mark.parametrize("free", [frozenset(), frozenset({"top"})], ids=["bounded", "open"])
 @pytest.mark.parametrize("seed", range(6))
 def test_random_expressions_match_the_evaluator(seed: int, free: frozenset[str], tmp_path: Path) -> None:
@@ -92,7 +89,6 @@ def test_random_expressions_match_the_evaluator(seed: int, free: frozenset[str],
             symbolic.require(own, run_concrete(context, own, name, REFS[0]))
 
 
-@pytest.mark.represented_by("[0-4]")
 @pytest.mark.parametrize("seed", range(20))
 def test_random_expressions_fold_on_constant_fields(seed: int, tmp_path: Path) -> None:
     context, names = random_context(seed, tmp_path)

@@ -162,7 +162,6 @@ def test_a_map_has_only_the_keys_of_its_range(build, claim, is_valid):
     assert can_be_false(build(SLOTS.format(claim), "top", "slots")) is not is_valid
 
 
-@pytest.mark.exhaustive
 def test_a_proof_over_the_keys_of_a_map_lifts_their_bound(tmp_path):
     text = SLOTS.format("self.own == 0 or self.used[self.own]") + (
         "\n    @action\n    def fill(self) -> None:\n        self.own += 1\n        self.used |= {self.own: True}\n"
@@ -256,7 +255,6 @@ class Model(Protocol):
 """
 
 
-@pytest.mark.represented_by("self.n != len(self.log)", "self.n < len(self.log)")
 @pytest.mark.parametrize(
     "claim",
     [

@@ -139,14 +139,12 @@ class HonestEchoes(MajorityEchoes):
     faults = (Crash(),)
 
 
-@pytest.mark.exhaustive
 def test_a_proof_keeps_the_number_of_byzantine_processes():
     found = prove(Echoes(), **UNHURRIED)
     assert (found.answer, found.unbounded, found.disabled) == (Answer.PROVED, ("values",), ())
 
 
 @pytest.mark.parametrize("protocol", [Echoes(f=2), MajorityEchoes()], ids=["too-many", "majority"])
-@pytest.mark.exhaustive
 def test_quorums_that_share_only_a_liar_are_not_enough(protocol):
     assert unproved(protocol, "values") == {"peers.deliver"}
 
@@ -157,7 +155,6 @@ def test_majorities_of_any_size_are_not_assumed_to_share_a_correct_member():
     assert raised.value.code == "no-symbolic-meaning"
 
 
-@pytest.mark.exhaustive
 def test_heard_majorities_of_any_size_intersect():
     found = prove(HonestEchoes(), any=["peers"], **UNHURRIED)
     assert (found.answer, found.weakened) == (Answer.PROVED, ())
@@ -218,7 +215,6 @@ def test_a_forged_delivery_has_an_obligation():
     assert unproved(Infiltrated(), "terms") == set()
 
 
-@pytest.mark.exhaustive
 def test_a_missing_forgery_does_not_give_a_proof(monkeypatch):
     monkeypatch.setattr(TransitionRelation, "_forgers", lambda *arguments: [])
     with pytest.raises(SelfCheckFailed):
@@ -347,7 +343,6 @@ BROKEN_BY = {
 
 @pytest.mark.parametrize("model", BROKEN_BY)
 @pytest.mark.parametrize("free", ["", "terms crashes", "terms crashes stores"], ids=["bounded", "unbounded", "any"])
-@pytest.mark.represented_by("unbounded-*")
 def test_each_fault_has_an_obligation(model, free):
     assert unproved(model(), *free.split()) == BROKEN_BY[model]
 
@@ -357,14 +352,12 @@ def test_the_history_that_a_condition_reads_is_kept():
     assert needed_histories(program, program.invariants) == program.histories
 
 
-@pytest.mark.exhaustive
 def test_a_proof_covers_any_number_of_interruptions():
     found = prove(Promises(), **UNHURRIED)
     assert (found.answer, set(found.unbounded)) == (Answer.PROVED, {"terms", "crashes"})
     assert "stores.promise (interrupted)" in {each.obligation.action for each in found.outcomes}
 
 
-@pytest.mark.exhaustive
 def test_a_counterexample_to_induction_shows_the_interruption():
     found = prove(Hasty(), **UNHURRIED)
     assert found.violation is not None
@@ -472,7 +465,6 @@ class Grants(Protocol):
         return all(each.used <= each.granted for each in self.granters)
 
 
-@pytest.mark.exhaustive
 def test_inference_speaks_of_the_messages_of_correct_processes():
     found = prove(Grants(), **{**UNHURRIED, "infer": True})
     assert found.answer is Answer.PROVED

@@ -51,13 +51,11 @@ def assert_same_steps(protocol, rng, states):
     pair.agree(rng.sample(reached, min(states, len(reached))))
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("model", [Voting, Store])
 def test_successors_match(model):
     assert_same_steps(model(), Random(0), 5)
 
 
-@pytest.mark.exhaustive
 @given(text=sources(), seed=SEEDS)
 @examples(20, phases=[Phase.generate])
 def test_successors_match_on_random_models(text, seed, tmp_path_factory):
@@ -72,21 +70,18 @@ def assert_no_step_is_missing(protocol, free, seed):
     assert counts["states"] + counts["transitions"] > counts["undecided"]
 
 
-@pytest.mark.exhaustive
 @given(text=sources(), seed=SEEDS)
 @examples(10, phases=[Phase.generate])
 def test_unbounded_encoding_misses_no_step(text, seed, tmp_path_factory):
     assert_no_step_is_missing(load(tmp_path_factory.mktemp("drawn"), text).Drawn(), {"rounds", "crashes"}, seed)
 
 
-@pytest.mark.exhaustive
 @given(text=sources(), seed=SEEDS)
 @examples(10, phases=[Phase.generate])
 def test_arbitrary_bounded_state_excludes_no_reachable_one(text, seed, tmp_path_factory):
     assert_no_step_is_missing(load(tmp_path_factory.mktemp("drawn"), text).Drawn(), set(), seed)
 
 
-@pytest.mark.exhaustive
 @given(text=sources(any_size=True), seed=SEEDS)
 @examples(7, phases=[Phase.generate])
 def test_encoding_of_any_size_misses_no_step(text, seed, tmp_path_factory):

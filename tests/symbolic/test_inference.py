@@ -248,7 +248,6 @@ def test_the_hitting_set_search_agrees_with_enumeration(sets, size, rich):
     assert bool(found) == any(map(is_valid, range(64)))
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("protocol", "name"),
     [(Pipeline(), "nothing_is_returned"), (Asserting(), "nothing_is_invented"), (Gossip(), "rumours_are_true")],
@@ -259,7 +258,6 @@ def test_inferred_lemmas_complete_an_unbounded_proof(protocol, name):
     assert proves(infer(protocol, name, unbounded=["most"]), name, ["most"])
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("protocol", "name"), [(Lending(), "one_reader"), (Tune(), "is_varied")], ids=["lock", "script"]
 )
@@ -267,17 +265,14 @@ def test_inferred_lemmas_complete_a_bounded_proof(protocol, name):
     assert proves(infer(protocol, name), name)
 
 
-@pytest.mark.exhaustive
 def test_two_phase_commit_needs_no_given_lemmas():
     assert proves(two_phase_lemmas(), "consistent")
 
 
-@pytest.mark.exhaustive
 def test_the_same_seed_gives_the_same_lemmas():
     assert infer(TwoPhaseCommit(), "consistent").source == two_phase_lemmas().source
 
 
-@pytest.mark.exhaustive
 def test_the_source_can_be_pasted_with_its_imports(tmp_path):
     found = two_phase_lemmas()
     imports = [line.lstrip("# ") for line in found.source.splitlines() if line.startswith("#   from")]
@@ -319,13 +314,11 @@ class KeepsProgress(Server):
 ELECTIONS = ["terms", "requests", "messages", "crashes", "duplicates"]
 
 
-@pytest.mark.long
 def test_raft_elections_need_no_given_lemmas():
     found = infer(Raft(entries=1, values=1, batch=1), "single_leader_per_epoch", unbounded=ELECTIONS)
     assert proves(found, "single_leader_per_epoch", ELECTIONS)
 
 
-@pytest.mark.long
 @pytest.mark.parametrize(
     ("model", "broken", "kept"),
     [
@@ -342,7 +335,6 @@ def test_the_election_proof_is_repaired_after_a_harmless_change(model, broken, k
     assert proves(found, "single_leader_per_epoch", unbounded)
 
 
-@pytest.mark.long
 def test_paxos_agreement_needs_no_given_lemmas():
     unbounded = ["ballots", "proposer_crashes", "acceptor_crashes", "learner_crashes"]
     found = infer(Paxos(values=2), "agreement", unbounded=unbounded)

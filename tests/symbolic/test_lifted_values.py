@@ -233,10 +233,6 @@ def pinned(model, number):
     return solver
 
 
-@pytest.mark.long_except(
-    "*= self.n in *", "*max(self.loads)*", "*above*", "*bits*self.shelf*", "*bump*", "*in self.votes"
-)
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("body", BODIES)
 def test_a_step_has_exactly_the_outcome_of_the_reference_engine(model, body):
     title, taken = encode(model, body)
@@ -255,7 +251,6 @@ def test_a_step_has_exactly_the_outcome_of_the_reference_engine(model, body):
         assert answers == [z3.unsat, z3.sat], (system.protocol.parameters, state, outcome)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("body", REFUSED)
 def test_a_step_without_an_exact_encoding_is_refused_at_its_line(model, body):
     with pytest.raises(ModelError) as raised:

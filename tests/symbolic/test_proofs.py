@@ -85,8 +85,6 @@ SHIPPED: list[tuple[Protocol, str, dict[str, Any]]] = [
 ]
 
 
-@pytest.mark.long_except("protocol[024]-*")
-@pytest.mark.represented_by("protocol3-*")
 @pytest.mark.parametrize(("protocol", "invariant", "options"), SHIPPED)
 def test_bundled_protocols_are_proved(protocol: Protocol, invariant: str, options: dict[str, Any]) -> None:
     # The default time limit could expire on a busy machine.
@@ -95,13 +93,11 @@ def test_bundled_protocols_are_proved(protocol: Protocol, invariant: str, option
     assert found.lemmas
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("seed", [1, 2, 3])
 def test_paxos_is_proved_with_other_seeds(seed: int) -> None:
     assert proof(PaxosSets(), "agreement", lemmas=None, seed=seed, **PAXOS).answer is PROVED
 
 
-@pytest.mark.exhaustive
 def test_paxos_agreement_is_not_inductive_without_lemmas() -> None:
     found = proof(PaxosSets(), "agreement", **PAXOS)
     assert failures(found) == [Obligation("consecution", "agreement", "phase2b")]
@@ -118,8 +114,6 @@ COMMIT_MUTANTS = mutants(TwoPhaseCommit, "consistent", "commits_are_unanimous")
 RAFT_MUTANTS = mutants(Raft, "single_leader_per_epoch", "vote_once")
 
 
-@pytest.mark.long_except("paxos-sets-forgets-vote", "two-phase-*")
-@pytest.mark.represented_by("two-phase-commit-by-majority")
 @pytest.mark.parametrize(
     ("mutant", "invariant", "options"),
     [
@@ -165,7 +159,6 @@ def test_invariant_that_is_not_implied_joins_the_induction() -> None:
     assert failures(found) == [Obligation("initiation", "positive"), Obligation("consecution", "not_nine", "up")]
 
 
-@pytest.mark.represented_by("not_three-1")
 @pytest.mark.parametrize("k", [1, 2, 3, 4])
 @pytest.mark.parametrize("name", ["not_three", "not_one"])
 def test_false_invariant_is_never_proved(name: str, k: int) -> None:
@@ -174,7 +167,6 @@ def test_false_invariant_is_never_proved(name: str, k: int) -> None:
     verified_trace(found)
 
 
-@pytest.mark.exhaustive
 def test_two_inductive_invariant_needs_k_of_two() -> None:
     assert [proof(Detour(), "not_four", k=k).answer for k in (1, 2, 3)] == [NOT_INDUCTIVE, PROVED, PROVED]
 
@@ -193,7 +185,6 @@ def test_base_case_covers_step_invariants(k: int) -> None:
     assert proof(Stuck(), "slow", k=k).answer is PROVED
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("k", [1, 2, 3])
 def test_between_crashes_exempts_crash_steps(k: int) -> None:
     assert proof(Crashing(), "remembers_otherwise", k=k).answer is PROVED
@@ -251,7 +242,6 @@ def test_all_moves_with_the_same_title_are_checked(name: str, step: str) -> None
     assert verified_trace(found).length == 1
 
 
-@pytest.mark.exhaustive
 def test_quorums_of_different_methods_need_not_intersect() -> None:
     assert proof(TwoRules(), "kind_meets", lemmas=None, any=["members"]).answer is PROVED
     assert proof(Neighbours(), "kind_meets", lemmas=None, any=["members"]).answer is PROVED
@@ -263,7 +253,6 @@ def test_arbitrary_state_has_no_messages_on_unused_routes() -> None:
     assert proof(Greeters(), "nobody_is_puzzled").answer is PROVED
 
 
-@pytest.mark.exhaustive
 def test_order_abstraction_proves_only_true_comparisons() -> None:
     options: dict[str, Any] = {"unbounded": ["top"], "any": ["members"]}
     assert proof(Ordered(), "in_order", **options).answer is PROVED
@@ -349,7 +338,6 @@ def test_houdini_drops_a_true_but_non_inductive_lemma(snapshot) -> None:
     assert found.dropped == snapshot
 
 
-@pytest.mark.exhaustive
 def test_solver_timeout_exits_with_status_3() -> None:
     command = "prove paxos_sets --invariant agreement --unbounded ballots,values --time-limit 0.01s --jobs 1 -q"
     answer = CliRunner().invoke(main, command.split())
@@ -382,7 +370,6 @@ def test_interrupted_proof_is_unknown() -> None:
     assert (found.interrupted, found.answer, [o.answer for o in found.outcomes]) == (True, UNKNOWN, [PROVED] * 2)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("protocol", [PaxosSets(ballots=2, values=1)])
 def test_proved_lemmas_hold_on_the_state_space(protocol: Protocol) -> None:
     lemmas = proof(protocol, "agreement", lemmas=None).lemmas
@@ -391,7 +378,6 @@ def test_proved_lemmas_hold_on_the_state_space(protocol: Protocol) -> None:
     assert (result.verdict, result.violations) == (Verdict.HOLDS, ())
 
 
-@pytest.mark.exhaustive
 def test_proved_consecution_holds_on_random_states() -> None:
     protocol = PaxosSets(ballots=2, values=1)
     names = ("votes_were_proposed", "promises_are_kept", "one_proposal_in_a_ballot")

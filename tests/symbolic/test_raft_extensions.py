@@ -14,8 +14,6 @@ SAFETY = ["single_leader_per_epoch"]
 INDICES = "indices_stay_in_the_log"
 
 
-@pytest.mark.long_except("pre-vote")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "protocol",
     [Raft(servers=2, entries=2, crashes=1), PreVoteRaft(), ReadIndexRaft(), SessionRaft(entries=1)],
@@ -32,8 +30,6 @@ class OtherIndices(Raft):
         return all(server.last_index() == 0 for server in self.servers)
 
 
-@pytest.mark.exhaustive
-@pytest.mark.pinned
 def test_optional_lemma_is_dropped_unless_it_is_named():
     protocol = OtherIndices(servers=1, terms=1)
     found = prove(protocol, SAFETY, jobs=1)

@@ -37,7 +37,6 @@ def sample_states(rng: Random, run: list[State], most: int) -> list[State]:
     return rng.sample(different, min(most, len(different)))
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("name", sorted(ZOO.keys() - {"Remembered", "Repeated"}))
 @given(RANDOM)
 @examples(10)
@@ -58,7 +57,6 @@ def test_successors_match_when_a_ref_has_the_wrong_class() -> None:
     model.agree(model.walk(Random(1), 4))
 
 
-@pytest.mark.represented_by("paxos_sets", "raft", "two_phase_commit")
 @pytest.mark.parametrize("name", BUNDLED)
 @given(RANDOM)
 @examples(3)

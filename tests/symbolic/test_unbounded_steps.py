@@ -148,7 +148,6 @@ def describes(lemmas, state, false):
     return [f for name, each in encoded.items() for f in (iff(each.holds, name not in false), *each.facts)]
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("case", CASES)
 @given(seed=st.integers(0, 1000))
 @examples(7, phases=[Phase.generate])

@@ -29,21 +29,18 @@ def explore(protocol, engine="reference"):
     return check(protocol, exactly=True, engine=engine)
 
 
-@pytest.mark.represented_by("GhostCounter", "Constrained")
 @pytest.mark.parametrize("protocol", CUT_OFF, ids=name)
 def test_a_loop_that_a_bound_cuts_off_is_no_pass(protocol):
     result = explore(protocol)
     assert (result.verdict, result.temporal.suspect) == (Verdict.INCONCLUSIVE, True)
 
 
-@pytest.mark.represented_by("FairJunction", "Follower")
 @pytest.mark.parametrize("protocol", CORRECT, ids=name)
 def test_behaviours_that_leave_the_bounds_without_a_loop_give_a_warning(protocol):
     result = explore(protocol)
     assert (result.verdict, any("exceed" in warning for warning in result.warnings)) == (Verdict.HOLDS, True)
 
 
-@pytest.mark.exhaustive
 def test_behaviours_that_cannot_be_followed_are_no_pass(monkeypatch):
     monkeypatch.setattr(beyond_bounds, "MAX_NEW_STATES", 0)
     assert explore(bounded.FairOffice(room=1)).verdict is Verdict.INCONCLUSIVE
@@ -68,8 +65,6 @@ def test_a_lasso_that_no_bound_explains_is_preferred():
     assert (result.violation.trace.moments[-1].step.name, result.warnings) == ("walk_out", ())
 
 
-@pytest.mark.exhaustive
-@pytest.mark.long_except("Office0", "AuctionWithWalkout")
 @pytest.mark.parametrize("protocol", [*CUT_OFF, *CORRECT, *STALLED, bounded.AuctionWithWalkout()], ids=name)
 def test_engines_agree(protocol):
     native, reference = explore(protocol, "native"), explore(protocol)
@@ -80,6 +75,5 @@ def test_engines_agree(protocol):
     )
 
 
-@pytest.mark.long
 def test_automatic_bounds_do_not_pass_a_loop_that_they_cut_off():
     assert check_for(bounded.GhostCounter(), 3).verdict is Verdict.INCONCLUSIVE

@@ -54,14 +54,11 @@ def quorate(command):
     return CliRunner().invoke(main, shlex.split(command), prog_name="quorate")
 
 
-@pytest.mark.represented_by("Counter", "StronglyResending")
 @pytest.mark.parametrize("model", VERDICTS, ids=name)
 def test_verdict(model):
     assert check(model(), engine="reference").verdict == VERDICTS[model]
 
 
-@pytest.mark.exhaustive
-@pytest.mark.long_except("ResendingInOrder", "Flooding", "Cycling")
 @pytest.mark.parametrize("model", VERDICTS, ids=name)
 def test_engines_agree(model):
     native, reference = (check(model(), engine=engine) for engine in ("native", "reference"))
@@ -70,7 +67,6 @@ def test_engines_agree(model):
     assert [each.trace.moments for each in native.violations] == [each.trace.moments for each in reference.violations]
 
 
-@pytest.mark.exhaustive
 def test_reductions_apply_only_to_the_safety_search():
     result = check(toys.Blinkers(), symmetry=True, engine="reference")
     assert (result.verdict, result.distinct_states, result.temporal.distinct_states) == (Verdict.HOLDS, 3, 4)
@@ -78,14 +74,12 @@ def test_reductions_apply_only_to_the_safety_search():
     assert (result.verdict, result.any_messages) == (Verdict.HOLDS, False)
 
 
-@pytest.mark.exhaustive
 def test_properties_are_selected_by_name():
     assert check(toys.Dial(), properties=["is_small"], engine="reference").temporal is None
     assert check(toys.Dial(), properties=["reaches_two"], engine="reference").properties == {"reaches_two": "violated"}
     assert check(toys.Dial(), engine="reference").properties == {"is_small": "holds", "reaches_two": "violated"}
 
 
-@pytest.mark.exhaustive
 def test_a_safety_violation_comes_first():
     options = {"never": "self.position == 2", "properties": ["reaches_two"], "engine": "reference"}
     result = check(toys.Dial(), **options)
@@ -94,7 +88,6 @@ def test_a_safety_violation_comes_first():
     assert [each.kind for each in check(toys.Dial(), go_on=True, **options).violations] == ["invariant", "temporal"]
 
 
-@pytest.mark.exhaustive
 def test_bounds_that_cut_off_every_fair_behaviour_are_inconclusive():
     for limit in (2, 5):  # also if the goal is within the bounds
         result = check(toys.Counter(limit=limit), engine="reference")
@@ -102,7 +95,6 @@ def test_bounds_that_cut_off_every_fair_behaviour_are_inconclusive():
         assert list(result.temporal.undecided) == ["passes_three"]
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("limits", "reason"), [(Limits(states=2), StopReason.STATES), (Limits(depth=2), StopReason.DEPTH)]
 )
@@ -112,7 +104,6 @@ def test_a_limit_is_inconclusive(limits, reason):
     assert (result.properties, result.temporal.finished) == ({"is_heard": "inconclusive"}, False)
 
 
-@pytest.mark.exhaustive
 def test_a_start_state_keeps_the_obligations_of_its_prefix():
     def after(position):
         return check(toys.Dial(), never=f"self.position == {position}", engine="reference").violation.trace
@@ -124,14 +115,12 @@ def test_a_start_state_keeps_the_obligations_of_its_prefix():
     assert (trace.length, trace.loop) == (1, 1)
 
 
-@pytest.mark.exhaustive
 def test_disabling_a_fair_step_skips_the_temporal_properties():
     result = check(toys.LoopingDial(), without=["turn"], engine="reference")
     assert result.temporal is None
     assert any("reaches_two" in warning for warning in result.warnings)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "run",
     [
@@ -148,7 +137,6 @@ def test_other_searches_refuse_a_temporal_property(run):
     assert raised.value.code == "temporal-property"
 
 
-@pytest.mark.exhaustive
 def test_automatic_bounds_find_a_violation_that_needs_a_crash():
     assert check(toys.Forgetting(), engine="reference").verdict is Verdict.HOLDS
     result = check_for(toys.Forgetting())
@@ -156,14 +144,12 @@ def test_automatic_bounds_find_a_violation_that_needs_a_crash():
     assert result.follow_up == ("-p", "crashes=1", "--property", "remembers")
 
 
-@pytest.mark.exhaustive
 def test_automatic_bounds_report_the_highest_complete_graph(monkeypatch):
     monkeypatch.setattr(temporal_bounds, "FIRST_ROUND_STATES", 5)
     result = check_for(toys.Blinkers(), properties=["lights_up"])
     assert (result.verdict, result.temporal.parameters, result.coverage.next) == ("holds", {"lamps": 2}, {"lamps": 3})
 
 
-@pytest.mark.exhaustive
 def test_automatic_bounds_warn_if_no_fault_was_affordable(monkeypatch):
     monkeypatch.setattr(temporal_bounds, "FIRST_ROUND_STATES", 1)
     result = check_for(toys.Forgetting())
@@ -171,7 +157,6 @@ def test_automatic_bounds_warn_if_no_fault_was_affordable(monkeypatch):
     assert any("-p crashes=1" in warning for warning in result.warnings)
 
 
-@pytest.mark.exhaustive
 def test_a_model_that_cannot_be_compiled_falls_back_to_the_reference_engine(monkeypatch):
     monkeypatch.setattr(graph_code, "lower_model", Mock(side_effect=NotNative("too deep", None)))
     result = check(toys.Pinging(), exactly=True)
@@ -180,7 +165,6 @@ def test_a_model_that_cannot_be_compiled_falls_back_to_the_reference_engine(monk
         check(toys.Pinging(), engine="native")
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("method", "wrong"), [("_evaluate", False), ("edges_of", [])])
 def test_a_mistranslated_step_or_predicate_is_an_internal_error(monkeypatch, method, wrong):
     monkeypatch.setattr(graph.NativeGraph, method, lambda *arguments: wrong)
@@ -188,7 +172,6 @@ def test_a_mistranslated_step_or_predicate_is_an_internal_error(monkeypatch, met
         check(toys.Pinging(), engine="native")
 
 
-@pytest.mark.exhaustive
 def test_every_entry_point_reports_the_lasso(folder):
     with pytest.raises(AssertionError, match="reaches_two"):
         assert_holds(toys.LoopingDial(), exactly=True)
@@ -202,7 +185,6 @@ def test_every_entry_point_reports_the_lasso(folder):
     assert "reaches_two" in Path("out.xml").read_text()
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("model", "expect", "status"),
     [("LoopingDial", "reaches_two", 0), ("LoopingDial", "is_small", 2), ("Blinkers", "lights_up", 2)],
@@ -263,8 +245,6 @@ MISTAKES = {
 }
 
 
-@pytest.mark.represented_by("unknown action-reference")
-@pytest.mark.long_except("*-reference", "raises-native")
 @pytest.mark.parametrize("engine", ["reference", "native"])
 @pytest.mark.parametrize("mistake", MISTAKES)
 def test_a_mistake_is_reported_with_its_line(folder, mistake, engine):
@@ -278,14 +258,12 @@ def test_a_mistake_is_reported_with_its_line(folder, mistake, engine):
     assert f"error[{code}]" in outcome.stderr
 
 
-@pytest.mark.exhaustive
 def test_a_parameter_may_still_be_called_fairness(folder):
     Path("model.py").write_text(HEAD.format(process="", protocol="fairness: int = 2"))
     outcome = quorate("check model.py --engine reference -p fairness=3 --format json")
     assert json.loads(outcome.stdout)["parameters"]["fairness"] == 3
 
 
-@pytest.mark.exhaustive
 def test_the_documented_example(folder):
     for file, source in zip(("lock.py", "fair_lock.py"), blocks("docs/temporal.md", "python"), strict=True):
         Path(file).write_text(source)

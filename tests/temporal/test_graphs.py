@@ -24,7 +24,6 @@ def summarise(protocol, engine, properties):
     return counts, (result.properties, [each.trace.moments for each in result.violations])
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("name", ZOO)
 def test_both_engines_build_the_same_graph(name):
     base = ZOO[name].model

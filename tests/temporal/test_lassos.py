@@ -48,7 +48,6 @@ def test_a_lasso_is_stored_and_read_back(loop):
     assert shrink(loop).trace == loop
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("change", [{"loop": 3}, {"loop": -1}, {"loop": 0.0}, {"loop": None}, {"kind": "run"}])
 def test_an_invalid_loop_is_rejected(loop, change):
     data = {name: value for name, value in (json.loads(write(loop)) | change).items() if value is not None}
@@ -89,7 +88,6 @@ class Jumping(Dial):
         self.position = 2
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("model", "outcome"),
     [
@@ -116,7 +114,6 @@ def test_the_graph_has_a_cycle(loop, stutter):
     assert networkx.parse_graphml(loop.export("graphml")).graph["loop"] == 0
 
 
-@pytest.mark.exhaustive
 def test_every_format_exports_a_lasso_with_messages(stutter):
     trace = check(Resending(), engine="reference").violation.trace
     assert replay(trace, StronglyResending).outcome is Replay.FIXED

@@ -218,13 +218,11 @@ def test_the_reference_engine_agrees_with_the_oracle(model, folder):
     compare_with_oracle(model, folder)
 
 
-@pytest.mark.long
 def test_the_reference_engine_agrees_with_the_oracle_on_many_models(folder):
     for seed in range(400):
         compare_with_oracle(generate(seed), folder)
 
 
-@pytest.mark.exhaustive
 @examples(8)
 @given(model=models)
 def test_the_native_engine_agrees_with_the_oracle_and_the_reference_engine(model, folder):

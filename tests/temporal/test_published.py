@@ -27,8 +27,6 @@ def with_fairness(model, *fairness):
     return type(model.__name__, (model,), {"fairness": fairness, "__module__": model.__module__})
 
 
-@pytest.mark.long_except("*-reference", "FairAlt*-native")
-@pytest.mark.represented_by("MovingCat-reference")
 @engines
 @pytest.mark.parametrize("model", HOLDS, ids=name)
 def test_published_successes(model, engine):
@@ -42,7 +40,6 @@ def test_published_successes(model, engine):
     assert (result.temporal.distinct_states, len(result.temporal.properties)) == (states, 1)
 
 
-@pytest.mark.long_except("*-reference")
 @engines
 @pytest.mark.parametrize(
     ("model", "verdicts"),
@@ -58,7 +55,6 @@ def test_published_failures(model, verdicts, engine):
     assert result.violation.kind == "temporal"
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("model", HOLDS, ids=name)
 def test_without_fairness_a_state_stutters(model):
     size = {"nodes": 3, "values": 3} if model is published.TokenRing else {}
@@ -66,7 +62,6 @@ def test_without_fairness_a_state_stutters(model):
     assert (trace.kind, trace.loop) == ("temporal", trace.length)
 
 
-@pytest.mark.exhaustive
 def test_the_alternating_bit_protocol_needs_strong_fairness():
     weak = [WeakFairness(*each.steps) for each in published.FairAlternatingBit.fairness]
     trace = check(with_fairness(published.FairAlternatingBit, *weak)(), engine="reference").violation.trace

@@ -28,7 +28,6 @@ class Counter(Protocol):
         return after.count < 3
 
 
-@pytest.mark.exhaustive
 def test_passing_check_returns_its_result() -> None:
     assert assert_holds(Counter()).distinct_states == 3
 

@@ -6,8 +6,6 @@ import doctest
 import re
 from pathlib import Path
 
-import pytest
-
 from ..test_docs import blocks, commands
 from .conftest import Pytest
 
@@ -45,7 +43,6 @@ execute.search_with_automatic_bounds = record
 """A `conftest.py` that records the budget with which the search runs."""
 
 
-@pytest.mark.exhaustive
 def test_documented_examples_match_real_output(run_pytest: Pytest, tmp_path: Path) -> None:
     model, *tests = blocks(PAGE, "python")[:3]  # the harness follows them
     session, *_ = blocks(PAGE, "console")
@@ -69,7 +66,6 @@ def test_documented_examples_match_real_output(run_pytest: Pytest, tmp_path: Pat
     assert "pyproject.toml::lock" in found.stdout
 
 
-@pytest.mark.exhaustive
 def test_failed_checks_report_trace_command_and_location(run_pytest: Pytest, tmp_path: Path) -> None:
     entries = [f'[[check]]\nname = "{name}"\nmodel = "{name}"\ntime = "1h"\n' for name in ("die-hard", "gone.py")]
     (tmp_path / "quorate.toml").write_text("".join(entries))

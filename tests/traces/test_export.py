@@ -103,7 +103,6 @@ def test_text_describes_faults() -> None:
     assert "and a copy stays in flight" in text
 
 
-@pytest.mark.represented_by("2-Faulty")
 @pytest.mark.parametrize("protocol", PROTOCOLS)
 @pytest.mark.parametrize("seed", range(3))
 def test_itf_matches_its_schema(protocol: type[Protocol], seed: int) -> None:
@@ -191,7 +190,6 @@ def test_mermaid_has_one_statement_to_a_line(protocol: type[Protocol], seed: int
         assert STATEMENT.fullmatch(re.sub(r"#\d+;", "", line)), line
 
 
-@pytest.mark.exhaustive
 @given(st.text(max_size=50))
 def test_mermaid_escaping_round_trips(text: str) -> None:
     escaped = escape(text)
@@ -239,7 +237,6 @@ def test_disconnection_lists_lost_messages() -> None:
     assert drawn.count("p1--)p0: Ring(loud=True) (not received)") == 1
 
 
-@pytest.mark.exhaustive
 def test_mermaid_draws_faults() -> None:
     drawn = "".join(EXPORTERS["mermaid"](walk(Faulty(), seed, 20)) for seed in range(20))
     assert re.search(r"p\d-xp\d: Ask\(term=1\) \(lost in step \d+\)", drawn)

@@ -183,7 +183,6 @@ def test_graphs_have_an_edge_for_each_heard_and_forged_message():
     assert two_votes().to_networkx().edges[1, 2, 0]["crash"]["sync"] == 1
 
 
-@pytest.mark.exhaustive
 def test_the_state_graph_marks_forged_and_interrupted_steps():
     labels = {
         label
@@ -239,7 +238,6 @@ def test_itf_has_the_faulty_set_and_does_not_name_a_cut_step_as_a_whole_one():
     assert cut["mbt::nondetPicks"]["restart"]["value"] == {"v": {"kept": {"#bigint": "0"}}}
 
 
-@pytest.mark.represented_by("equivocation")
 @pytest.mark.parametrize("example", EXAMPLES)
 def test_a_script_follows_its_schema(example):
     schema = json.loads(resources.files("quorate.traces.schema").joinpath("script-2.json").read_text())

@@ -45,7 +45,6 @@ def test_violation_round_trips(violation: Trace) -> None:
     assert again.why[0].bindings
 
 
-@pytest.mark.exhaustive
 def test_output_is_independent_of_the_hash_seed(violation: Trace, tmp_path: Path) -> None:
     script = "import sys; from tests_traces_toys import *; from quorate.traces import write\n"
     script += "sys.stdout.write(write(walk(Remembering(), 3, 20)))"

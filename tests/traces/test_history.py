@@ -22,7 +22,6 @@ def inversion() -> Trace:
     return result.violation.trace
 
 
-@pytest.mark.exhaustive
 def test_history_records_a_new_old_inversion(inversion: Trace) -> None:
     events = json.loads(EXPORTERS["history-json"](inversion))
     assert [(event["process"], event["type"], event["f"], event["value"]) for event in events] == [

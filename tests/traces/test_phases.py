@@ -23,7 +23,6 @@ def run_of(model: str) -> Trace:
     return measure_cost(load(model).model(), states=1).delays["everybody"].trace
 
 
-@pytest.mark.represented_by("raft")
 @pytest.mark.parametrize("model", ["multi_paxos", "raft", "zab", "two_phase_sites"])
 def test_protocols_go_through_the_same_four_phases(model: str) -> None:
     assert tuple(dict.fromkeys(run_of(model).phases[1:])) == PHASES

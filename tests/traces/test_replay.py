@@ -296,7 +296,6 @@ def test_unavailable_fault_is_stale(kind: str, recorded_on: Protocol, candidate:
     assert assert_stale_at(replay_on(text, candidate), number) == reason
 
 
-@pytest.mark.exhaustive
 def test_a_process_that_is_down_takes_no_step() -> None:
     text, _ = record_fault("crash", OneCrash())
     reasons = [replay_on(write(walk(OneCrash(), seed, 12)), StaysDown()).reason for seed in range(30)]

@@ -57,8 +57,6 @@ def distances(model: Protocol, first: State | None, *without: str) -> dict[State
     return {state: steps for state, steps in found.items() if state}
 
 
-@pytest.mark.long_except("HeardAgain-1", "Reboots-1", "TwoPhaseCommit-4")
-@pytest.mark.represented_by("DieHard-*")
 @pytest.mark.parametrize("steps", [1, 4])
 @pytest.mark.parametrize("model", MODELS, ids=lambda model: type(model).__name__)
 def test_both_engines_explore_the_states_reachable_from_a_prefix(model: Protocol, steps: int) -> None:
@@ -132,7 +130,6 @@ def test_prefix_cannot_be_longer_than_the_trace() -> None:
     assert re.findall(r"\d+", raised.value.because) == ["0", "2"]
 
 
-@pytest.mark.exhaustive
 def test_prefix_forces_a_bounded_network(snapshot) -> None:
     options: dict[str, Any] = {"any_messages": True, "engine": "reference", "limits": Limits(states=5)}
     assert check_once(Raft(terms=1), **options).any_messages
@@ -153,7 +150,6 @@ def test_prefix_ending_in_a_failed_step_starts_before_it() -> None:
     assert check(Checked(), properties=[], begin=failed).violations[0].trace.moments == failed.moments
 
 
-@pytest.mark.exhaustive
 def test_search_can_start_from_an_assumed_state() -> None:
     system = System(Climb(height=8))
     first = climb_trace(5, height=8).moments[-1].state
@@ -166,7 +162,6 @@ def test_search_can_start_from_an_assumed_state() -> None:
     assert replay(write(far), system).outcome is Replay.REPRODUCED
 
 
-@pytest.mark.exhaustive
 def test_assumed_state_has_no_message_history() -> None:
     model = Raft(terms=1)
     first = random_trace(model, 1).moments[-1].state
@@ -176,7 +171,6 @@ def test_assumed_state_has_no_message_history() -> None:
     assert "sent" in refused.value.because
 
 
-@pytest.mark.exhaustive
 def test_automatic_bounds_keep_the_prefix() -> None:
     run = climb_trace(2)
     found = check_for(Climb(height=5), BUDGET_SECONDS, begin=run).violation
@@ -195,7 +189,6 @@ def test_simulation_keeps_the_prefix_and_shortens_the_rest(engine: str) -> None:
     assert (found.length, found.trace.moments[:5]) == (shortest.length, run.moments)
 
 
-@pytest.mark.exhaustive
 def test_shrinking_keeps_the_prefix() -> None:
     runs = (random_trace(Ladders(height=6), 1, seed) for seed in range(9))
     run = next(run for run in runs if run.moments[1].step.name == "wander")

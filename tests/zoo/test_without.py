@@ -35,8 +35,6 @@ def reached(model: Protocol, but: str) -> set[State]:
     return found
 
 
-@pytest.mark.long_except("HeardAgain-listeners.on_word*", "Reboots-[hl]*", "Replaced-lost_disk")
-@pytest.mark.represented_by("DieHard-fill_big")
 @pytest.mark.parametrize(("model", "name"), LEFT_OUT, ids=[f"{type(m).__name__}-{name}" for m, name in LEFT_OUT])
 def test_both_engines_exclude_a_step(model: Protocol, name: str) -> None:
     result = check(model, without=[name], go_on=True)
@@ -46,14 +44,12 @@ def test_both_engines_exclude_a_step(model: Protocol, name: str) -> None:
     assert result.covered.endswith(f" {name}") or result.verdict is Verdict.INCONCLUSIVE
 
 
-@pytest.mark.exhaustive
 def test_exclusion_works_with_symmetry() -> None:
     whole, merged = (check(Reboots(), without=["crash", "heal"], symmetry=on, go_on=True) for on in (False, True))
     assert merged.distinct_states < whole.distinct_states
     assert {v.name: v.length for v in merged.violations} == {v.name: v.length for v in whole.violations}
 
 
-@pytest.mark.exhaustive
 def test_trace_replays_on_the_unrestricted_model() -> None:
     found = check(Reboots(), without=["phones.hang_up", "crash"]).violation
     assert found

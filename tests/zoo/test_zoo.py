@@ -25,7 +25,6 @@ SENDING = (Annexed, Backups, Crashing, Gone, InSet, Keepers, Painters, Parted, P
 NETWORKS = (MessageSet(), Bag(capacity=2, duplicates=1), Bag(copies=1, capacity=2), Fifo(capacity=1, loses=True))
 
 
-@pytest.mark.represented_by("Loops", "Crashing", "InBag", "InQueue", "Asserting", "BadProperty", "Lamps")
 @pytest.mark.parametrize("shown", ZOO.values(), ids=ZOO)
 def test_all_engines_give_the_expected_result(shown: ZooEntry) -> None:
     # A wildcard must not hide that the symbolic engine gave up.
@@ -34,8 +33,6 @@ def test_all_engines_give_the_expected_result(shown: ZooEntry) -> None:
     assert re.fullmatch(pattern, summary), summary
 
 
-@pytest.mark.long_except("Crashing-*", "Painters-Bag*")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("network", NETWORKS, ids=repr)
 @pytest.mark.parametrize("model", SENDING, ids=lambda model: model.__name__)
 def test_engines_agree_on_other_networks(model: type[Protocol], network: Network) -> None:
@@ -44,7 +41,6 @@ def test_engines_agree_on_other_networks(model: type[Protocol], network: Network
         check(other, symmetry=symmetry, go_on=True, threads=[1, 3])
 
 
-@pytest.mark.exhaustive
 def test_zoo_covers_every_ir_construct() -> None:
     programs = [compile_model(shown.model) for shown in ZOO.values()]
     nodes = [node for program in programs for node in walk(*program.functions.values(), *_fields(program))]

@@ -78,8 +78,6 @@ def test_fixed_bounds_match_the_oracle_on_a_few_models(mode, tmp_path):
     assert_mostly_decided(run_seeds(seeds, lambda _: [mode], tmp_path), mode, 0.5)
 
 
-@pytest.mark.pinned
-@pytest.mark.exhaustive
 def test_every_mode_matches_the_oracle(monkeypatch, tmp_path):
     monkeypatch.setattr(modes, "PROOF_SECONDS", AMPLE)
     models = 12

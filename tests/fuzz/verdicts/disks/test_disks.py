@@ -49,8 +49,6 @@ def test_synced_write_that_is_lost_is_noticed(monkeypatch, tmp_path):
     assert failure.what == "wrong pass, misses a violation"
 
 
-@pytest.mark.long_except("exactly", "unbounded")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "mode", ["exactly", "symmetry", "unbounded", "any-crashes", "automatic", "native", "native-sweep"]
 )

@@ -24,8 +24,6 @@ def run(seeds, modes, folder):
     return counts
 
 
-@pytest.mark.pinned
-@pytest.mark.exhaustive
 def test_modes_match_explicit_inboxes(tmp_path):
     modes = ["exactly", "symmetry", "unbounded", "recovery", "shrink"]
     counts = run(range(8), modes, tmp_path)
@@ -33,8 +31,6 @@ def test_modes_match_explicit_inboxes(tmp_path):
     assert all(counts[f"{mode}: holds"] for mode in modes if mode != "recovery"), counts
 
 
-@pytest.mark.pinned
-@pytest.mark.exhaustive
 def test_missing_lies_are_noticed(monkeypatch, tmp_path):
     create = inbox.Inbox.__init__
     monkeypatch.setattr(inbox.Inbox, "__init__", lambda self, envelopes=(), faulty=None: create(self, envelopes))
@@ -71,7 +67,5 @@ def compare_with_stored_inboxes(source, folder):
     return expected is not None
 
 
-@pytest.mark.pinned
-@pytest.mark.exhaustive
 def test_processes_reach_the_same_fields_with_stored_inboxes(tmp_path):
     assert sum(compare_with_stored_inboxes(generate(seed), tmp_path) for seed in range(5)) >= 2
