@@ -86,7 +86,7 @@ class _UnusedFinder:
     def classes(self) -> Iterator[_UnusedDefinition]:
         """Yield process classes that no protocol of the module uses, directly or as a base class.
 
-        Decorated classes, such as mutants, count as used.
+        Decorated classes, such as mutants, count as used. So do those that `__init_subclass__` may add to a subclass.
         """
         module = self._written.__module__
         classes = [v for v in vars(sys.modules[module]).values() if isinstance(v, type) and v.__module__ == module]
@@ -94,6 +94,9 @@ class _UnusedFinder:
         for protocol in (each for each in classes if issubclass(each, Protocol)):
             with suppress(ModelError, NameError):  # another model of the file may be unfinished
                 used.update(base for process in cluster_classes(protocol).values() for base in process.__mro__)
+        hooks = [vars(base).get("__init_subclass__") for base in used]
+        added = {name for hook in hooks if isinstance(hook, classmethod) for name in hook.__func__.__code__.co_names}
+        used.update(each for each in classes if each.__name__ in added)
         for each in classes:
             if issubclass(each, Process) and each not in used and not self._sources.cls(each).decorator_list:
                 yield self._without_cluster(each)
