@@ -62,7 +62,7 @@ CANDIDATES = (
         13,
         {"servers": 3, "entries": 2, "requests": 2, "batch": 2, "messages": 3},
     ),
-    ReportedBug("rethinkdb_comes_back_empty", None, "single_leader_per_epoch", 7, {"crashes": 1, "messages": 4}),
+    ReportedBug("rethinkdb_comes_back_empty", None, "elected_by_quorum", 4, {"crashes": 1, "messages": 4}),
     ReportedBug(
         "scylla_commits_on_read",
         "raft.reads",

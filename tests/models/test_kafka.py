@@ -23,3 +23,8 @@ class RejoinsAtWatermark(Broker):
 def test_rejoining_at_the_high_watermark_loses_data():
     result = check(Kafka.with_process(RejoinsAtWatermark)(brokers=3, epochs=4), any_messages=True)
     assert result.violation.name == "no_data_loss"
+
+
+def test_two_controllers_lose_data():
+    """The model assumes one controller. Two that know nothing of each other elect different leaders."""
+    assert check(Kafka(controllers=2), symmetry=True).violation.name == "no_data_loss"
