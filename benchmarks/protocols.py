@@ -2,8 +2,10 @@
 
     python -m benchmarks.protocols --out table --sizes small medium
 
-Writes `table.json` and `table.md`, and exits with 1 if a count differs from the one recorded in the model. Each row is
-one run in a fresh process without a compilation cache. Wall time includes compilation but not Python's start-up.
+Writes `table.json` and `table.md`. Exits with 1 if a count or a length differs from the one recorded in the model, a
+medium size has a dead action or a vacuous property, or an unchanged protocol is violated at the bounds of a mutant.
+Each row is one run in a fresh process without a compilation cache. Wall time includes compilation but not Python's
+start-up.
 """
 
 from __future__ import annotations
@@ -13,14 +15,15 @@ import json
 import subprocess
 import sys
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from functools import partial
 from pathlib import Path
 from typing import Any
 
-from quorate.checker import Limits, Result, check
+from quorate.checker import Limits, Result, Verdict, check
 from quorate.checker.loading.bundled import everything
 from quorate.checker.loading.model import load
-from quorate.models.mutants import MUTANTS
+from quorate.models.mutants import MUTANTS, Mutant
 
 Row = dict[str, Any]
 
@@ -37,10 +40,24 @@ SIZE_COLUMNS = (
     "states/s",
 )
 MUTANT_COLUMNS = ("mutant", "breaks", "steps", "distinct", "seconds", "search")
+ORIGINAL_COLUMNS = ("original", "verdict", "distinct", "depth", "seconds", "search")
+
+ORIGINAL_STATES = 1_000_000
+"""The state limit for an unchanged protocol, unless it needs more to get beyond the counterexamples of its mutants."""
+
+
+def originals() -> dict[str, list[Mutant]]:
+    """Group the mutants that break a property by their original protocol and its parameters."""
+    groups: dict[str, list[Mutant]] = {}
+    for mutant in MUTANTS.values():
+        if mutant.breaks:
+            parameters = [f"{name}={value}" for name, value in sorted(mutant.parameters.items())]
+            groups.setdefault(" ".join([mutant.original.__name__, *parameters]), []).append(mutant)
+    return groups
 
 
 def rows(sizes: list[str], only: str, *options: str) -> Iterator[Row]:
-    """Yield a row for each protocol and size, without and with symmetry, and one for each mutant."""
+    """Yield a row for each protocol and size, without and with symmetry, for each mutant, and for each original."""
     for model in everything():
         for size in model.model.sizes:
             for symmetry in (False, True):
@@ -49,6 +66,9 @@ def rows(sizes: list[str], only: str, *options: str) -> Iterator[Row]:
     for name in sorted(MUTANTS):
         if name.startswith(only) and MUTANTS[name].breaks:
             yield _measure_in_subprocess("mutant", name, "", True, *options)
+    for title, mutants in originals().items():
+        if any(mutant.name.startswith(only) for mutant in mutants):
+            yield _measure_in_subprocess("original", title, "", True, *options)
 
 
 def _measure_in_subprocess(kind: str, name: str, size: str, symmetry: bool, *options: str) -> Row:
@@ -61,16 +81,19 @@ def _measure_in_subprocess(kind: str, name: str, size: str, symmetry: bool, *opt
 
 
 def measure(kind: str, name: str, size: str, symmetry: bool, seconds: float, threads: int) -> Row:
-    """Measure a protocol at a named size, or a mutant."""
-    limits = Limits(seconds=seconds)
+    """Measure a protocol at a named size, a mutant, or the original of a group of mutants."""
+    run = partial(check, symmetry=symmetry, exactly=True, limits=Limits(seconds=seconds), threads=threads, cached=False)
     if kind == "size":
-        protocol, properties = load(name).model.sized(size), None
         labels: Row = {"protocol": name, "size": size, "symmetry": symmetry}
-    else:
-        protocol, properties = MUTANTS[name].instance(), [MUTANTS[name].breaks or ""]
+        search = partial(run, load(name).model.sized(size))
+    elif kind == "mutant":
         labels = {"mutant": name, "breaks": MUTANTS[name].breaks}
+        search = partial(run, MUTANTS[name].instance(), properties=[MUTANTS[name].breaks or ""])
+    else:
+        labels = {"original": name}
+        search = partial(_search_original, run, originals()[name], seconds)
     started = time.perf_counter()
-    result = check(protocol, properties=properties, symmetry=symmetry, limits=limits, threads=threads, cached=False)
+    result = search()
     wall = time.perf_counter() - started
     return {
         **labels,
@@ -82,24 +105,52 @@ def measure(kind: str, name: str, size: str, symmetry: bool, seconds: float, thr
         "seconds": round(wall, 2),
         "search": round(result.elapsed_seconds, 2),
         "states/s": round(result.distinct_states / max(result.elapsed_seconds, 1e-9)),
-        "differs": differs(name, size, symmetry, result),
+        "differs": differs(kind, name, size, symmetry, result),
     }
 
 
-def differs(name: str, size: str, symmetry: bool, result: Result) -> bool:
-    """Return whether the state counts or the counterexample length differ from the recorded ones."""
-    if not size:
-        return result.violation is None or result.violation.length != MUTANTS[name].length
+def _depth_beyond(mutants: Sequence[Mutant]) -> int:
+    """Return the number of levels that reach one step beyond the longest counterexample."""
+    return max(mutant.length or 0 for mutant in mutants) + 2
+
+
+def _search_original(run: partial[Result], mutants: Sequence[Mutant], seconds: float) -> Result:
+    protocol = mutants[0].original(**mutants[0].parameters)
+    properties = dict.fromkeys(mutant.breaks or "" for mutant in mutants)
+    result = run(protocol, properties=properties, limits=Limits(seconds=seconds, states=ORIGINAL_STATES))
+    depth = _depth_beyond(mutants)
+    if result.stop_reason == "states" and result.depth <= depth + 1:
+        return run(protocol, properties=properties, limits=Limits(seconds=seconds, depth=depth))
+    return result
+
+
+def differs(kind: str, name: str, size: str, symmetry: bool, result: Result) -> bool:
+    """Return whether a result differs from the recorded one, or stopped before it could confirm it."""
+    if kind == "mutant":
+        found = result.violation and (result.violation.name, result.violation.length)
+        return found != (MUTANTS[name].breaks, MUTANTS[name].length)
+    if result.violations:
+        return True
+    if kind == "original":
+        is_deep = result.stop_reason in ("states", "depth") and result.depth >= _depth_beyond(originals()[name])
+        return not (result.exhaustive or is_deep)
     recorded = load(name).model.size_named(size)
     counts = recorded.symmetric if symmetry else recorded.figures
-    return counts not in (None, (result.distinct_states, result.generated_states, result.depth))
+    if counts is None:
+        return False
+    if result.verdict is not Verdict.HOLDS or counts != (result.distinct_states, result.generated_states, result.depth):
+        return True
+    names = (*result.actions, *result.properties)
+    return size == "medium" and any(warning.startswith(names) for warning in result.warnings)
 
 
 def markdown(table: list[Row]) -> str:
-    """Render the protocol and mutant tables."""
-    sized = [row for row in table if "protocol" in row]
-    mutants = [row for row in table if "mutant" in row]
-    return "\n".join([*_table(SIZE_COLUMNS, sized), "", *_table(MUTANT_COLUMNS, mutants)]) + "\n"
+    """Render the tables of protocols, mutants and originals."""
+    tables = []
+    for columns in (SIZE_COLUMNS, MUTANT_COLUMNS, ORIGINAL_COLUMNS):
+        found = [row for row in table if columns[0] in row]
+        tables.append("\n".join(_table(columns, found)))
+    return "\n\n".join(tables) + "\n"
 
 
 def _table(columns: tuple[str, ...], found: list[Row]) -> Iterator[str]:
@@ -133,9 +184,13 @@ def main() -> None:
     for row in rows(args.sizes, args.only, str(args.seconds), str(args.threads)):
         table.append(row)
         print(json.dumps(row), file=sys.stderr)
+    if not table:
+        parser.error(f"no protocol or mutant has a name that begins with {args.only}")
     args.out.with_suffix(".json").write_text(json.dumps(table, indent=1) + "\n")
     args.out.with_suffix(".md").write_text(markdown(table))
-    sys.exit(any(row["differs"] for row in table))
+    different = [json.dumps(row) for row in table if row["differs"]]
+    if different:
+        sys.exit("\n".join(["These rows differ from the recorded results:", *different]))
 
 
 if __name__ == "__main__":

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from quorate.checker import Verdict, check
 from quorate.models.registers.chain import Chain
 
@@ -18,13 +16,12 @@ REPAIRS = {
 }
 
 
-@pytest.mark.parametrize("size", ["small", "medium"])
-def test_state_counts_match_the_recorded_size(size: str) -> None:
-    result = check_size(Chain, size, symmetry=False)
+def test_state_counts_match_the_recorded_size() -> None:
+    result = check_size(Chain, "small", symmetry=False)
     assert result.verdict is Verdict.HOLDS
     assert not result.warnings
     assert set(result.cut) == {"operations", "failures"}
-    assert (result.distinct_states, result.generated_states, result.depth) == Chain.size_named(size).figures
+    assert (result.distinct_states, result.generated_states, result.depth) == Chain.size_named("small").figures
 
 
 def test_every_repair_action_is_covered() -> None:

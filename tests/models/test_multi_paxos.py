@@ -39,14 +39,6 @@ def test_state_counts_match_the_recorded_size(protocol: type[Protocol]) -> None:
     assert not result.warnings
 
 
-@pytest.mark.parametrize("protocol", [MultiPaxos, MultiPaxosTrimming])
-def test_medium_size_has_no_dead_action_or_vacuous_property(protocol: type[Protocol]) -> None:
-    result = check_size(protocol, "medium", symmetry=False)
-    assert result.verdict is Verdict.HOLDS
-    assert state_counts(result) == protocol.size_named("medium").figures
-    assert not result.warnings
-
-
 def test_large_message_bound_prunes_nothing() -> None:
     result = check(MultiPaxos(ballots=3, messages=16))
     assert result.verdict is Verdict.HOLDS

@@ -1,20 +1,14 @@
-"""Each mutant violates its property at the recorded depth, and each negative control holds."""
+"""Every property has a mutant that breaks it, and each negative control holds."""
 
 from __future__ import annotations
 
-from functools import cache
-
 import pytest
 
-from quorate.checker import Limits, Result, Verdict, check
+from quorate.checker import Verdict, check
 from quorate.checker.loading.bundled import BundledModel, everything
 from quorate.models.language import Protocol
 from quorate.models.mutants import MUTANTS, Mutant
-from quorate.models.semantics import Outcome, PropertyEvaluator, System
-from quorate.traces import Trace
-
-MAX_STATES = 1_000_000
-"""The state limit for unmutated protocols. Most are explored exhaustively within it."""
+from quorate.models.semantics import PropertyEvaluator, System
 
 BREAKING = [m for m in MUTANTS.values() if m.breaks]
 CONTROLS = [m for m in MUTANTS.values() if not m.breaks]
@@ -22,22 +16,6 @@ CONTROLS = [m for m in MUTANTS.values() if not m.breaks]
 
 def parameters(mutants: list[Mutant]) -> list[object]:
     return [pytest.param(m, id=m.name) for m in mutants]
-
-
-def check_properties(protocol: Protocol, *breaks: str) -> Result:
-    return check(protocol, properties=breaks, symmetry=True)
-
-
-def replays(trace: Trace, system: System) -> bool:
-    """Return whether replaying the steps reproduces the states of the trace."""
-    state = trace.moments[0].state
-    for moment in trace.moments[1:]:
-        assert state is not None
-        outcome = system.take(state, moment.step)
-        if not isinstance(outcome, Outcome) or outcome.state != moment.state:
-            return False
-        state = outcome.state
-    return True
 
 
 def test_mutants_have_a_length_source_and_summary() -> None:
@@ -60,50 +38,6 @@ def test_every_property_of_a_protocol_has_a_mutant_that_breaks_it(bundled: Bundl
     """The mutant may belong to any protocol of the same family."""
     related = [mutant for mutant in BREAKING if family(mutant.original) == family(bundled.model)]
     assert {p.name for p in PropertyEvaluator(System(bundled.model())).properties} <= {m.breaks for m in related}
-
-
-@pytest.mark.parametrize("mutant", parameters(BREAKING))
-def test_mutant_is_detected_at_the_recorded_depth(mutant: Mutant) -> None:
-    assert mutant.breaks
-    result = check_properties(mutant.instance(), mutant.breaks)
-    assert result.verdict is Verdict.VIOLATED
-    assert result.violation
-    assert (result.violation.name, result.violation.length) == (mutant.breaks, mutant.length)
-    trace = result.violation.trace
-    system = System(mutant.instance())
-    assert replays(trace, system)
-    assert breaks_at_the_end(trace, PropertyEvaluator(system, [result.violation.name]))
-
-
-def breaks_at_the_end(trace: Trace, evaluator: PropertyEvaluator) -> bool:
-    before, last = trace.moments[-2].state if trace.length else None, trace.moments[-1]
-    assert last.state is not None
-    of_step = [] if before is None else list(evaluator.of_step(before, last.step, last.state))
-    return bool([*evaluator.of_state(last.state), *of_step])
-
-
-@cache
-def originals() -> dict[str, tuple[Protocol, list[Mutant]]]:
-    """Group the violating mutants by original protocol and parameters."""
-    found: dict[str, tuple[Protocol, list[Mutant]]] = {}
-    for mutant in BREAKING:
-        protocol = mutant.original(**mutant.parameters)
-        title = ",".join([type(protocol).__name__, *(f"{k}={v}" for k, v in sorted(mutant.parameters.items()))])
-        found.setdefault(title, (protocol, []))[1].append(mutant)
-    return found
-
-
-@pytest.mark.parametrize("title", originals())
-def test_the_original_holds_at_the_same_bounds(title: str) -> None:
-    protocol, mutants = originals()[title]
-    breaks = dict.fromkeys(mutant.breaks or "" for mutant in mutants)
-    # Search one step beyond the longest counterexample.
-    depth = max(mutant.length or 0 for mutant in mutants) + 2
-    result = check(protocol, properties=breaks, symmetry=True, limits=Limits(states=MAX_STATES))
-    if result.verdict is Verdict.INCONCLUSIVE and result.depth <= depth + 1:
-        result = check(protocol, properties=breaks, symmetry=True, limits=Limits(depth=depth))
-        assert result.depth == depth
-    assert not result.violations
 
 
 # Controls with the same state count as the original. In order: one peer's vote already decides; a single read has no

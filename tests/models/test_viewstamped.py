@@ -42,14 +42,6 @@ def test_state_counts_match_the_recorded_size(protocol: type[Protocol]) -> None:
     assert not result.warnings
 
 
-@pytest.mark.parametrize("protocol", PROTOCOLS)
-def test_medium_size_has_no_dead_action_or_vacuous_property(protocol: type[Protocol]) -> None:
-    result = check_size(protocol, "medium", symmetry=False)
-    assert result.verdict is Verdict.HOLDS
-    assert state_counts(result) == protocol.size_named("medium").figures
-    assert not result.warnings
-
-
 def test_every_action_is_covered() -> None:
     result = check(ViewstampedReplication(), exactly=True)
     assert result.verdict is Verdict.HOLDS

@@ -2,16 +2,11 @@
 
 from __future__ import annotations
 
-import pytest
-
-from quorate.checker import Result, Verdict, check
-from quorate.models.language import Protocol
+from quorate.checker import Verdict, check
 from quorate.models.mutants import MUTANTS
-from quorate.models.zab import Zab, ZabCoarse
+from quorate.models.zab import Zab
 
 from .explored import check_size
-
-PROTOCOLS = [Zab, ZabCoarse]
 
 STEPS = {
     "servers.lead",
@@ -30,18 +25,6 @@ STEPS = {
     "servers.on_commit",
     "crash",
 }
-
-
-def state_counts(result: Result) -> tuple[int, int, int]:
-    return result.distinct_states, result.generated_states, result.depth
-
-
-@pytest.mark.parametrize("protocol", PROTOCOLS)
-def test_medium_size_has_no_dead_action_or_vacuous_property(protocol: type[Protocol]) -> None:
-    result = check_size(protocol, "medium", symmetry=True)
-    assert result.verdict is Verdict.HOLDS
-    assert state_counts(result) == protocol.size_named("medium").symmetric
-    assert not result.warnings
 
 
 def test_every_action_is_covered() -> None:

@@ -22,13 +22,6 @@ def test_state_counts_match_with_one_round() -> None:
     assert (result.distinct_states, result.generated_states, result.depth) == Election.size_named("small").figures
 
 
-def test_state_counts_match_with_two_rounds() -> None:
-    result = check_size(Election, "medium", symmetry=False)
-    assert result.verdict is Verdict.HOLDS
-    assert not result.warnings
-    assert (result.distinct_states, result.generated_states, result.depth) == Election.size_named("medium").figures
-
-
 def test_tie_breaking_by_id_disables_symmetry() -> None:
     result = check(Election(timeouts=0), symmetry=True)
     assert result.symmetry == ()

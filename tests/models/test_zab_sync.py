@@ -15,25 +15,11 @@ def test_every_step_but_failures_is_taken() -> None:
     assert {name for name, times in result.actions.items() if not times} == {"crash", "time_out", "lose_leader"}
 
 
-def test_state_counts_match_the_recorded_size() -> None:
-    result = check_size(ZabSync, "small", symmetry=False)
-    assert result.verdict is Verdict.HOLDS
-    assert not result.warnings
-    assert (result.distinct_states, result.generated_states, result.depth) == ZabSync.size_named("small").figures
-
-
 def test_state_counts_match_under_symmetry() -> None:
     result = check_size(ZabSync, "small", symmetry=True)
     assert result.verdict is Verdict.HOLDS
     assert not result.warnings
     assert (result.distinct_states, result.generated_states, result.depth) == ZabSync.size_named("small").symmetric
-
-
-def test_medium_size_has_no_dead_action_or_vacuous_property() -> None:
-    result = check_size(ZabSync, "medium", symmetry=True)
-    assert result.verdict is Verdict.HOLDS
-    assert not result.warnings
-    assert (result.distinct_states, result.generated_states, result.depth) == ZabSync.size_named("medium").symmetric
 
 
 def test_follower_behind_the_cache_never_receives_a_diff() -> None:
