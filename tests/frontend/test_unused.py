@@ -12,7 +12,6 @@ import pytest
 from quorate.checker import Verdict, bmc, check, prove, simulate
 from quorate.checker.core import LimitExceeded
 from quorate.checker.frontend import ModelErrors, check_unused, compile_model
-from quorate.checker.loading import bundled
 from quorate.checker.loading.model import load
 from quorate.checker.runtime.stop import Stop
 from quorate.models.language import Cluster, Process, Protocol, cluster, restart, volatile
@@ -96,6 +95,12 @@ def test_exported_unused_definition_is_only_a_warning(
     assert [text.startswith(str(warning)) for text in warnings] == [True] * (warning is not None)
 
 
+def test_a_base_that_a_hook_adds_to_subclasses_is_not_reported(candidate):
+    hook = "    def __init_subclass__(cls) -> None:\n        cls.__bases__ += (Spare,)\n\n"
+    model = candidate(METHOD, f"class Spare(Server):\n    pass\n\n\n{METHOD}{hook}")
+    assert check_unused(compile_model(model)) == ()
+
+
 @pytest.mark.parametrize("run", [check, simulate, lambda p: bmc(p, 1), lambda p: prove(p, ["vote_once"])])
 def test_every_entry_point_rejects_a_misspelt_override(
     candidate: Callable[..., type[Protocol]], run: Callable[[Protocol], Any]
@@ -124,11 +129,6 @@ class Slow(Raft):
 
 def test_overridden_method_is_not_reported() -> None:
     assert not any("seems_new" in warning for warning in check_unused(compile_model(Slow)))
-
-
-@pytest.mark.parametrize("model", [*bundled.everything(), *bundled.mutants()], ids=lambda m: m.name)
-def test_bundled_models_have_no_unused_methods(model: bundled.BundledModel) -> None:
-    assert check_unused(compile_model(model.model)) == ()
 
 
 class Rebooted(Process):

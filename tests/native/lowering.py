@@ -308,6 +308,15 @@ def check_lowering(protocol: Protocol, most: int = 200, compiled: bool = False, 
     return harness
 
 
+def check_with_walks(protocol: Protocol, most: int, seed: int = 0, slots: int = 16) -> LoweringHarness:
+    """Check the kernels against the reference engine on BFS states and random walks."""
+    harness, rng = check_lowering(protocol, most, compiled=True, slots=slots), Random(seed)
+    for _ in range(4):
+        for state in harness.walk(rng, 20):
+            harness.check(state)
+    return harness
+
+
 def load(folder: Path, text: str) -> ModuleType:
     """Import source text through a file, which the front end needs to read."""
     name = f"drawn_for_native_{next(NUMBERS)}"

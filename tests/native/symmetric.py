@@ -90,3 +90,28 @@ class Canon:
 
 def _renamed(fields: Sequence[NamedDomain], values: tuple[Any, ...], renaming: Renaming) -> tuple[Any, ...]:
     return tuple(field.domain.rename(value, renaming) for field, value in zip(fields, values, strict=True))
+
+
+def assert_canonical(canon: Canon, states: list[State], rng: random.Random) -> None:
+    """Assert that both engines give a state and a random image of it the same representative."""
+    for state in states:
+        image = canon.image(state, canon.some_renaming(rng))
+        assert canon.found(state) == canon.expected(state) == canon.found(image) == canon.expected(image)
+
+
+def assert_one_form(canon: Canon, state: State) -> None:
+    """Assert that all images of a state share one representative, which is among them."""
+    images = [canon.encoded(canon.image(state, renaming)) for renaming in canon.renamings()]
+    found = canon.found(state)
+    assert found in images
+    assert {tuple(canon.found(canon.packing.decode(image))) for image in images} == {tuple(found)}
+
+
+def assert_representatives_match(canon: Canon, states: list[State]) -> None:
+    """Assert that the kernel agrees with the reference engine, or that a model without symmetry has no kernel."""
+    if canon.symmetry.orbits:
+        assert_canonical(canon, states[::2], random.Random(1))
+        for state in states[::30]:
+            assert_one_form(canon, state)
+    else:
+        assert "canon" not in canon.text

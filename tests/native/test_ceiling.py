@@ -2,17 +2,15 @@
 
 from __future__ import annotations
 
-from contextlib import suppress
 from functools import partial
 from typing import Annotated
 
 import pytest
 
-from quorate.checker.core import Ceiling, Limits, ModelFailed, Options, WalkOptions
+from quorate.checker.core import Options, WalkOptions
 from quorate.checker.engines.native import tiering
 from quorate.checker.engines.native.engine import NativeWalker
 from quorate.checker.engines.reference import Walker
-from quorate.checker.loading import bundled
 from quorate.checker.runtime.pool import run_forked
 from quorate.checker.strategies.exhaustive import explore, run_on_engine
 from quorate.checker.strategies.problem import build_problem
@@ -23,7 +21,6 @@ from quorate.models.language import (
     Crash,
     Fifo,
     Map,
-    ModelError,
     Process,
     Protocol,
     Range,
@@ -41,9 +38,8 @@ from quorate.models.language import (
 )
 
 from ..programs import compile_once
-from ..zoo import ZOO
-from ..zoo.agreement import comparable_fields
 from . import overflowing
+from .ceilings import ceiling_of, neighbours, search
 from .lowering import RoomyHarness
 
 Term = Annotated[int, Range(0, "terms")]
@@ -141,31 +137,6 @@ class Fitting(overflowing.SetMember):
     @fits
     def is_thin(self) -> bool:
         return self.terms + self.entries <= 4
-
-
-def neighbours(model):
-    """Return instances with each flexible parameter lower and higher, and with all of them higher."""
-    protocol = model()
-    given = {name: protocol.parameters[name] for name in sorted(Ceiling(compile_once(model), ()).rules.flexible)}
-    changes = [{}, *({name: value + by} for name, value in given.items() for by in (-1, 1))]
-    instances = []
-    for change in (*changes, {name: value + 1 for name, value in given.items()}) if given else ():
-        with suppress(ModelError):
-            build_problem(compile_once(model), instance := protocol.with_parameters(**change), None, deadlock=True)
-            instances.append(instance)
-    return instances
-
-
-def ceiling_of(protocols):
-    return Ceiling(compile_once(type(protocols[0])), [each.parameters for each in protocols])
-
-
-def search(protocol, engine, ceiling=None, **options):
-    compiled = build_problem(compile_once(type(protocol)), protocol, None, deadlock=True, symmetry=True)
-    try:
-        return comparable_fields(explore(engine, compiled, Options(threads=1, ceiling=ceiling, **options)))
-    except ModelFailed as failed:
-        return str(failed), failed.trace.moments
 
 
 @pytest.fixture
@@ -276,24 +247,3 @@ def test_walks_stay_within_their_own_bounds(compilations):
         assert {name for name, times in result.actions.items() if times} == {n for n, t in whole.actions.items() if t}
         assert result.distinct_states <= whole.distinct_states
     assert len(compilations) == 1
-
-
-WITH_BOUNDS = {name: entry.model for name, entry in ZOO.items() if int in map(type, entry.model._defaults.values())}
-
-
-@pytest.mark.parametrize("model", WITH_BOUNDS.values(), ids=WITH_BOUNDS)
-def test_zoo_at_neighbouring_bounds(model):
-    protocols = neighbours(model)
-    ceiling = ceiling_of(protocols or [model()])
-    for protocol in protocols:
-        limited = {"deadlock": True, "go_on": True, "limits": Limits(states=1500)}
-        assert search(protocol, "native", ceiling, **limited) == search(protocol, "reference", **limited)
-
-
-@pytest.mark.parametrize("shown", [*bundled.everything()], ids=lambda shown: shown.name)
-def test_bundled_protocols_at_neighbouring_bounds(shown):
-    protocols = neighbours(shown.model)
-    ceiling = ceiling_of(protocols or [shown.model()])
-    for protocol in protocols:
-        limited = {"go_on": True, "limits": Limits(states=400)}
-        assert search(protocol, "native", ceiling, **limited) == search(protocol, "reference", **limited)

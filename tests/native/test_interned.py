@@ -47,10 +47,8 @@ from quorate.models.language import (
 )
 
 from ..crosscheck.planted import SITES, Deep, mistranslate
-from ..zoo import ZOO
 from ..zoo.agreement import check, comparable_fields
 from .interning import FORCED, tuned
-from .test_differential import MODELS, QUICK, model
 
 
 @message
@@ -347,20 +345,3 @@ def test_a_view_that_omits_a_field_is_caught(monkeypatch):
 
 
 # Other models
-
-
-@pytest.mark.parametrize("symmetry", [False, True], ids=["plain", "symmetric"])
-@pytest.mark.parametrize("name", [name for name, shown in ZOO.items() if "fails after" not in shown.summary])
-def test_the_zoo(name, symmetry):
-    agree(ZOO[name].model(), symmetry=symmetry, go_on=True, deadlock=True)
-
-
-@pytest.mark.parametrize("symmetry", [False, True], ids=["plain", "symmetric"])
-@pytest.mark.parametrize("name", MODELS)
-def test_bundled_models(name, symmetry):
-    agree(model(name), symmetry=symmetry, threads=[3])
-
-
-@pytest.mark.parametrize("name", QUICK)
-def test_mutants(name):
-    assert agree(model(name))[0].verdict is Verdict.VIOLATED

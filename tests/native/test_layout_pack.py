@@ -26,7 +26,8 @@ from quorate.models.language import (
     shared,
 )
 
-from .layout_models import layout_and_states, layout_of, models
+from .layout_checks import assert_cells_do_not_overlap
+from .layout_models import layout_and_states, layout_of
 
 Number = Annotated[int, Range(0, "top")]
 
@@ -58,17 +59,9 @@ def packing_of(protocol: Protocol) -> Packing:
     return Packing(layout_of(protocol))
 
 
-@pytest.mark.parametrize(
-    "protocol",
-    [*models().values(), *(Keepers(keepers=n, top=top) for n, top in SIZES)],
-    ids=lambda p: repr(p.parameters),
-)
-def test_no_two_cells_share_a_bit_and_none_straddles_two_words(protocol: Protocol) -> None:
-    packing = packing_of(protocol)
-    taken = [(p.word, bit) for p in packing.places for bit in range(p.shift, p.shift + p.bits)]
-    assert len(set(taken)) == len(taken) == packing.bits
-    assert all(0 <= word < packing.words and 0 <= bit < 64 for word, bit in taken)
-    assert len(packing.places) == packing.layout.cells
+@pytest.mark.parametrize(("count", "top"), SIZES)
+def test_no_two_cells_share_a_bit_and_none_straddles_two_words(count: int, top: int) -> None:
+    assert_cells_do_not_overlap(packing_of(Keepers(keepers=count, top=top)))
 
 
 @pytest.mark.parametrize(("count", "top"), SIZES)

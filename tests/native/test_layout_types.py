@@ -18,13 +18,11 @@ from quorate.checker.engines.native.layout import (
     Unit,
 )
 from quorate.checker.ir.instance import Instance
-from quorate.checker.ir.walk import walk
 from quorate.models.language import Process, Protocol, Ref, Sent
 from quorate.models.raft import Entry, Raft, Role, Server, Value, Vote
 from quorate.models.semantics import System
 
 from ..programs import compile_once
-from .layout_models import models
 
 RAFT = Raft(terms=4, entries=2, values=2)
 REFS = System(RAFT).refs
@@ -95,14 +93,6 @@ def test_set_of_sent_envelopes_round_trips() -> None:
 def test_map_with_too_many_keys_is_rejected() -> None:
     with pytest.raises(NoLayout, match=r"(?s)Map.* 4096\b"):
         RepCache(instance_of(RAFT)).of_type(ir.MapT(ir.Int(0, 5000), ir.Bool()))
-
-
-@pytest.mark.parametrize("protocol", models().values(), ids=lambda p: type(p).__name__)
-def test_most_expression_types_in_bundled_models_have_a_representation(protocol: Protocol) -> None:
-    instance = instance_of(protocol)
-    reps = RepCache(instance)
-    kept = [reps.of_type(node.type) for node in walk(*instance.program.functions.values()) if isinstance(node, ir.Expr)]
-    assert sum(rep is not None and len(rep.cell_ranges()) == rep.cells for rep in kept) > len(kept) / 2
 
 
 def test_reference_flattens_to_its_process_number() -> None:

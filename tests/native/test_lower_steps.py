@@ -1,14 +1,12 @@
 """Differential tests of successors and their order, for every network and fault type."""
 
 from pathlib import Path
-from random import Random
 
 import pytest
 
 from quorate.models.language import Protocol
 
-from ..ir.bundled import bundled, title
-from .lowering import HEAD, LoweringHarness, check_lowering, load
+from .lowering import HEAD, check_lowering, check_with_walks, load
 
 NETWORKS = (
     "MessageSet()",
@@ -257,15 +255,6 @@ def build_protocol(
     return protocol
 
 
-def check_with_walks(protocol: Protocol, most: int, seed: int = 0, slots: int = 16) -> LoweringHarness:
-    """Check the kernels against the reference engine on BFS states and random walks."""
-    harness, rng = check_lowering(protocol, most, compiled=True, slots=slots), Random(seed)
-    for _ in range(4):
-        for state in harness.walk(rng, 20):
-            harness.check(state)
-    return harness
-
-
 @pytest.mark.parametrize("asked", MESSAGE_QUERIES)
 @pytest.mark.parametrize("network", NETWORKS)
 def test_networks_match_reference(network: str, asked: str, tmp_path: Path) -> None:
@@ -293,12 +282,6 @@ def test_restarts_match_reference(faults: str, network: str, tmp_path: Path) -> 
 def test_message_domains_too_large_for_a_bit_set_match_reference(network: str, asked: str, tmp_path: Path) -> None:
     harness = check_with_walks(build_protocol(tmp_path, network, "", asked, wide=True), 60)
     assert harness.compared > len(harness.asked)  # a state that overflows the message slots falls back
-
-
-@pytest.mark.parametrize("model", bundled(), ids=title)
-def test_bundled_models_match_reference(model: type[Protocol]) -> None:
-    # A message set only grows, and a search would double its slots until they suffice.
-    assert not check_with_walks(model(), 40, slots=64).asked
 
 
 OTHER = """

@@ -48,19 +48,12 @@ from ..reference.family import Drawn, protocols
 from ..reference.test_generated import protocol_of
 from ..reference.wide import Wide, wide_protocols
 from .layout_models import first_states, models
-from .symmetric import Canon
+from .symmetric import Canon, assert_canonical
 
 
 @cache
 def canon_of(name: str) -> Canon:
     return Canon(models()[name])
-
-
-def assert_canonical(canon: Canon, states: list[State], rng: random.Random) -> None:
-    """Assert that both engines give a state and a random image of it the same representative."""
-    for state in states:
-        image = canon.image(state, canon.some_renaming(rng))
-        assert canon.found(state) == canon.expected(state) == canon.found(image) == canon.expected(image)
 
 
 def random_walk(canon: Canon, length: int, rng: random.Random) -> list[State]:
@@ -70,26 +63,6 @@ def random_walk(canon: Canon, length: int, rng: random.Random) -> list[State]:
         ends = [tried.state for _, tried in canon.system.successors(states[-1]) if isinstance(tried, Outcome)]
         states.append(rng.choice(ends or states[:1]) if len(states) % 30 else states[0])
     return states
-
-
-def assert_one_form(canon: Canon, state: State) -> None:
-    """Assert that all images of a state share one representative, which is among them."""
-    images = [canon.encoded(canon.image(state, renaming)) for renaming in canon.renamings()]
-    found = canon.found(state)
-    assert found in images
-    assert {tuple(canon.found(canon.packing.decode(image))) for image in images} == {tuple(found)}
-
-
-@pytest.mark.parametrize("name", sorted(models()))
-def test_bundled_model_representatives_match_reference(name: str) -> None:
-    canon = canon_of(name)
-    if canon.symmetry.orbits:
-        states = first_states(canon.system, 300)
-        assert_canonical(canon, states[::2], random.Random(name))
-        for state in states[::30]:
-            assert_one_form(canon, state)
-    else:
-        assert "canon" not in canon.text
 
 
 def test_some_bundled_models_have_orbits_of_each_kind() -> None:

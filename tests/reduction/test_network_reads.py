@@ -27,7 +27,6 @@ from quorate.models.language import (
 )
 from quorate.models.raft import AppendReply, Raft, Vote
 
-from ..ir.bundled import bundled, title
 from ..programs import compile_once
 
 
@@ -241,12 +240,6 @@ class Central(Phones):
 )
 def test_transition_relation_that_reads_the_network_prevents_the_reduction(model: type[Protocol], who: str) -> None:
     assert who in find_network_reads(compile_once(model), []).why_not
-
-
-@pytest.mark.parametrize("model", bundled(), ids=title)
-def test_bundled_properties_allow_the_reduction(model: type[Protocol]) -> None:
-    program = compile_once(model)
-    assert find_network_reads(program, [prop.name for prop in program.properties]).why_not == ""
 
 
 def test_message_classes_observed_by_raft_properties() -> None:

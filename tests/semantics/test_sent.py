@@ -10,8 +10,6 @@ from collections.abc import Callable
 import pytest
 
 from quorate.checker import Verdict, check
-from quorate.checker.frontend.facts import translate_for_facts
-from quorate.checker.loading import bundled
 from quorate.models.language import (
     Bag,
     Cluster,
@@ -35,7 +33,6 @@ from quorate.models.language import (
     vacuous_unless,
 )
 from quorate.models.semantics import System
-from quorate.models.semantics.facts import BUNDLED_FACTS
 from quorate.models.two_phase_sites import Prepare, TwoPhaseSites
 
 
@@ -287,10 +284,3 @@ class OutsideTheLanguage(Pinging):
 def test_call_that_cannot_be_compiled_raises():
     with pytest.raises(ModelError, match="does not compile"):
         _after_one_step(System(OutsideTheLanguage())).silent()
-
-
-def test_bundled_protocols_have_the_assumed_facts():
-    models = {each.model for each in (*bundled.everything(), *bundled.mutants())}
-    assert {(each.calls_sent, each.error) for each in map(translate_for_facts, models)} == {
-        (BUNDLED_FACTS.calls_sent, "")
-    }

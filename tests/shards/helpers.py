@@ -2,31 +2,11 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 import pytest
 
-from quorate.checker import ModelFailed, Result, check
+from quorate.checker import Result
 from quorate.checker.engines.distributed import ShardConfig, shard
 from quorate.checker.engines.distributed.budget import ShardBudget
-from quorate.models.language import Protocol
-
-from ..zoo.agreement import comparable_fields
-
-FIGURES = ("distinct", "generated", "depth", "levels", "cut", "actions")
-
-
-def summarise_check(protocol: Protocol, **options: Any) -> dict[str, Any]:
-    """Run a check and summarise its result or model error."""
-    try:
-        return comparable_fields(check(protocol, **options))
-    except ModelFailed as failed:
-        return {"model_error": str(failed), "moments": failed.trace.moments, "exhaustive": False}
-
-
-def comparable(result: dict[str, Any]) -> dict[str, Any]:
-    """Drop the statistics of an incomplete search: only shards finish the level that has a violation."""
-    return {key: value for key, value in result.items() if result["exhaustive"] or key not in FIGURES}
 
 
 def shrink_budget(monkeypatch: pytest.MonkeyPatch, table: int = 2**14) -> None:

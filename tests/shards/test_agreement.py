@@ -24,7 +24,7 @@ from quorate.models.raft import Raft
 from quorate.models.two_phase_commit import TwoPhaseCommit
 
 from ..examples import examples
-from ..native.test_differential import MODELS, QUICK, model
+from ..models.catalog import model
 from ..native.test_engine_covering import Alone, Archive, Crowd, Outside
 from ..reduction.searching import problem_of, run_search
 from ..reduction.tables import tables
@@ -32,30 +32,13 @@ from ..reduction.test_network_properties import Rally, Ring
 from ..reduction.test_subsumption import SMALL
 from ..reference.test_generated import protocol_of
 from ..reference.wide import Wide, wide_protocols
-from ..zoo import ZOO
-from ..zoo.agreement import comparable_fields
-from .helpers import comparable, shrink_budget, spilled, summarise_check
+from ..zoo.agreement import comparable, comparable_fields, summarise_check
+from .helpers import shrink_budget, spilled
 
 
 def require_agreement(protocol: Protocol, engine: str = "reference", **options: Any) -> None:
     found = summarise_check(protocol, scale=Scale(shards=3), **options)
     assert comparable(found) == comparable(summarise_check(protocol, engine=engine, **options))
-
-
-@pytest.mark.parametrize("name", ZOO)
-def test_engines_agree_on_language_features(name: str) -> None:
-    for go_on in (False, True):
-        require_agreement(ZOO[name].model(), deadlock=True, go_on=go_on, symmetry=True)
-
-
-@pytest.mark.parametrize("name", MODELS)
-def test_engines_agree_on_bundled_models(name: str) -> None:
-    require_agreement(model(name), "native", symmetry=True)
-
-
-@pytest.mark.parametrize("name", QUICK[::6])
-def test_known_bugs_have_the_same_counterexample(name: str) -> None:
-    require_agreement(model(name), "native")
 
 
 @examples(20)

@@ -18,12 +18,12 @@ from quorate.checker.engines.native import running
 from quorate.models.language import ModelError, Protocol
 from quorate.models.two_phase_commit import TwoPhaseCommit
 
-from ..native.test_differential import model
+from ..models.catalog import model
 from ..reduction.test_network_properties import Ring
 from ..reference.test_unbounded import Asking
 from ..strategies.models import Once
-from ..zoo.agreement import comparable_fields
-from .helpers import shrink_budget, spilled, summarise_check
+from ..zoo.agreement import comparable_fields, summarise_check
+from .helpers import shrink_budget, spilled
 from .test_agreement import LARGER
 
 COMMIT = TwoPhaseCommit(managers=5)

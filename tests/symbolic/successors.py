@@ -91,6 +91,11 @@ class EnginePair:
             run.append(rng.choice(following))
         return run
 
+    def sample(self, rng: random.Random, length: int, most: int) -> list[State]:
+        """Return up to `most` distinct states of a random walk."""
+        different = list(dict.fromkeys(self.walk(rng, length)))
+        return rng.sample(different, min(most, len(different)))
+
 
 def solver_of(*formulas: Formula) -> z3.Solver:
     solver = z3.Solver()

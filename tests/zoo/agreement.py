@@ -1,25 +1,19 @@
-"""Run a model on all engines and assert that they agree."""
+"""Assert that the searches of the native engine agree with the reference engine."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
-from random import Random
+from collections.abc import Sequence
 from typing import Any
 
 import pytest
 
-from quorate.checker import Answer, Limits, ModelFailed, Result, bmc, prove
+from quorate.checker import Limits, ModelFailed, Result, Scale
 from quorate.checker import check as check_by
-from quorate.checker.core import symmetry_of
-from quorate.checker.frontend import compile_model
-from quorate.models.language import ModelError, Protocol
-from quorate.models.semantics import State, System
+from quorate.models.language import Protocol
 
-from ..native.lowering import check_lowering
-from ..symbolic.successors import EnginePair
+from ..native.interning import tuned
 
-BMC_DEPTH = 6
-"""The depth of bounded model checking when no violation is expected."""
+FIGURES = ("distinct", "generated", "depth", "levels", "cut", "actions")
 
 
 def comparable_fields(result: Result) -> dict[str, Any]:
@@ -74,73 +68,25 @@ def _assert_same_failure(failed: ModelFailed, protocol: Protocol, **options: Any
     assert again.value.trace.moments == failed.trace.moments
 
 
-def check_all_engines(protocol: Protocol) -> str:
-    """Check a model on all engines and summarise its counts, pruned steps, violations and inductive properties.
-
-    If the symbolic engine has no result, the summary gives the reason.
-    """
-    program = compile_model(protocol)
-    names = [p.name for p in program.properties]
-    options: dict[str, Any] = {"deadlock": True, "go_on": True, "properties": names}
+def summarise_check(protocol: Protocol, **options: Any) -> dict[str, Any]:
+    """Run a check and summarise its result or model error."""
     try:
-        result = check(protocol, **options)
+        return comparable_fields(check_by(protocol, **options))
     except ModelFailed as failed:
-        return ", ".join([f"fails after {failed.trace.length}: {failed.what}", *_check_bmc_failure(protocol, failed)])
-    lengths = {v.name: v.length for v in result.violations}
-    states = f"{result.distinct_states} states"
-    if symmetry_of(System(protocol), program.asymmetric).names:
-        merged = check(protocol, symmetry=True, **options)
-        assert {v.name: v.length for v in merged.violations} == lengths
-        states += f" ({merged.distinct_states} by symmetry)"
-    some = list(check_lowering(protocol, most=30).reached(200))
-    return ", ".join(
-        [
-            states,
-            f"{result.generated_states} steps",
-            *(f"{name} cuts {count}" for name, count in result.cut.items()),
-            *(f"{name} after {length}" for name, length in lengths.items()),
-            *_check_symbolic(
-                protocol, Random(1).sample(some, min(16, len(some))), names, min(result.depth + 2, BMC_DEPTH), lengths
-            ),
-        ]
-    )
+        return {"model_error": str(failed), "moments": failed.trace.moments, "exhaustive": False}
 
 
-def _check_bmc_failure(protocol: Protocol, failed: ModelFailed) -> Iterator[str]:
-    """Assert that BMC finds the same model error at the same depth, or yield the reason that it does not."""
-    assert not failed.trace.length or not bmc(protocol, failed.trace.length - 1).violations
-    try:
-        result = bmc(protocol, failed.trace.length)
-    except ModelFailed as found:
-        again = found
-    else:
-        yield f"no symbolic result: {result.reason.partition(':')[0]}"
-        return
-    assert (again.what, again.trace.length) == (failed.what, failed.trace.length)
+def comparable(result: dict[str, Any]) -> dict[str, Any]:
+    """Drop the statistics of an incomplete search: only shards finish the level that has a violation."""
+    return {key: value for key, value in result.items() if result["exhaustive"] or key not in FIGURES}
 
 
-def _check_symbolic(
-    protocol: Protocol, states: list[State], names: list[str], depth: int, lengths: dict[str, int]
-) -> Iterator[str]:
-    """Assert that the symbolic engine agrees on successors and violations, and proves no false property."""
-    try:
-        EnginePair(protocol).agree(states)
-        _check_bmc(protocol, names, depth, lengths)
-        false = [name for name in names if name in lengths]
-        assert not false or prove(protocol, false, (), jobs=1).answer is Answer.NOT_INDUCTIVE
-        for name in names:
-            if name not in lengths and prove(protocol, [name], (), jobs=1).answer is Answer.PROVED:
-                yield f"{name} by induction"
-    except ModelError as refused:
-        yield f"no symbolic result: {refused.what}"
+def check_other_searches(protocol: Protocol, expected: dict[str, Any], **options: Any) -> bool:
+    """Assert that the searches on interned states and on shards give the result of `summarise_check`.
 
-
-def _check_bmc(protocol: Protocol, names: list[str], depth: int, lengths: dict[str, int]) -> None:
-    """Assert that BMC finds exactly the expected violations, shortest first."""
-    while names:
-        expected = min((lengths[name] for name in (*names, "assertion") if name in lengths), default=None)
-        found = bmc(protocol, depth if expected is None else expected, properties=names).violation
-        assert (found and found.length) == expected
-        if expected is None or expected == lengths.get("assertion"):
-            return
-        names = [name for name in names if lengths.get(name) != expected]
+    Return whether the model's states could be interned. If not, the first search ran on packed states.
+    """
+    with tuned() as searches:
+        assert summarise_check(protocol, engine="native", threads=3, **options) == expected
+    assert comparable(summarise_check(protocol, scale=Scale(shards=3), **options)) == comparable(expected)
+    return "interned" in searches

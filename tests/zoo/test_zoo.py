@@ -7,13 +7,16 @@ from enum import Enum
 
 import pytest
 
+from quorate.checker import Limits
 from quorate.checker.frontend import compile_model
 from quorate.checker.ir import Expr, Field, Program, Stmt, walk
 from quorate.models.language import Bag, Fifo, MessageSet, Network, Protocol
 
 from ..ir.test_nodes import kinds
+from ..native.ceilings import check_neighbours
 from . import ZOO
-from .agreement import check, check_all_engines
+from .agreement import check
+from .engines import check_all_engines, check_temporal_graph
 from .faults import Backups, Crashing, Gone, Parted
 from .networks import InSet, Poll
 from .registry import ZooEntry
@@ -31,6 +34,8 @@ def test_all_engines_give_the_expected_result(shown: ZooEntry) -> None:
     pattern = "(?:(?!no symbolic result).)*".join(map(re.escape, shown.summary.split("...")))
     summary = check_all_engines(shown.model())
     assert re.fullmatch(pattern, summary), summary
+    check_neighbours(shown.model, deadlock=True, go_on=True, limits=Limits(states=1500))
+    check_temporal_graph(shown.model)
 
 
 @pytest.mark.parametrize("network", NETWORKS, ids=repr)

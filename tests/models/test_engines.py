@@ -1,0 +1,131 @@
+"""One test for each bundled protocol and mutant, which translates it once and compares the engines on it."""
+
+from itertools import accumulate
+from random import Random
+
+import pytest
+
+from quorate.checker import Limits
+from quorate.checker.core import symmetry_of
+from quorate.checker.frontend import check_unused
+from quorate.checker.ir.facts import find_facts
+from quorate.checker.reduction.network_reads import find_network_reads
+from quorate.models.mutants import MUTANTS, STUCK_MUTANTS
+from quorate.models.semantics import Outcome, PropertyEvaluator, System
+from quorate.models.semantics.facts import BUNDLED_FACTS
+from quorate.traces import Trace
+
+from ..ir.bundled import bundled, some_mutants
+from ..native.ceilings import check_neighbours
+from ..native.layout_checks import check_layout
+from ..native.lowering import check_with_walks
+from ..programs import compile_once
+from ..symbolic.successors import EnginePair
+from ..zoo.agreement import check, check_other_searches, comparable_fields, summarise_check
+from .catalog import BUGS, MODELS, model
+
+REFERENCE_STATES = 2_000
+"""The most states on which the native engine is compared with the reference engine."""
+
+NATIVE_STATES = 50_000
+"""The most states on which the searches of the native engine are compared with each other."""
+
+INTERNED = ("abd", "multi_paxos", "raft", "viewstamped", "zab")
+"""Some protocols whose states can be interned, so that a silent return to packed states fails their test."""
+
+ALL_MUTANTS = {**MUTANTS, **STUCK_MUTANTS}
+
+SHALLOW = [name for name, mutant in MUTANTS.items() if mutant.breaks and mutant.length <= 8]
+"""The mutants whose counterexample is searched for here. `benchmarks.protocols` searches for all of them."""
+
+
+def check_translation(cls):
+    """Assert that every method is used, and that the facts which are assumed of bundled models are true."""
+    program = compile_once(cls)
+    assert check_unused(program) == ()
+    assert find_facts(program).calls_sent == BUNDLED_FACTS.calls_sent
+
+
+def replays(trace: Trace, system: System) -> bool:
+    """Return whether replaying the steps reproduces the states of the trace."""
+    state = trace.moments[0].state
+    for moment in trace.moments[1:]:
+        assert state is not None
+        outcome = system.take(state, moment.step)
+        if not isinstance(outcome, Outcome) or outcome.state != moment.state:
+            return False
+        state = outcome.state
+    return True
+
+
+def breaks_at_the_end(trace: Trace, evaluator: PropertyEvaluator) -> bool:
+    before, last = trace.moments[-2].state if trace.length else None, trace.moments[-1]
+    assert last.state is not None
+    of_step = [] if before is None else list(evaluator.of_step(before, last.step, last.state))
+    return bool([*evaluator.of_state(last.state), *of_step])
+
+
+def first_levels(summary, states):
+    """Return the limit that keeps a search to the whole levels among its first states, or none if it has no more."""
+    if summary["distinct"] < states:
+        return Limits()
+    reached = accumulate(frontier for frontier, _ in summary["levels"])
+    return Limits(depth=sum(total < states for total in reached))
+
+
+def check_searches(name, symmetry):
+    """Compare packed states with the reference engine, and interned states and shards with packed states."""
+    protocol, packed = model(name), {"engine": "native", "symmetry": symmetry}
+    start = summarise_check(protocol, limits=Limits(states=NATIVE_STATES), **packed)
+    check(protocol, threads=[1, 3], symmetry=symmetry, limits=first_levels(start, REFERENCE_STATES))
+    limits = first_levels(start, NATIVE_STATES)
+    expected = summarise_check(protocol, limits=limits, **packed)
+    is_interned = check_other_searches(protocol, expected, symmetry=symmetry, limits=limits)
+    assert is_interned or name not in INTERNED
+
+
+@pytest.mark.parametrize("name", MODELS)
+def test_engines_agree_on_protocol(name):
+    cls = MODELS[name].model
+    program = compile_once(cls)
+    check_translation(cls)
+    assert find_network_reads(program, [each.name for each in program.properties]).why_not == ""
+    check_layout(cls())
+    # A message set only grows, and a search would double its slots until they suffice.
+    assert not check_with_walks(cls(), 40, slots=64).asked
+
+    check_searches(name, symmetry=False)
+    if symmetry_of(System(model(name)), program.asymmetric).names:
+        check_searches(name, symmetry=True)
+    check_neighbours(cls, go_on=True, limits=Limits(states=200))
+
+    symbolic = EnginePair(cls())
+    symbolic.agree(symbolic.sample(Random(name), 60, 3))
+
+
+@pytest.mark.parametrize("name", ALL_MUTANTS)
+def test_engines_agree_on_mutant(name):
+    mutant = ALL_MUTANTS[name]
+    check_translation(mutant.protocol)
+    if name in some_mutants():
+        check_layout(mutant.instance())
+    if name not in SHALLOW:
+        return
+    options = {"properties": [mutant.breaks], "symmetry": True}
+    result = check(mutant.instance(), **options)
+    assert (result.violation.name, result.violation.length) == (mutant.breaks, mutant.length)
+    system = System(mutant.instance())
+    assert replays(result.violation.trace, system)
+    assert breaks_at_the_end(result.violation.trace, PropertyEvaluator(system, [mutant.breaks]))
+    if name in SHALLOW[::6]:
+        check_other_searches(mutant.instance(), comparable_fields(result), **options)
+
+
+@pytest.mark.parametrize("name", SHALLOW[:4])
+def test_engines_agree_when_continuing_after_violations(name):
+    check(MUTANTS[name].instance(), go_on=True, limits=Limits(depth=8))
+
+
+def test_every_bundled_model_has_a_name_of_its_own():
+    assert {each.model for each in MODELS.values()} == set(bundled())
+    assert sorted(BUGS) == sorted(f"mutant:{name}" for name in (*MUTANTS, *STUCK_MUTANTS))
