@@ -40,6 +40,15 @@ def test_every_package_is_shipped() -> None:
     assert settings()["packages"] == sorted(found | {"quorate"})
 
 
+def test_every_data_file_is_shipped():
+    for package in settings()["packages"][1:]:
+        folder = ROOT.joinpath(*package.split(".")[1:])
+        files = {file for file in folder.glob("[!.]*.*") if file.suffix != ".py"}
+        assert files == {
+            file for pattern in settings()["package-data"].get(package, ()) for file in folder.glob(pattern)
+        }
+
+
 def test_a_wheel_has_nothing_from_an_earlier_build(tmp_path: Path) -> None:
     require_package("setuptools")
     if Version(version("setuptools")) < Version("77"):
