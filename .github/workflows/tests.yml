@@ -22,7 +22,7 @@ jobs:
         with:
           python-version: "3.12"
       - run: python -m pip install --only-binary llvmlite,z3-solver '.[test]'
-      - run: pytest -n auto
+      - run: pytest -n auto @tests/quick.txt
       - name: Forked workers run the native engine and Z3, which CPython calls unsafe on macOS
         working-directory: ${{ runner.temp }}
         run: |
