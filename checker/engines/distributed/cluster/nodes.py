@@ -57,13 +57,14 @@ def _installation() -> Callable[[], str]:
 
     def digest() -> str:
         from hashlib import sha256
-        from importlib.util import find_spec
+        from importlib import import_module
         from pathlib import Path
 
-        spec = find_spec("quorate")
-        if spec is None or spec.origin is None:
+        try:
+            root = Path(import_module("quorate").__path__[0])
+        except (ImportError, AttributeError):  # not installed, or a module of that name that is no package
             return ""
-        packages = (Path(spec.origin).with_name(package) for package in ("checker", "invariants", "models", "traces"))
+        packages = (root / package for package in ("checker", "invariants", "models", "traces"))
         files = (file for package in packages for file in package.rglob("*.py"))
         return sha256(b"".join(file.read_bytes() for file in sorted(files))).hexdigest()
 
