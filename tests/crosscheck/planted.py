@@ -21,7 +21,15 @@ from quorate.models.language import (
     require,
 )
 
-SITES = {"action": 101, "handler": 102, "branch": 103, "conditional": 104, "loop": 105, "guard": 106}
+SITES = {
+    "action": 101,
+    "handler": 102,
+    "branch": 103,
+    "conditional": 104,
+    "loop": 105,
+    "guard": 106,
+    "handler guard": 107,
+}
 """The literal that occurs only at each site."""
 
 
@@ -46,7 +54,7 @@ class Node(Process):
 
     @receive
     def on_ping(self, m: Ping) -> None:
-        require(self.ticks == 36)
+        require(self.ticks == 36 and self.ticks + 107 == 143)
         self.ticks += 102 % 10
 
     @action

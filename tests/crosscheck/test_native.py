@@ -4,6 +4,7 @@ import pytest
 
 from quorate.checker import Scale, SelfCheckFailed, Verdict, check, simulate
 from quorate.checker.engines.native.engine.selfcheck import SelfCheck
+from quorate.checker.engines.native.engine.tables import crosscheck
 from quorate.checker.engines.native.lower.kernel.frame import InlineFrame
 
 from .planted import SITES, Deep, mistranslate
@@ -19,11 +20,12 @@ def run(search, folder):
 
 
 @pytest.mark.parametrize(
-    ("search", "site"), [(a, b) for a in SEARCHES for b in SITES if (a, b) != ("simulation", "guard")]
+    ("search", "site"), [(a, b) for a in SEARCHES for b in SITES if a != "simulation" or "guard" not in b]
 )
 def test_deep_mistranslation_is_caught(search, site, monkeypatch, tmp_path):
     mistranslate(monkeypatch, InlineFrame, site)
     monkeypatch.setattr(SelfCheck, "compare", lambda self, states: None)  # no sampling by depth
+    monkeypatch.setattr(crosscheck, "RANDOM_MOVES", 0)  # nor by chance
     with pytest.raises(SelfCheckFailed):
         run(search, tmp_path)
 

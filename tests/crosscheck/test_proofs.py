@@ -225,7 +225,7 @@ def test_no_initial_state_is_an_error(model, run):
 
 @pytest.mark.parametrize("site", SITES)
 def test_deep_mistranslation_is_caught(site, monkeypatch, request):
-    if site != "guard":  # only the reference search finds a step that the encoding lacks
+    if "guard" not in site:  # only the reference search finds a step that the encoding lacks
         request.getfixturevalue("short_survey")
     mistranslate(monkeypatch, SymbolicFrame, site)
     with pytest.raises(SelfCheckFailed):

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterator
 from contextlib import closing
 from dataclasses import replace
-from functools import partial
 from itertools import chain
 from typing import Any
 
@@ -18,11 +17,11 @@ from .....core.local_moves import forgeable_messages, possible_liars
 from .....core.reduction import MAX_SILENT_DELIVERIES, LocalStateLimit
 from ...contract import AFTER_CRASH
 from ...step_notes import AFTER_DISK_FAULT, routes_of
-from ..memory import RegionAllocator
+from ..memory import Region, RegionAllocator
 from ..watch import run_cancellable
 from . import cells
 from .arena import Arena, Caller, Handler, linked_list, process_row
-from .crosscheck import check_move, check_random_moves
+from .crosscheck import check_move, check_random_moves, check_untaken_moves
 from .group import Group
 from .implication import implied_columns, predicted_queries
 from .linking import Linked
@@ -109,10 +108,8 @@ class _Analysis:
         sizes |= {cells.MARKS: 2 * cells.MAX_COLUMNS, cells.ORDER: MAX_STATES * len(representatives)}
         self._graphs.set({cell: self._graphs.allocate(size) for cell, size in sizes.items()})
         self._worker = memory.take(self._arena.lay_out_workers(linked, Shape(len(system.refs))), "desks")
-        handlers: dict[int, Handler] = {
-            cells.DECIDE: self._decide,
-            cells.CHECK_MOVE: partial(check_move, tables, self._arena.cells),
-        }
+        self._taken: set[str] = set()
+        handlers: dict[int, Handler] = {cells.DECIDE: self._decide, cells.CHECK_MOVE: self._check_move}
         self._caller = Caller(linked, self._arena, [self._worker], handlers)
         self.stop = self._caller.stop
 
@@ -122,6 +119,12 @@ class _Analysis:
     def _decide(self, *event: Any) -> int:
         self._graphs.cells[cells.MOVES] += CPYTHON_COST
         return self._tables.decide(self._arena.cells, *event)
+
+    def _check_move(self, worker: Region, local: int, move: int, code: int) -> None:
+        memory = self._arena.cells
+        check_move(self._tables, memory, worker, local, move, code)
+        process, _ = self._tables.local(memory, local)
+        self._taken.add(self._tables.move(process, move, code).step.title)
 
     def _call(self, kernel: str, *arguments: int) -> None:
         self._caller.call(kernel, self._graphs.address, self._worker.address, *arguments)
@@ -144,6 +147,7 @@ class _Analysis:
             row = {cells.COLUMNS: len(inbox), cells.INBOX: self._arena.add(inbox), cells.IMPLIED: implied.get(first, 0)}
             self._arena.set(row | {cells.IS_ANALYSED: first in self._tables.analysed}, self._row(process))
         check_random_moves(self._tables, self._caller, self._worker)
+        check_untaken_moves(self._tables, self._caller, self._worker, self._taken)
 
     def _add_letter(self, code: int, target: Ref[Any]) -> None:
         self._caller.call("add_letter", self._worker.address, code)

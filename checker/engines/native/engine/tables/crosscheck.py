@@ -6,6 +6,7 @@ Every function raises `SelfCheckFailed` if they differ.
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Collection
 from contextlib import suppress
 from itertools import islice
 from random import Random
@@ -24,6 +25,9 @@ from .moves import Move
 
 RANDOM_MOVES = 100
 """The number of moves of each analysed process that are repeated in CPython."""
+
+UNTAKEN_MOVES = 256
+"""The number of times that CPython tries an action or handler which the machine code never took."""
 
 FIRST_STATES = 4
 """The number of states that a thread compares in full before it leaves gaps, which grow by the factor GAPS."""
@@ -62,6 +66,26 @@ def check_random_moves(tables: LocalTables, caller: Caller, worker: Region) -> N
             move = (random.choice(own).number, 0) if column is None else (-1, memory[inbox[column] + cells.PAYLOAD])
             check_move(tables, memory, worker, local, *move, caller.call("run_locally", worker.address, local, *move))
             _check_classes(tables, local, column, *tables.run(memory, local, *move))
+
+
+def check_untaken_moves(tables: LocalTables, caller: Caller, worker: Region, taken: Collection[str]) -> None:
+    """Try the actions and handlers that are not `taken`: no probe fires behind a guard that is wrongly false."""
+    random, memory = Random(0), tables.content
+    for process, analysed in tables.analysed.items():
+        untaken: defaultdict[str, list[tuple[int, int]]] = defaultdict(list)
+        for own in tables.moves[process]:
+            if not own.fault and own.step.title not in taken:
+                untaken[own.step.title].append((own.number, 0))
+        for letter in tables.inboxes[process]:
+            step = tables.system.moves.delivery_step(process, tables.letters[letter])
+            if step.name and step.title not in taken and not tables.is_echo(letter):
+                untaken[step.title].append((-1, memory[letter + cells.PAYLOAD]))
+        for moves in untaken.values():
+            pairs = range(len(analysed) * len(moves))
+            for pair in random.sample(pairs, min(UNTAKEN_MOVES, len(pairs))):
+                local, move = analysed[pair // len(moves)], moves[pair % len(moves)]
+                status = caller.call("run_locally", worker.address, local, *move)
+                check_move(tables, memory, worker, local, *move, status)
 
 
 def _check_classes(tables: LocalTables, local: int, column: int | None, move: Move, done: Done) -> None:
