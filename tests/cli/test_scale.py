@@ -59,12 +59,14 @@ def test_killed_search_resumes_with_the_same_result(name: str, quorate: Quorate,
         assert (process.returncode, json.loads(first)["checkpoint_depth"]) == (130, json.loads(again)["resumed_depth"])
 
 
-def test_documented_commands_print_the_documented_output(spawn: Spawn) -> None:
+def test_documented_commands_print_the_documented_output(spawn: Spawn, tmp_path_factory, monkeypatch) -> None:
+    require_package("ray")
+    monkeypatch.setenv("HOME", str(tmp_path_factory.mktemp("home")))  # a user who has no token yet
     examples = [pair for block in blocks(PAGE, "console") for pair in commands(block)]
     assert len(examples) == 5
     for words, shown in examples:
-        output, _ = spawn(*words[1:]).communicate()
-        assert doctest.OutputChecker().check_output(shown, output, doctest.ELLIPSIS), output
+        output, errors = spawn(*words[1:]).communicate()
+        assert doctest.OutputChecker().check_output(shown, output, doctest.ELLIPSIS), output + errors
 
 
 def test_documented_python_runs(folder: Path) -> None:

@@ -16,3 +16,17 @@ def test_head_finds_a_configuration_and_the_users_files(tmp_path, monkeypatch):
     assert Path.home() == tmp_path
     left = {file.relative_to(tmp_path).as_posix(): file.read_text() for file in tmp_path.rglob("*") if file.is_file()}
     assert left == {"notes/mine": "kept", ".ray/auth_token": "token"}
+
+
+def test_a_missing_token_is_created_once_and_is_private(tmp_path, monkeypatch):
+    monkeypatch.setenv("HOME", str(tmp_path))
+    monkeypatch.setenv("RAY_AUTH_MODE", "token")
+    for name in ("RAY_AUTH_TOKEN", "RAY_AUTH_TOKEN_PATH"):
+        monkeypatch.delenv(name, raising=False)
+    tokens = []
+    for _ in range(2):
+        with without_cloud_detection():
+            tokens.append((Path.home() / ".ray" / "auth_token").read_text())
+    (file,) = (tmp_path / ".ray").iterdir()
+    assert tokens == [file.read_text()] * 2
+    assert (len(tokens[0]), file.stat().st_mode & 0o077) == (64, 0)

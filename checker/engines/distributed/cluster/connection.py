@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import logging
 import os
+import secrets
 import socket
 from collections.abc import Iterator
 from contextlib import contextmanager, nullcontext, suppress
 from importlib.util import find_spec
 from pathlib import Path
-from tempfile import TemporaryDirectory
+from tempfile import NamedTemporaryFile, TemporaryDirectory
 from typing import Any, NamedTuple
 from urllib.parse import urlsplit
 
@@ -68,7 +69,7 @@ def without_cloud_detection() -> Iterator[None]:
     with TemporaryDirectory(prefix="quorate-ray-") as home:
         Path(home, "ray_bootstrap_config.yaml").write_text("{}\n", "utf-8")
         with suppress(OSError):
-            (real / ".ray").mkdir(mode=0o700, exist_ok=True)  # for the token
+            _create_token(real / ".ray")
         with suppress(OSError):
             for name in {*os.listdir(real)} - {*os.listdir(home)}:
                 Path(home, name).symlink_to(real / name)
@@ -77,6 +78,18 @@ def without_cloud_detection() -> Iterator[None]:
             yield
         finally:
             os.environ["HOME"] = str(real)
+
+
+def _create_token(folder: Path) -> None:
+    """Create the user's token if one is needed and missing. Ray would do that, but not in a folder that is a link."""
+    folder.mkdir(mode=0o700, exist_ok=True)
+    is_given = os.environ.get("RAY_AUTH_TOKEN") or os.environ.get("RAY_AUTH_TOKEN_PATH")
+    if is_given or os.environ.get("RAY_AUTH_MODE", "").lower() != "token":
+        return
+    with suppress(FileExistsError), NamedTemporaryFile("w", dir=folder) as draft:  # readable by its owner only
+        draft.write(secrets.token_hex(32))
+        draft.flush()
+        os.link(draft.name, folder / "auth_token")  # never replaces a token, or shows a part of one
 
 
 def _silence() -> None:
