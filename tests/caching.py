@@ -12,7 +12,10 @@ class _MonkeyPatch(pytest.MonkeyPatch):
 
     def setattr(self, target, *arguments, **options):
         name = target if isinstance(target, str) else getattr(target, "__module__", getattr(target, "__name__", ""))
-        if f"{name}.".startswith(COMPILER) and arguments[:1] != ("fingerprint_of",):
+        replaced = None if isinstance(target, str) or not arguments else getattr(target, arguments[0], None)
+        origin = getattr(replaced, "__module__", "")  # a function of the compiler may be patched where it is imported
+        is_compiler = f"{name}.".startswith(COMPILER) or f"{origin}.".startswith(COMPILER)
+        if is_compiler and arguments[:1] != ("fingerprint_of",):
             super().setattr("quorate.checker.frontend.translations.fingerprint_of", lambda cls: None)
             super().setattr("quorate.checker.ir.provenance._keys", {})
         super().setattr(target, *arguments, **options)
