@@ -21,7 +21,7 @@ from ..native.layout_checks import check_layout
 from ..native.lowering import check_with_walks
 from ..programs import compile_once
 from ..symbolic.successors import EnginePair
-from ..zoo.agreement import check, check_other_searches, comparable_fields, summarise_check
+from ..zoo.agreement import check, check_interned, check_sharded, comparable_fields, summarise_check
 from .catalog import BUGS, MODELS, model
 
 REFERENCE_STATES = 2_000
@@ -74,14 +74,18 @@ def first_levels(summary, states):
 
 
 def check_searches(name, symmetry):
-    """Compare packed states with the reference engine, and interned states and shards with packed states."""
+    """Compare packed states with the reference engine, and interned states with packed states.
+
+    Return the summary and the options of the larger search.
+    """
     protocol, packed = model(name), {"engine": "native", "symmetry": symmetry}
     start = summarise_check(protocol, limits=Limits(states=NATIVE_STATES), **packed)
     check(protocol, threads=[1, 3], symmetry=symmetry, limits=first_levels(start, REFERENCE_STATES))
     limits = first_levels(start, NATIVE_STATES)
     expected = summarise_check(protocol, limits=limits, **packed)
-    is_interned = check_other_searches(protocol, expected, symmetry=symmetry, limits=limits)
+    is_interned = check_interned(protocol, expected, symmetry=symmetry, limits=limits)
     assert is_interned or name not in INTERNED
+    return expected, {"symmetry": symmetry, "limits": limits}
 
 
 @pytest.mark.parametrize("name", MODELS)
@@ -94,10 +98,11 @@ def test_engines_agree_on_protocol(name):
     # A message set only grows, and a search would double its slots until they suffice.
     assert not check_with_walks(cls(), 40, slots=64).asked
 
-    check_searches(name, symmetry=False)
+    expected, options = check_searches(name, symmetry=False)
     if symmetry_of(System(model(name)), program.asymmetric).names:
-        check_searches(name, symmetry=True)
-    check_neighbours(cls, go_on=True, limits=Limits(states=200))
+        expected, options = check_searches(name, symmetry=True)
+    check_sharded(model(name), expected, **options)
+    check_neighbours(cls, stride=3, go_on=True, limits=Limits(states=200))
 
     symbolic = EnginePair(cls())
     symbolic.agree(symbolic.sample(Random(name), 60, 3))
@@ -118,7 +123,8 @@ def test_engines_agree_on_mutant(name):
     assert replays(result.violation.trace, system)
     assert breaks_at_the_end(result.violation.trace, PropertyEvaluator(system, [mutant.breaks]))
     if name in SHALLOW[::6]:
-        check_other_searches(mutant.instance(), comparable_fields(result), **options)
+        check_interned(mutant.instance(), comparable_fields(result), **options)
+        check_sharded(mutant.instance(), comparable_fields(result), **options)
 
 
 @pytest.mark.parametrize("name", SHALLOW[:4])

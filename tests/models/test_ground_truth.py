@@ -60,8 +60,6 @@ TRUTH = [
     Row(PaxosSets(acceptors=3, values=2, ballots=2), (443, 2_697, 17), TLC, symmetry=True),
     Row(PaxosSets(acceptors=3, values=2, ballots=3), (185_369, 1_361_380, 25), CORPUS),
     Row(PaxosSets(acceptors=3, values=2, ballots=3), (17_153, 127_002, 25), TLC, symmetry=True),
-    Row(PaxosSets(acceptors=3, values=2, ballots=4), (710_709, 6_134_208, 33), TLC, symmetry=True),
-    Row(PaxosSets(acceptors=3, values=2, ballots=4), (8_220_065, 70_696_917, 33), TWICE),
     Row(EWD840(nodes=3), (302, 2_001, 9), CORPUS),
     Row(ChangRoberts(nodes=3), (137, 227, 10), CORPUS),
     Row(AlternatingBit(data=2, queue=2), (240, 1_392, 10), CORPUS),
@@ -69,6 +67,21 @@ TRUTH = [
     Row(Peterson(), (42, 77, 11), CORPUS),
     Row(DieHard(), None, CORPUS, violated=("not_solved", 6)),
 ]
+
+
+MEDIUM = [
+    Row(PaxosSets(acceptors=3, values=2, ballots=4), (710_709, 6_134_208, 33), TLC, symmetry=True),
+    Row(PaxosSets(acceptors=3, values=2, ballots=4), (8_220_065, 70_696_917, 33), TWICE),
+]
+"""Medium sizes, which `benchmarks.protocols` searches."""
+
+
+@pytest.mark.parametrize("row", MEDIUM, ids=str)
+def test_recorded_counts_match_independent_tools(row):
+    model = type(row.protocol)
+    size = model.size_named("medium")
+    assert model.sized("medium").parameters == row.protocol.parameters
+    assert (size.symmetric if row.symmetry else size.figures) == row.figures, row.source
 
 
 @pytest.mark.parametrize("row", TRUTH, ids=str)

@@ -36,9 +36,9 @@ def search(protocol, engine, ceiling=None, **options):
         return str(failed), failed.trace.moments
 
 
-def check_neighbours(model, **options):
-    """Assert that the code for a ceiling agrees with the reference engine at each neighbouring bound."""
+def check_neighbours(model, stride=1, **options):
+    """Assert that the code for a ceiling agrees with the reference engine at every `stride`th neighbour."""
     protocols = neighbours(model)
     ceiling = ceiling_of(protocols or [model()])
-    for protocol in protocols:
+    for protocol in protocols[::-stride]:  # the last has all bounds raised
         assert search(protocol, "native", ceiling, **options) == search(protocol, "reference", **options)

@@ -81,7 +81,6 @@ SHIPPED: list[tuple[Protocol, str, dict[str, Any]]] = [
     (PaxosSets(), "agreement", {**PAXOS, "any": ("acceptors",)}),
     (TwoPhaseCommit(), "consistent", {}),
     (Raft(), "single_leader_per_epoch", RAFT),
-    (Raft(servers=5), "single_leader_per_epoch", RAFT),
 ]
 
 

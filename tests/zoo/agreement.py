@@ -9,6 +9,7 @@ import pytest
 
 from quorate.checker import Limits, ModelFailed, Result, Scale
 from quorate.checker import check as check_by
+from quorate.checker.core.warning import WarningKind
 from quorate.models.language import Protocol
 
 from ..native.interning import tuned
@@ -81,12 +82,18 @@ def comparable(result: dict[str, Any]) -> dict[str, Any]:
     return {key: value for key, value in result.items() if result["exhaustive"] or key not in FIGURES}
 
 
-def check_other_searches(protocol: Protocol, expected: dict[str, Any], **options: Any) -> bool:
-    """Assert that the searches on interned states and on shards give the result of `summarise_check`.
-
-    Return whether the model's states could be interned. If not, the first search ran on packed states.
-    """
+def check_interned(protocol: Protocol, expected: dict[str, Any], **options: Any) -> bool:
+    """Assert that a search on interned states gives a summary. Return False if it had to run on packed states."""
     with tuned() as searches:
         assert summarise_check(protocol, engine="native", threads=3, **options) == expected
-    assert comparable(summarise_check(protocol, scale=Scale(shards=3), **options)) == comparable(expected)
     return "interned" in searches
+
+
+def check_sharded(protocol: Protocol, expected: dict[str, Any], **options: Any) -> None:
+    """Assert that shards give a summary. They keep their layout, so they may report more steps taken in Python."""
+    found = summarise_check(protocol, scale=Scale(shards=3), **options)
+    if "warnings" in found:
+        extra = [each for each in found["warnings"] if getattr(each, "kind", None) is WarningKind.ENGINE_FALLBACK]
+        allowed = set(extra) - set(expected["warnings"])
+        found["warnings"] = tuple(each for each in found["warnings"] if each not in allowed)
+    assert comparable(found) == comparable(expected)

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from random import Random
 from typing import Any
 
-from quorate.checker import Answer, ModelFailed, Scale, bmc, prove
+from quorate.checker import Answer, ModelFailed, bmc, prove
 from quorate.checker import check as check_by
 from quorate.checker.core import symmetry_of
 from quorate.checker.frontend import compile_model
@@ -15,7 +15,7 @@ from quorate.models.semantics import State, System
 
 from ..native.lowering import check_lowering
 from ..symbolic.successors import EnginePair
-from .agreement import check, check_other_searches, comparable, comparable_fields, summarise_check
+from .agreement import check, check_interned, check_sharded, comparable_fields, summarise_check
 
 BMC_DEPTH = 6
 """The depth of bounded model checking when no violation is expected."""
@@ -29,19 +29,21 @@ def check_all_engines(protocol: Protocol) -> str:
     program = compile_model(protocol)
     names = [p.name for p in program.properties]
     options: dict[str, Any] = {"deadlock": True, "go_on": True, "properties": names}
+    for go_on in (False, True):
+        reduced = {**options, "go_on": go_on, "symmetry": True}
+        check_sharded(protocol, summarise_check(protocol, engine="reference", **reduced), **reduced)
     try:
         result = check(protocol, **options)
     except ModelFailed as failed:
-        check_other_searches(protocol, summarise_check(protocol, engine="reference", **options), **options)
+        check_interned(protocol, summarise_check(protocol, engine="reference", **options), **options)
         _check_successors_on_walks(protocol)
         return ", ".join([f"fails after {failed.trace.length}: {failed.what}", *_check_bmc_failure(protocol, failed)])
-    check_other_searches(protocol, comparable_fields(result), **options)
-    _check_first_violation(protocol)
+    check_interned(protocol, comparable_fields(result), **options)
     lengths = {v.name: v.length for v in result.violations}
     states = f"{result.distinct_states} states"
     if symmetry_of(System(protocol), program.asymmetric).names:
         merged = check(protocol, symmetry=True, **options)
-        check_other_searches(protocol, comparable_fields(merged), symmetry=True, **options)
+        check_interned(protocol, comparable_fields(merged), symmetry=True, **options)
         assert {v.name: v.length for v in merged.violations} == lengths
         states += f" ({merged.distinct_states} by symmetry)"
     some = list(check_lowering(protocol, most=30).reached(200))
@@ -56,13 +58,6 @@ def check_all_engines(protocol: Protocol) -> str:
             ),
         ]
     )
-
-
-def _check_first_violation(protocol: Protocol) -> None:
-    """Assert that shards stop at the violation at which the reference engine stops."""
-    options = {"deadlock": True, "symmetry": True}
-    found = summarise_check(protocol, scale=Scale(shards=3), **options)
-    assert comparable(found) == comparable(summarise_check(protocol, engine="reference", **options))
 
 
 def _check_successors_on_walks(protocol: Protocol) -> None:
