@@ -94,9 +94,7 @@ class _UnusedFinder:
         for protocol in (each for each in classes if issubclass(each, Protocol)):
             with suppress(ModelError, NameError):  # another model of the file may be unfinished
                 used.update(base for process in cluster_classes(protocol).values() for base in process.__mro__)
-        hooks = [vars(base).get("__init_subclass__") for base in used]
-        added = {name for hook in hooks if isinstance(hook, classmethod) for name in hook.__func__.__code__.co_names}
-        used.update(each for each in classes if each.__name__ in added)
+        used.update([each for base in used for each in _classes_in_subclass_hook(base)])
         for each in classes:
             if issubclass(each, Process) and each not in used and not self._sources.cls(each).decorator_list:
                 yield self._without_cluster(each)
@@ -226,6 +224,15 @@ class _UnusedFinder:
         return name in references or any(
             name in names_in(text) for text in references if isinstance(text, str) and name in text
         )
+
+
+def _classes_in_subclass_hook(cls: type) -> list[type]:
+    """Return the global classes that the `__init_subclass__` of this very class refers to."""
+    hook = getattr(vars(cls).get("__init_subclass__"), "__func__", None)
+    if not isinstance(hook, FunctionType):
+        return []
+    values = (hook.__globals__.get(name) for name in hook.__code__.co_names)
+    return [value for value in values if isinstance(value, type)]
 
 
 def _default_advice(cls: type) -> str:

@@ -101,6 +101,17 @@ def test_a_base_that_a_hook_adds_to_subclasses_is_not_reported(candidate):
     assert check_unused(compile_model(model)) == ()
 
 
+def test_a_class_that_only_shares_a_name_with_one_in_a_hook_is_reported(tmp_path):
+    source = tmp_path / "mine.py"
+    source.write_text(
+        "from quorate.models.raft import lease\n"
+        "class LeaseServer(lease.LeaseServer): pass\n"
+        "class Mine(lease.LeaseRaft): pass\n"
+    )
+    (warning,) = check_unused(compile_model(load(f"{source}:Mine").model))
+    assert warning.startswith("LeaseServer ")
+
+
 @pytest.mark.parametrize("run", [check, simulate, lambda p: bmc(p, 1), lambda p: prove(p, ["vote_once"])])
 def test_every_entry_point_rejects_a_misspelt_override(
     candidate: Callable[..., type[Protocol]], run: Callable[[Protocol], Any]
