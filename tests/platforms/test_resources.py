@@ -7,6 +7,8 @@ import pytest
 
 from quorate.checker.runtime import resources
 
+from ..tools import give_up
+
 HOST = 1000 * 1024
 
 
@@ -86,8 +88,9 @@ def test_macos_counts_free_and_reclaimable_pages(container, tmp_path, monkeypatc
     assert resources.available_memory() == int(0.8 * 100 * 16384)
 
 
-@pytest.mark.skipif(not shutil.which("ps"), reason="needs ps")
 def test_memory_and_processes_are_read_without_proc(container, monkeypatch):
+    if not shutil.which("ps"):
+        give_up("ps is not installed: run .ci/tools")
     monkeypatch.setattr(resources, "peak_memory", lambda: 2**50)
     assert 2**20 < resources.memory_used() < 2**40
     assert (os.getpid(), os.getppid(), os.getpgrp()) in resources.list_processes()

@@ -9,7 +9,7 @@ import pytest
 
 from quorate.checker import Limits, ModelFailed, Result, Scale
 from quorate.checker import check as check_by
-from quorate.checker.core.warning import WarningKind
+from quorate.checker.core.warning import WarningKind, select_warnings
 from quorate.models.language import Protocol
 
 from ..native.interning import tuned
@@ -78,8 +78,10 @@ def summarise_check(protocol: Protocol, **options: Any) -> dict[str, Any]:
 
 
 def comparable(result: dict[str, Any]) -> dict[str, Any]:
-    """Drop the statistics of an incomplete search: only shards finish the level that has a violation."""
-    return {key: value for key, value in result.items() if result["exhaustive"] or key not in FIGURES}
+    """Drop the statistics of a search that stopped at a violation: only shards finish that level."""
+    if result.get("violations") and not result["exhaustive"]:
+        return {key: value for key, value in result.items() if key not in FIGURES}
+    return result
 
 
 def check_interned(protocol: Protocol, expected: dict[str, Any], **options: Any) -> bool:
@@ -89,11 +91,14 @@ def check_interned(protocol: Protocol, expected: dict[str, Any], **options: Any)
     return "interned" in searches
 
 
-def check_sharded(protocol: Protocol, expected: dict[str, Any], **options: Any) -> None:
-    """Assert that shards give a summary. They keep their layout, so they may report more steps taken in Python."""
+def check_sharded(protocol: Protocol, expected: dict[str, Any], overflows: bool = False, **options: Any) -> None:
+    """Assert that shards give a summary.
+
+    They keep their layout, so if a value `overflows` it, they must also name the line that they left to Python.
+    """
     found = summarise_check(protocol, scale=Scale(shards=3), **options)
-    if "warnings" in found:
-        extra = [each for each in found["warnings"] if getattr(each, "kind", None) is WarningKind.ENGINE_FALLBACK]
-        allowed = set(extra) - set(expected["warnings"])
-        found["warnings"] = tuple(each for each in found["warnings"] if each not in allowed)
+    if overflows:
+        (fallback,) = select_warnings(found["warnings"], WarningKind.ENGINE_FALLBACK)
+        assert fallback.place
+        found["warnings"] = tuple(each for each in found["warnings"] if each != fallback)
     assert comparable(found) == comparable(expected)

@@ -20,6 +20,9 @@ from .agreement import check, check_interned, check_sharded, comparable_fields, 
 BMC_DEPTH = 6
 """The depth of bounded model checking when no violation is expected."""
 
+OVERFLOWING = {("Board", True), ("Questions", False), ("Questions", True)}
+"""The models, each with a value of `go_on`, whose search reaches a value that the first layout cannot hold."""
+
 
 def check_all_engines(protocol: Protocol) -> str:
     """Check a model on all engines and summarise its counts, pruned steps, violations and inductive properties.
@@ -31,12 +34,13 @@ def check_all_engines(protocol: Protocol) -> str:
     options: dict[str, Any] = {"deadlock": True, "go_on": True, "properties": names}
     for go_on in (False, True):
         reduced = {**options, "go_on": go_on, "symmetry": True}
-        check_sharded(protocol, summarise_check(protocol, engine="reference", **reduced), **reduced)
+        expected = summarise_check(protocol, engine="reference", **reduced)
+        check_sharded(protocol, expected, overflows=(type(protocol).__name__, go_on) in OVERFLOWING, **reduced)
     try:
         result = check(protocol, **options)
     except ModelFailed as failed:
         check_interned(protocol, summarise_check(protocol, engine="reference", **options), **options)
-        _check_successors_on_walks(protocol)
+        _check_successors_on_walks(EnginePair(protocol))
         return ", ".join([f"fails after {failed.trace.length}: {failed.what}", *_check_bmc_failure(protocol, failed)])
     check_interned(protocol, comparable_fields(result), **options)
     lengths = {v.name: v.length for v in result.violations}
@@ -60,9 +64,9 @@ def check_all_engines(protocol: Protocol) -> str:
     )
 
 
-def _check_successors_on_walks(protocol: Protocol) -> None:
+def _check_successors_on_walks(pair: EnginePair) -> None:
     """Compare the symbolic successors of states that lie deeper than the first ones of a search."""
-    pair, rng = EnginePair(protocol), Random(1)
+    rng = Random(1)
     pair.agree(list(dict.fromkeys(state for _ in range(3) for state in pair.sample(rng, 20, 6))))
 
 
@@ -84,8 +88,9 @@ def _check_symbolic(
 ) -> Iterator[str]:
     """Assert that the symbolic engine agrees on successors and violations, and proves no false property."""
     try:
-        EnginePair(protocol).agree(states)
-        _check_successors_on_walks(protocol)
+        pair = EnginePair(protocol)
+        pair.agree(states)
+        _check_successors_on_walks(pair)
         _check_bmc(protocol, names, depth, lengths)
         false = [name for name in names if name in lengths]
         assert not false or prove(protocol, false, (), jobs=1).answer is Answer.NOT_INDUCTIVE

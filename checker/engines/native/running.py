@@ -15,7 +15,7 @@ from ....models.semantics import State, System
 from ... import ir
 from ...core import Options, Problem, Runner
 from ...runtime.stop import Stop
-from .contract import FallbackRequired
+from .contract import FAILURE, KIND, FallbackRequired
 from .dialect import MachineCode
 from .engine import NativeModel, load_program, program_source
 from .fallbacks import FALLBACK_CODES as FALLBACK_CODES
@@ -67,7 +67,9 @@ def _record_fallback(model: NativeModel, log: FallbackLog, state: State, fails: 
     """Take the steps from a state again, to learn where the machine code gives up."""
     code = model.code
     scratch, entries, tags = ((c_int64 * (size + 1))() for size in (code.scratch, code.out * code.words, code.out))
-    model.program.step((c_int64 * code.words)(*code.encode(state)), scratch, entries, tags)
+    count = model.program.step((c_int64 * code.words)(*code.encode(state)), scratch, entries, tags)
+    if count >= 0 and any(tag & KIND == FAILURE for tag in tags[:count]):
+        return  # The machine code took every step. Shards pass on a failing one only to have it described.
     log.record(scratch[code.constants[SITE]], fails)
 
 
