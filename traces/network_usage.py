@@ -10,13 +10,18 @@ from .show import pluralise
 from .trace import Trace
 
 
+def peak_in_flight(trace: Trace) -> int:
+    """Return the most messages that a state of the trace has in flight."""
+    states = [moment.state for moment in trace.moments if moment.state is not None]
+    return max((len(list(trace.system.network_semantics.contents(state.network))) for state in states), default=0)
+
+
 def needs(trace: Trace) -> str:
     """Describe a trace's peak network use: `5 messages in flight, 1 delivered twice`.
 
     Return "" if the network is not a `Bag` or the trace has no messages.
     """
-    states = [moment.state for moment in trace.moments if moment.state is not None]
-    peak = max((len(list(trace.system.network_semantics.contents(state.network))) for state in states), default=0)
+    peak = peak_in_flight(trace)
     if not peak or not isinstance(type(trace.system.protocol).network, Bag):
         return ""
     times = Counter(len(flight.received) for flight in track_messages(trace) if not flight.forged)

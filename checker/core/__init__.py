@@ -13,7 +13,7 @@ from .limits import Limits
 from .options import Options, Problem, WalkOptions
 from .reduction import NotReducible, Reduction, UnsoundReduction, is_send_only, require_stuttering, without_messages
 from .report import FinishedRun, Runner
-from .result import Result, Usage, Verdict, Violation
+from .result import Doubt, Result, Usage, Verdict, Violation
 from .scale import Scale
 from .send_only import saturate_network
 from .start_state import StartState, TracePrefix
@@ -21,3 +21,4 @@ from .statistics import Level, Progress, ShardUsage, Statistics
 from .symmetry import Symmetry, symmetry_of
 from .unbounded import unbounded_network
 from .vacuity import explain_no_transitions, no_initial_state
+from .verdict import decide

@@ -22,15 +22,25 @@ ANY: Final = Unbounded.any
 
 @dataclass(frozen=True)
 class PartialSearch:
-    """A search at higher bounds that does not count towards the exhaustively explored ones.
-
-    This includes a complete search of a larger cluster: its quorums differ, so it does not cover smaller clusters.
-    """
+    """A search other than the main one."""
 
     changed: Parameters
     """The parameters that differ from `Coverage.seen`."""
     distinct_states: int
     depth: int
+
+
+@dataclass(frozen=True)
+class RunSummary:
+    """One search or batch of walks of a check, and how it ended."""
+
+    kind: str
+    """`search` or `walks`."""
+    purpose: str
+    parameters: Parameters
+    required: bool
+    """Whether a pass needs it."""
+    outcome: str
 
 
 @dataclass(frozen=True)
@@ -58,9 +68,9 @@ class Coverage:
     cluster_sizes: Mapping[str, tuple[int, ...]] = field(default_factory=dict)
     """The numbers of processes that a check simulated, for each cluster whose size can change."""
     minimum_met: bool = False
-    """Whether the initial bounds were explored and the rest of the minimum for a pass finished."""
+    """Whether the initial bounds were explored and the other required searches finished."""
     also_explored: tuple[PartialSearch, ...] = ()
-    """Exhaustive searches of the minimum that `seen` does not include, because they trade one bound for another."""
+    """Exhaustive searches that `seen` does not cover, such as those of another cluster size."""
     simulated_only: Parameters | None = None
     """The bounds that allow a change of leader, if they have too many states to explore exhaustively."""
     unraised: tuple[str, ...] = ()
@@ -68,7 +78,11 @@ class Coverage:
     unlimited: tuple[str, ...] = ()
     """The crash counts that are `ANY` in `seen`."""
     reached: Mapping[object, Parameters] = field(default_factory=dict, compare=False, repr=False)
-    """Internal: the bounds of the first job that took each step, or had an item in `Result.reached`."""
+    """Internal: the bounds of the first run that took each step, or had an item in `Result.reached`."""
+    up_to: tuple[str, ...] = ()
+    """The parameters of which a search also covers every lower value. Others are covered only at their own."""
+    runs: tuple[RunSummary, ...] = field(default=(), compare=False, repr=False)
+    """Every search and batch of walks, in the order of the plan."""
 
     @property
     def complete(self) -> bool:

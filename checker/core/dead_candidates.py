@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from contextlib import suppress
-from dataclasses import replace
 
 from ...models.language import ModelError, Protocol
 from ...models.semantics import System
 from ...models.semantics.lineage import baselines, is_bundled_protocol
 from ...models.semantics.properties import properties
-from .result import Result, Verdict
+from .result import Doubt, Result, Verdict
+from .verdict import decide
 
 BoundedSearch = Callable[[Protocol, Sequence[str], int], Result]
 """Check the named properties at the protocol's own parameters, visiting at most the given number of states."""
@@ -19,33 +19,34 @@ MAX_STATES = 300_000
 """State limit of an auxiliary search. The baseline gets more if the candidate change has many states."""
 
 
-def require_progress(result: Result, protocol: Protocol, search: BoundedSearch) -> Result:
+def require_progress(result: Result, protocol: Protocol, search: BoundedSearch, expected: str = "") -> Result:
     """Turn *holds* into *inconclusive* if a required property is vacuous and the bounds do not explain it."""
     model = type(protocol)
-    if result.verdict is not Verdict.HOLDS or result.beginning or result.without or is_bundled_protocol(model):
+    has_failed = any(each.name != expected for each in result.violations)
+    is_open = has_failed or not result.exhaustive or not all(each.is_vacuity for each in result.doubts)
+    # A bundled protocol is its own baseline, which explains whatever it leaves vacuous.
+    if is_open or result.beginning or result.without or is_bundled_protocol(model):
         return result
     baseline = _baseline(protocol)
     required = _required(protocol, is_candidate=baseline is not None)
     vacuous = _vacuous(result, required)
+    if not vacuous and (unselected := [name for name in required if name not in result.properties]):
+        vacuous = _vacuous(search(_at_explored_bounds(protocol, result), unselected, MAX_STATES), unselected)
     if baseline is None:
         # Bounds below the model's defaults may be meant to isolate one phase, such as elections.
         if vacuous != required and _is_scaled_down(protocol):
             return result
-    else:
-        if not vacuous and (unselected := [name for name in required if name not in result.properties]):
-            probe = search(_at_explored_bounds(protocol, result), unselected, MAX_STATES)
-            vacuous = _vacuous(probe, unselected)
-        if shared := [each.name for each in properties(System(baseline).shape) if each.name in vacuous]:
-            with suppress(ModelError):  # A baseline that fails at run time explains nothing.
-                excused = _vacuous(search(baseline, shared, max(MAX_STATES, 4 * result.distinct_states)), shared)
-                vacuous = [name for name in vacuous if name not in excused]
+    elif shared := [each.name for each in properties(System(baseline).shape) if each.name in vacuous]:
+        with suppress(ModelError):  # A baseline that fails at run time explains nothing.
+            excused = _vacuous(search(baseline, shared, max(MAX_STATES, 4 * result.distinct_states)), shared)
+            vacuous = [name for name in vacuous if name not in excused]
     if not vacuous:
         return result
     reason = (
         f"the protocol makes no progress: no reachable state exercises {', '.join(vacuous)}; "
         "look for a guard that is never true, or raise the bounds"
     )
-    return replace(result, verdict=Verdict.INCONCLUSIVE, reason=reason)
+    return decide(result, [Doubt(reason)], expected=expected)
 
 
 def _baseline(protocol: Protocol) -> Protocol | None:
@@ -69,7 +70,13 @@ def _required(protocol: Protocol, *, is_candidate: bool) -> list[str]:
 def _vacuous(result: Result, names: Sequence[str]) -> list[str]:
     if result.interrupted and result.verdict is not Verdict.HOLDS:
         raise KeyboardInterrupt
-    return [name for name in names if result.exhaustive and result.properties.get(name) is Verdict.INCONCLUSIVE]
+    if not result.exhaustive:
+        return []
+    # A waived rule may be violated, and still have a witness that nothing reaches.
+    broken = {each.name for each in result.violations}.intersection(result.unexercised)
+    if result.doubts:  # No property holds, whether or not its own witness was reached.
+        return [name for name in names if name in result.unexercised]
+    return [name for name in names if name in broken or result.properties.get(name) is Verdict.INCONCLUSIVE]
 
 
 def _at_explored_bounds(protocol: Protocol, result: Result) -> Protocol:

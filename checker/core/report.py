@@ -6,19 +6,21 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import cached_property, partial
-from typing import Protocol
+from typing import Any, Protocol
 
-from ...models.language import LostDisk, RestoredDisk
+from ...models.language import Crash, LostDisk, RestoredDisk
 from ...models.semantics import System
 from ...traces import Trace
 from ..runtime.stop import LimitExceeded, Stop, StopReason
 from .counterexample import reconstruct_trace
+from .coverage import ANY
 from .failures import ModelFailed
 from .fault_model import describe_faults
 from .finding import Finding
 from .graph import state_graph
 from .options import Problem
 from .result import (
+    Doubt,
     Result,
     Usage,
     Verdict,
@@ -31,6 +33,7 @@ from .result import (
 from .send_only import send_only_steps
 from .statistics import Statistics
 from .vacuity import describe_idle, describe_vacuous, explain_no_transitions, explain_vacuity
+from .verdict import UNDECIDED, decide
 
 
 class Runner(Protocol):
@@ -77,14 +80,14 @@ class FinishedRun:
 
     def _result(self) -> Result:
         violations = tuple(self._violation(finding) for finding in self.findings)
-        verdict, protocol = self._verdict(), self.problem.system.protocol
+        doubts, protocol = list(self._doubts()), self.problem.system.protocol
         levels = self.statistics.course  # read first, so that their times fit within the elapsed time
-        return Result(
+        result = Result(
             model=type(protocol).__name__,
-            parameters=dict(protocol.parameters),
+            parameters=self._parameters(),
             engine=self.engine,
-            verdict=verdict,
-            reason=self._reason(verdict, violations),
+            verdict=UNDECIDED,
+            reason=self._reason(violations),
             distinct_states=self.statistics.distinct,
             generated_states=self.statistics.generated,
             depth=self.statistics.depth,
@@ -96,7 +99,7 @@ class FinishedRun:
             actions=self._actions(),
             warnings=(
                 *self.warnings,
-                *self._coverage_warnings(verdict),
+                *(() if violations or doubts else self._coverage_warnings()),
                 *_disk_loss_warnings(self.problem.system, violations),
             ),
             symmetry=self.problem.symmetry.names,
@@ -113,7 +116,15 @@ class FinishedRun:
             levels=levels,
             reached=frozenset(self.statistics.reached),
             draw=partial(state_graph, protocol, self.problem.system.without, first=self.problem.system.first),
+            unexercised=tuple(self.problem.evaluator.vacuous()),
         )
+        return decide(result, doubts)
+
+    def _parameters(self) -> dict[str, Any]:
+        """Return the parameters, with `ANY` for the crashes that the search did not count."""
+        protocol, reduction = self.problem.system.protocol, self.problem.reduction
+        faults = [type(protocol).faults[number] for number in reduction.uncounted] if reduction else []
+        return {**protocol.parameters, **{str(each.times): ANY for each in faults if isinstance(each, Crash)}}
 
     def _violation(self, finding: Finding) -> Violation:
         trace = self._trace(finding)
@@ -138,10 +149,13 @@ class FinishedRun:
             return self.ended.reason
         return StopReason.VIOLATION if self.findings and not self.statistics.complete else StopReason.COMPLETED
 
-    def _verdict(self) -> Verdict:
+    def _doubts(self) -> Iterator[Doubt]:
         if self.findings:
-            return Verdict.VIOLATED
-        return Verdict.INCONCLUSIVE if self.ended or self._vacuity_reason else Verdict.HOLDS
+            return
+        if self.ended:
+            yield Doubt(self._describe_stop(), self.ended.reason)
+        elif self._vacuity_reason:
+            yield Doubt(self._vacuity_reason, is_vacuity=True)
 
     @cached_property
     def _vacuity_reason(self) -> str:
@@ -151,9 +165,9 @@ class FinishedRun:
         stuck = explain_no_transitions(self.problem.system, self.statistics.depth)
         return stuck or ("" if self.deadlock else explain_vacuity(self.problem, self.statistics))
 
-    def _reason(self, verdict: Verdict, violations: Sequence[Violation]) -> str:
-        if verdict is not Verdict.VIOLATED:
-            return self._describe_stop() or self._vacuity_reason or self._describe_coverage()
+    def _reason(self, violations: Sequence[Violation]) -> str:
+        if not violations:
+            return self._describe_coverage()
         message = f"{self.findings[0].name} is violated{self._start_state_advice(violations)}"
         if any(violation.found is None for violation in violations):
             return f"{message}; {self.ended or 'the search stopped'} before the trace was reconstructed"
@@ -196,9 +210,7 @@ class FinishedRun:
         names = filter(system.takes, system.step_names())
         return {name: taken[name] for name in dict.fromkeys((*names, *sorted(taken)))}
 
-    def _coverage_warnings(self, verdict: Verdict) -> list[str]:
-        if verdict is not Verdict.HOLDS:
-            return []
+    def _coverage_warnings(self) -> list[str]:
         # With a start state, an action may have been needed only in the trace prefix.
         idle = [name for name, times in self._actions().items() if not times and not self.problem.beginning]
         return [*map(describe_idle, idle), *map(describe_vacuous, self.problem.evaluator.vacuous())]

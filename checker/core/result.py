@@ -110,6 +110,19 @@ class Violation:
 
 
 @dataclass(frozen=True)
+class Doubt:
+    """A reason that a result is no pass. `stop` is set if it is that a search did not finish."""
+
+    reason: str
+    stop: StopReason = StopReason.COMPLETED
+    is_partial: bool = False
+    """Whether the properties that hold are not in doubt, since the others are already marked."""
+    is_vacuity: bool = False
+    """Whether the search exercised nothing, which does not matter if it is only a part of a check."""
+    trace: Trace | None = None
+
+
+@dataclass(frozen=True)
 class Result:
     """The result of a check or simulation. It is truthy only if the verdict is *holds*."""
 
@@ -191,6 +204,12 @@ class Result:
     """The causes for which a search left the native engine or lost a reduction, each with its line."""
     faults: tuple[str, ...] = field(default=(), compare=False)
     """Descriptions of the covered Byzantine faults, sync points, backups and fault conditions."""
+    unconfirmed: Trace | None = field(default=None, compare=False, repr=False)
+    """A counterexample on the unbounded network that the protocol's own network neither confirmed nor ruled out."""
+    doubts: tuple[Doubt, ...] = field(default=(), compare=False, repr=False)
+    """Internal: the reasons that the verdict is not *holds*, apart from violations."""
+    unexercised: tuple[str, ...] = field(default=(), compare=False, repr=False)
+    """Internal: the properties whose witness no visited state satisfied."""
 
     def __bool__(self) -> bool:
         """Return whether the verdict is *holds*, so that `assert check(model)` fails otherwise."""
@@ -206,7 +225,8 @@ class Result:
             filter(None, (self._headline, counted, faults, recovery, lost, str(self.diagnosis or ""), warnings))
         )
         head += f"\ntemporal properties: {self.temporal}" if self.temporal else ""
-        return "\n\n".join([head, *(str(violation.found) for violation in self.violations if violation.found)])
+        traces = (*(violation.found for violation in self.violations), self.unconfirmed)
+        return "\n\n".join([head, *map(str, filter(None, traces))])
 
     def __repr__(self) -> str:
         return f"<{self._headline}>"

@@ -6,7 +6,7 @@ from types import FunctionType
 
 from ...models.language import Protocol
 from ...models.language.protocol import cluster_classes, source_class, substituted_processes
-from ...models.semantics.lineage import baselines, is_bundled_class
+from ...models.semantics.lineage import baselines, is_bundled_class, patched_methods
 from .callgraph import reachable_functions
 from .program import Function, Program
 
@@ -27,7 +27,8 @@ def changed_classes(model: type[Protocol]) -> list[type]:
 
 def changed_functions(program: Program) -> list[Function]:
     """Return the methods of a candidate change that steps run, and the functions in its files that those call."""
-    methods = (each for cls in changed_classes(program.cls) for each in vars(cls).values())
+    methods = [each for cls in changed_classes(program.cls) for each in vars(cls).values()]
+    methods += patched_methods(program.cls)
     codes = [each.__code__ for each in methods if isinstance(each, FunctionType)]
     if not codes:
         return []

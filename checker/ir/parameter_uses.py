@@ -7,16 +7,36 @@ from enum import Enum
 from typing import NamedTuple
 
 from ...models.language import Bag, Byzantine, Fifo
-from ...models.language.arithmetic import names_in
+from ...models.language.arithmetic import names_in, rises_with
 from ...models.language.parameters import Derived
-from .expressions import Call, Conditional, Domain, Every, Generator, Heard, HeardWhere, Literal, Parameter
+from .expressions import (
+    Arithmetic,
+    ArithmeticOp,
+    Call,
+    Conditional,
+    Domain,
+    Every,
+    Expr,
+    Generator,
+    Heard,
+    HeardWhere,
+    Literal,
+    Logic,
+    LogicOp,
+    Order,
+    OrderOp,
+    Parameter,
+    Quantified,
+    Quantifier,
+    Widen,
+)
 from .features import heard_class
 from .fits import parts
 from .frozen import Node
 from .program import Program
-from .statements import Assert, Broadcast, For, If, Require, Send
+from .statements import Assert, Broadcast, For, If, Require, Return, Send
 from .types import Bound, DictT, Int, MapT, SeqT, SymbolT, Type
-from .walk import children
+from .walk import children, walk
 
 
 class Use(Enum):
@@ -50,6 +70,10 @@ SILENT = frozenset(Use) - PRUNING - {Use.DERIVED, Use.FITS}
 """The uses by which another value can change a verdict although nothing was pruned."""
 
 
+_UPPER_ENDS = frozenset({Use.FIELD, Use.MESSAGE, Use.CAPACITY, Use.ARGUMENT, Use.FAULTS})
+"""The uses as a declared limit, of which a higher one allows every behaviour that a lower one does."""
+
+
 class ParameterUse(NamedTuple):
     """One use of a parameter.
 
@@ -61,6 +85,8 @@ class ParameterUse(NamedTuple):
     use: Use
     subject: str
     counted_as: str = ""
+    widens: bool = False
+    """Whether a higher value can only allow more here, as in `require(self.term < self.terms)`."""
 
 
 class ParameterUses:
@@ -94,6 +120,15 @@ class ParameterUses:
         # The keys of a map and the lower end of a range belong to a field, which any step may read.
         return self.used_as(IN_STEPS, functions) | self.used_as((Use.MAP_KEY, Use.LOWER_END))
 
+    def only_pruning(self, *, deadlock: bool) -> frozenset[str]:
+        """Return the parameters of which a higher value keeps every behaviour, and every violation, of a lower one.
+
+        A step that a higher value enables can resolve a `deadlock`, whereas a pruned step counts as enabled.
+        """
+        relevant = (each for each in self.all if each.use not in (Use.DERIVED, Use.FITS))
+        others = {each.parameter for each in relevant if not each.widens or (deadlock and each.use not in PRUNING)}
+        return frozenset(self._names - others)
+
     def behind(self, pruned: Collection[str]) -> frozenset[str]:
         """Return the parameters of the bounds and constraints that pruned a search, given the keys of its counts."""
         constraints = self.used_as([Use.CONSTRAINT]) if set(pruned) - self._names else ()
@@ -117,25 +152,30 @@ def _declared_uses(program: Program) -> Iterator[ParameterUse]:
     if isinstance(program.network, Bag | Fifo):
         yield from _in_bound(program.network.capacity, Use.CAPACITY, "network")
     counts: list[Bound] = [each.at_most if isinstance(each, Byzantine) else each.times for each in program.faults]
-    counts += [program.network.duplicates, program.network.copies] if isinstance(program.network, Bag) else []
+    if isinstance(program.network, Bag):
+        counts.append(program.network.duplicates)
+        # a copy too many is dropped, so a lower limit has states that a higher one lacks
+        yield from _in_bound(program.network.copies, Use.FAULTS, "faults", is_upper=False)
     for count in counts:
         yield from _in_bound(count, Use.FAULTS, "faults")
 
 
-def _in_bound(bound: Bound, use: Use, subject: str) -> Iterator[ParameterUse]:
+def _in_bound(bound: Bound, use: Use, subject: str, *, is_upper: bool = True) -> Iterator[ParameterUse]:
     names = [] if bound is None else names_in(bound)
-    return (ParameterUse(name, use, subject, names[0] if use in PRUNING else "") for name in names)
+    for name in names:
+        widens = is_upper and use in _UPPER_ENDS and rises_with(str(bound), name)
+        yield ParameterUse(name, use, subject, names[0] if use in PRUNING else "", widens)
 
 
 def _in_type(type_: Type, use: Use, subject: str) -> Iterator[ParameterUse]:
     match type_:
         case Int(lo=lo, hi=hi):
-            yield from _in_bound(lo, Use.LOWER_END if use in PRUNING else use, subject)
+            yield from _in_bound(lo, Use.LOWER_END if use in PRUNING else use, subject, is_upper=False)
             yield from _in_bound(hi, use, subject)
         case SeqT(most=most):
             yield from _in_bound(most, use, subject)
         case SymbolT(cls=cls):
-            yield from _in_bound(cls.size, Use.SIZE, cls.__name__)
+            yield from (each._replace(use=Use.SIZE, counted_as="") for each in _in_bound(cls.size, use, cls.__name__))
         case MapT(key=key) if not isinstance(type_, DictT):  # it has every key, whereas a dict prunes a key too many
             yield from _in_type(key, Use.MAP_KEY, subject)
     for part in parts(type_):
@@ -155,6 +195,8 @@ class _CodeUses:
     def __init__(self, program: Program) -> None:
         self._program = program
         self._summaries: dict[str, _Summary] = {}
+        calls = (each for each in walk(*program.functions.values()) if isinstance(each, Call))
+        self._called = {name for each in calls for name in each.functions}
 
     def find(self) -> Iterator[ParameterUse]:
         """Yield the uses in all code. A function in no known role counts as a step, which assumes the most."""
@@ -198,19 +240,23 @@ class _CodeUses:
 
     def _summary(self, name: str) -> _Summary:
         if name not in self._summaries:
-            self._summaries[name] = _summarise(self._program.functions[name].body)
+            program = self._program
+            is_constraint = name in program.constraints and name not in self._called
+            self._summaries[name] = _summarise(program.functions[name].body, is_constraint=is_constraint)
         return self._summaries[name]
 
 
-def _summarise(nodes: Iterable[Node]) -> _Summary:
+def _summarise(nodes: Iterable[Node], *, is_constraint: bool = False) -> _Summary:
     summary = _Summary(set(), set())
-    todo = [(node, Use.VALUE) for node in nodes]
+    todo = [(node, Use.VALUE, False) for node in nodes]
     while todo:
-        node, position = todo.pop()
+        node, position, widens = todo.pop()
         special: dict[int, Use] = {}
+        is_filter = isinstance(node, Require) or (is_constraint and isinstance(node, Return))
+        rising = list(children(node)) if is_filter else _rising_operands(node) if widens else []
         match node:
             case Parameter(name=name):
-                summary.uses.add(ParameterUse(name, position, ""))
+                summary.uses.add(ParameterUse(name, position, "", widens=widens))
             case Call(functions=functions):
                 summary.calls.update((name, position) for name in functions)
             case Domain(type=type_):
@@ -231,5 +277,21 @@ def _summarise(nodes: Iterable[Node]) -> _Summary:
                 special = {id(iterable): Use.LOOP}
             case Generator(iterable=iterable, conditions=conditions):
                 special = {id(iterable): Use.LOOP, **dict.fromkeys(map(id, conditions), Use.GUARD)}
-        todo += [(child, special.get(id(child), position)) for child in children(node)]
+        todo += [(child, special.get(id(child), position), child in rising) for child in children(node)]
     return summary
+
+
+def _rising_operands(node: Node) -> list[Expr]:
+    """Return the operands with whose value that of an expression rises, where true is higher than false."""
+    match node:
+        case Logic(op=LogicOp.AND, items=items):
+            return list(items)
+        case Quantified(quantifier=Quantifier.ALL, body=operand) | Widen(value=operand):
+            return [operand]
+        case Order(op=op, left=left, right=right) if left != right:
+            return [right if op in (OrderOp.LESS, OrderOp.LESS_EQUAL) else left]
+        case Arithmetic(op=ArithmeticOp.ADD, left=left, right=right):
+            return [left, right]
+        case Arithmetic(op=ArithmeticOp.SUBTRACT, left=left, right=right) if left != right:
+            return [left]
+    return []

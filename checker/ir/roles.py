@@ -12,7 +12,6 @@ from ...models.language.domains import Bound
 from ...models.language.fields import StorageClass
 from ...models.language.memo import once_per_check
 from ...models.language.parameters import Derived, dependent_parameters
-from ...models.semantics.lineage import is_bundled_class
 from .callgraph import reachable_functions
 from .expressions import (
     Arithmetic,
@@ -178,8 +177,6 @@ def _is_search_bound(program: Program, name: str, role: ParameterRole) -> bool:
     Doubtful cases count as bounds: not raising a bound could hide a violation.
     """
     model = program.cls
-    if any(is_bundled_class(base) and name in vars(base) for base in model.__mro__):
-        return True
     if any(size.parameters.get(name, model._defaults[name]) != model._defaults[name] for size in model.sizes):
         return True
     names = dependent_parameters(model, [name])

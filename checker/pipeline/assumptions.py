@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ...models.language import ModelError
-from ..core import Result, Verdict
+from ..core import Doubt, Result, Verdict, decide
 from ..strategies.assumptions import find_masking, has_inherited_assumptions
 from ..strategies.bounds import Bounds
 from ..strategies.problem import CompiledProblem
@@ -32,5 +32,5 @@ def require_fair_assumptions(plan: Plan, compiled: CompiledProblem, result: Resu
     except KeyboardInterrupt:
         return replace(result, interrupted=True)
     if found and is_automatic:
-        return replace(result, verdict=Verdict.INCONCLUSIVE, reason=found[0], warnings=(*result.warnings, *found[1:]))
+        return decide(replace(result, warnings=(*result.warnings, *found[1:])), [Doubt(found[0])])
     return replace(result, warnings=(*result.warnings, *found))

@@ -1,7 +1,7 @@
 """The time budget of a check with automatic bounds, and its division between the searches.
 
 Temporal properties take their share first, recovery goals take theirs of the rest, and safety properties get what is
-left. Without a budget from the user, nothing is divided: each part does a fixed minimum of work.
+left. Without a budget from the user, nothing is divided: each part does a fixed amount of work.
 """
 
 from __future__ import annotations
@@ -10,7 +10,6 @@ import time
 from dataclasses import replace
 
 from ..runtime.deadline import Clock, Deadline
-from ..strategies.auto_bounds import driver
 from .request import CheckRequest
 
 TEMPORAL_SHARE = 1 / 3
@@ -22,9 +21,11 @@ RECOVERY_SHARE = 0.25
 RECOVERY_SECONDS = 60.0
 """Time in which the recovery check must finish its fixed amount of work."""
 
-PURSUIT_SHARE = 0.2
-MAX_PURSUIT_SECONDS = 40.0
-"""The part of an explicit budget that is kept for the walks which follow the minimum, and its limit."""
+USUAL_SECONDS = 30.0
+"""The time that a default check of a protocol such as Raft takes on one core."""
+
+WATCHDOG_SECONDS = 1200.0
+"""The time after which a default check is aborted. It has no budget, so this only ends a model that hangs."""
 
 REPORT_SECONDS = 20.0
 """Time after its budget in which an automatic search must shrink and report its counterexample."""
@@ -36,34 +37,14 @@ def explicit_seconds(request: CheckRequest) -> float | None:
 
 
 def fits_default(seconds: float) -> bool:
-    """Return whether a default check usually ends well within `seconds`."""
-    return seconds >= 3 * driver.DEFAULT_BUDGET_SECONDS
+    """Return whether a default check usually ends within `seconds`."""
+    return seconds >= USUAL_SECONDS
 
 
 def share_seconds(request: CheckRequest, share: float) -> float | None:
     """Return a share of the user's budget, or None for the default."""
     seconds = explicit_seconds(request)
     return seconds and share * seconds
-
-
-def check_deadline(request: CheckRequest, clock: Clock = time.monotonic) -> Deadline:
-    """Return the user's or the default budget, counted from the start of the check."""
-    return Deadline.after(explicit_seconds(request) or driver.DEFAULT_BUDGET_SECONDS, request.since, clock)
-
-
-def guarantee_seconds(request: CheckRequest, clock: Clock = time.monotonic) -> float | None:
-    """Return the time left for the guarantees after a broken design rule, or None for the whole minimum."""
-    return check_deadline(request, clock).remaining if explicit_seconds(request) else None
-
-
-def before_pursuit(seconds: float | None) -> float | None:
-    """Return the part of a search's budget that is not kept for the walks which follow its minimum."""
-    return seconds and seconds - min(PURSUIT_SHARE * seconds, MAX_PURSUIT_SECONDS)
-
-
-def pursuit_deadline(seconds: float | None, since: float | None) -> Deadline:
-    """Return the end of those walks, in a search that began at `since` with a budget of `seconds` or the default."""
-    return Deadline.after(seconds or driver.DEFAULT_BUDGET_SECONDS + driver.OVERTIME_SECONDS, since)
 
 
 def enumeration_seconds(seconds: float | None) -> float:
@@ -77,20 +58,19 @@ def without_temporal_share(request: CheckRequest) -> CheckRequest:
     return replace(request, seconds=seconds, time_limit=limit)
 
 
-def temporal_budget(request: CheckRequest, share: float, clock: Clock = time.monotonic) -> Deadline:
-    """Return the time from now in which the temporal check keeps raising bounds, unless it reaches its limit first."""
-    return Deadline.after(explicit_seconds(request) or share * driver.DEFAULT_BUDGET_SECONDS, clock=clock)
+def guarantee_seconds(request: CheckRequest, clock: Clock = time.monotonic) -> float | None:
+    """Return the time left for the guarantees after a broken design rule, or None for the default."""
+    seconds = explicit_seconds(request)
+    return Deadline.after(seconds, request.since, clock).remaining if seconds else None
 
 
-def temporal_limit(request: CheckRequest, share: float, clock: Clock = time.monotonic) -> Deadline:
-    """Return the limit of all temporal searches. They keep their `share` even if the other searches overran."""
-    whole = check_deadline(request, clock)
-    limit = whole if explicit_seconds(request) else whole.extended(driver.OVERTIME_SECONDS)
-    return limit.with_at_least(whole.share(share).seconds)
+def temporal_budget(request: CheckRequest, share: float, clock: Clock = time.monotonic) -> Deadline | None:
+    """Return the user's budget for temporal properties, which keep their `share` even if other searches overran."""
+    seconds = explicit_seconds(request)
+    return Deadline.after(seconds, request.since, clock).with_at_least(share * seconds) if seconds else None
 
 
 def watchdog_seconds(request: CheckRequest) -> float:
     """Return the time after which the whole check is aborted."""
     searches = 2 if request.deadlock and not request.time_limit else 1
-    default = driver.DEFAULT_BUDGET_SECONDS + driver.OVERTIME_SECONDS + RECOVERY_SECONDS
-    return searches * (explicit_seconds(request) or default) + REPORT_SECONDS
+    return searches * (explicit_seconds(request) or WATCHDOG_SECONDS) + REPORT_SECONDS

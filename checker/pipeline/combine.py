@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 
-from ..core import INTERRUPTED, Result, Stop, StopReason, Verdict, Violation
+from ..core import INTERRUPTED, Doubt, Result, Stop, StopReason, Verdict, Violation, decide
 from .phases import Phase, PhaseKind, PhaseResult
 from .plan import choose_bounds
 from .request import BoundsMode
@@ -151,14 +151,15 @@ def _require_decided(result: Result, ranking: Ranking) -> Result:
     is_exhaustive = bool(undecided) and all(each.result.exhaustive for each in undecided) and not result.violations
     # A search that stopped after the expected violation keeps it, so that `compare` does not take it for fixed.
     is_own = bool(undecided) and undecided[0] is ranking.lead and ranking.lead.phase.kind in _SAFETY
-    return replace(
+    result = replace(
         result,
-        verdict=Verdict.INCONCLUSIVE,
-        reason=str(stop),
+        doubts=(),
         stop_reason=stop.reason,
         exhaustive=result.exhaustive and is_exhaustive,
         violations=ranking.lead.result.violations if is_own else (),
     )
+    trace = next((each.result.unconfirmed for each in undecided if each.result.unconfirmed), None)
+    return decide(result, [Doubt(str(stop), is_partial=True, trace=trace)], expected=ranking.expected)
 
 
 def _is_decided(each: PhaseResult) -> bool:
@@ -172,11 +173,11 @@ def _is_decided(each: PhaseResult) -> bool:
     is_remainder = bool(phase.searches.ignored)
     # A search that covers only part of the check cannot tell whether the whole is vacuous.
     is_part = is_remainder or phase.search is not phase.searches.main
-    if is_part and result.exhaustive and Verdict.HOLDS not in result.properties.values():
+    if is_part and result.exhaustive and all(each.is_vacuity for each in result.doubts):
         return True
     if is_remainder:
         return has_verdict and result.exhaustive
-    return has_verdict or (phase.search.optional and not result.interrupted)
+    return has_verdict or (phase.search.optional and not (result.interrupted or result.unconfirmed))
 
 
 def _was_aborted(result: Result) -> bool:
@@ -186,6 +187,8 @@ def _was_aborted(result: Result) -> bool:
 def _explain(each: PhaseResult) -> Stop:
     """Return the reason that a phase is undecided."""
     phase, result = each.phase, each.result
+    if doubts := [doubt for doubt in result.doubts if not doubt.is_vacuity]:
+        return Stop(doubts[0].reason, result.stop_reason)
     if result.verdict is Verdict.INCONCLUSIVE:
         return Stop(result.reason, result.stop_reason)
     if result.temporal and result.temporal.reason:

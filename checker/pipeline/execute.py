@@ -2,41 +2,46 @@
 
 from __future__ import annotations
 
+import math
 import os
 import time
 from collections.abc import Sequence
 from dataclasses import replace
-from functools import partial
+from functools import cached_property, partial
 
 from ...models.language import Protocol
 from ...models.language.external import is_external
 from ...models.language.memo import unchanging_models
 from ...models.language.recovery import RecoveryGoal, recovery_goals
 from ...models.semantics.recovery import RecoveryScope
-from ..core import Limits, ModelFailed, Options, Progress, Result, TracePrefix
+from ...traces import Trace
+from ..core import Limits, ModelFailed, Options, Progress, Result, Statistics, TracePrefix
 from ..core.dead_candidates import require_progress
 from ..frontend import caching_on_disk, compile_model
-from ..strategies.auto_bounds.driver import search_with_automatic_bounds
+from ..runtime.deadline import Deadline
+from ..strategies.auto_bounds.driver import AutomaticCheck, count_workers, search_with_automatic_bounds
+from ..strategies.auto_bounds.long_walks import LongWalks
+from ..strategies.bounds import Bounds
 from ..strategies.exhaustive import explore
 from ..strategies.problem import CompiledProblem, build_problem, compile_problem
 from ..strategies.pruned_steps import explain_pruned_steps
-from ..strategies.pursuit import Pursuit
 from ..strategies.query import SearchQuery
 from ..strategies.recovery.bounds import recovery_bounds
-from ..strategies.recovery.search import StuckSearch, describe_stuck
+from ..strategies.recovery.search import StuckSearch, describe_stuck, is_answer
+from ..strategies.scheduler import Scheduler, Series, Work
 from ..strategies.shrinking import shrink_result
 from ..strategies.simulation import run_simulation
 from ..strategies.unbounded_network import check_unbounded_with_fallback
 from ..strategies.witnesses import confirm_precondition
 from .assumptions import require_fair_assumptions
-from .budget import before_pursuit, pursuit_deadline
+from .budget import explicit_seconds
 from .caveats import list_caveats
 from .combine import Ranking, combine
 from .commands import follow_up_arguments
 from .diagnosis.explosion import diagnose
 from .fallbacks import with_fallbacks
 from .phases import Phase, PhaseKind, PhaseResult, is_due, narrow, plan
-from .plan import Plan, SearchPlan, plan_searches
+from .plan import Plan, SearchPlan, choose_bounds, plan_searches
 from .recovery import plan_budget, plan_enumeration
 from .request import BoundsMode, CheckRequest
 from .rules import as_undecided, describe_later_error, find_earlier_violation, note_earlier_violation
@@ -45,36 +50,42 @@ from .temporal import check_temporal_properties
 
 def run_check(protocol: Protocol, request: CheckRequest, progress: Progress = lambda statistics: None) -> Result:
     """Run the phases of a request and combine their results. Raises: `ModelError`, `ModelFailed`, `SelfCheckFailed`."""
-    with caching_on_disk(not request.no_cache), unchanging_models():
-        return _run_phases(protocol, request, progress)
+    workers = count_workers(Options(Limits(memory=request.memory_limit), threads=request.threads))
+    with caching_on_disk(not request.no_cache), unchanging_models(), Scheduler(workers) as scheduler:
+        return _run_phases(protocol, request, progress, scheduler)
 
 
-def _run_phases(protocol: Protocol, request: CheckRequest, progress: Progress) -> Result:
+def _run_phases(protocol: Protocol, request: CheckRequest, progress: Progress, scheduler: Scheduler) -> Result:
     goals = [goal.name for goal in recovery_goals(type(protocol))]
-    first, *later = plan(protocol, request)
-    ran, skipped = [_run(protocol, first, (), progress)], list[Phase]()
+    first, *later = phases = plan(protocol, request)
+    recovery = {
+        each.goal.name: _GoalCheck(protocol, each, each.goal, progress, scheduler) for each in phases if each.goal
+    }
+
+    def run(phase: Phase, earlier: Sequence[PhaseResult]) -> PhaseResult:
+        if phase.searches is not None:
+            return _check_safety(phase, phase.searches, earlier, progress, scheduler)
+        if phase.goal is not None:
+            return PhaseResult(phase, recovery[phase.goal.name].finish())
+        planned = plan_searches(protocol, phase.request)
+        result = check_temporal_properties(planned, phase.temporal, phase.share, progress, is_alone=not earlier)
+        return PhaseResult(phase, result)
+
+    ran, skipped = [run(first, ())], list[Phase]()
     for planned in later:
         so_far = combine(Ranking(ran, skipped, request.expected), goals)
         phase = narrow(protocol, planned, ran, so_far)
         if phase is not None and is_due(phase, so_far):
-            ran.append(_run(protocol, phase, ran, progress))
+            ran.append(run(phase, ran))
         elif phase is not None:
             skipped.append(phase)
     ranking = Ranking(ran, skipped, request.expected)
     return _with_diagnosis(with_fallbacks(combine(ranking, goals), ran), ranking.lead)
 
 
-def _run(protocol: Protocol, phase: Phase, earlier: Sequence[PhaseResult], progress: Progress) -> PhaseResult:
-    if phase.searches is not None:
-        return _check_safety(phase, phase.searches, earlier, progress)
-    if phase.goal is not None:
-        return PhaseResult(phase, _check_goal(protocol, phase, phase.goal, progress))
-    planned = plan_searches(protocol, phase.request)
-    result = check_temporal_properties(planned, phase.temporal, phase.share, progress, is_alone=not earlier)
-    return PhaseResult(phase, result)
-
-
-def _check_safety(phase: Phase, plan: Plan, earlier: Sequence[PhaseResult], progress: Progress) -> PhaseResult:
+def _check_safety(
+    phase: Phase, plan: Plan, earlier: Sequence[PhaseResult], progress: Progress, scheduler: Scheduler
+) -> PhaseResult:
     """Run one search of a plan, and add the warnings and commands that depend on the request."""
     if is_external(plan.protocol):
         from .external import check_external  # other models start sooner without it
@@ -87,7 +98,7 @@ def _check_safety(phase: Phase, plan: Plan, earlier: Sequence[PhaseResult], prog
     started = time.monotonic()
     broken = earlier[0].result if phase.kind is PhaseKind.GUARANTEES else None
     try:
-        result = explain_pruned_steps(_search(plan, search, compiled, progress, broken), compiled)
+        result = explain_pruned_steps(_search(scheduler, plan, search, compiled, progress, broken), compiled)
     except ModelFailed as error:
         if broken is None:
             note_earlier_violation(error)
@@ -97,29 +108,67 @@ def _check_safety(phase: Phase, plan: Plan, earlier: Sequence[PhaseResult], prog
         result = replace(result, elapsed_seconds=time.monotonic() - started)
     widest = earlier[-1].result if is_second else result
     if plan.request.never is None and phase.search is plan.main:
-        result = require_progress(result, plan.protocol, partial(_probe, plan, result.any_messages))
+        result = require_progress(result, plan.protocol, partial(_probe, plan, result.any_messages), plan.ignored)
     if phase.search is plan.main:
         result = require_fair_assumptions(plan, compiled, result)
     warnings = (*result.warnings, *list_caveats(plan, compiled.program, result, widest))
     return PhaseResult(phase, replace(result, warnings=warnings, follow_up=follow_up_arguments(plan, result)), compiled)
 
 
-def _check_goal(protocol: Protocol, phase: Phase, goal: RecoveryGoal, progress: Progress) -> Result:
-    """Search for a state from which the goal is unreachable."""
-    request = phase.request
-    planned = plan_enumeration(protocol, request, goal, phase.share)
-    options, begin = _options(planned, planned.main, progress), TracePrefix.of(request.begin)
-    program, symmetry = compile_model(protocol), planned.request.symmetry
-    # like a temporal property, a goal is checked by the caller, so the problem needs no property of its own
-    compiled = build_problem(
-        program, protocol, (), symmetry=symmetry, without=request.without, begin=begin, temporal=True
-    )
-    scope = RecoveryScope(compiled.problem.system.without, recovery_bounds(program, protocol))
-    search = StuckSearch(protocol, goal, scope, plan_budget(protocol, program, request, phase.share), options)
-    result = confirm_precondition(search.run(partial(_explore, planned.main, compiled)), compiled, goal, options)
-    if result.violations and result.recovery:
-        result = describe_stuck(shrink_result(result, protocol.parameters, replace(options, limits=Limits()), begin))
-    return replace(result, follow_up=follow_up_arguments(planned, result))
+class _GoalCheck:
+    """The search for a state from which a goal is unreachable. In a default check, it starts on idle workers."""
+
+    def __init__(
+        self, protocol: Protocol, phase: Phase, goal: RecoveryGoal, progress: Progress, scheduler: Scheduler
+    ) -> None:
+        self._protocol, self._phase, self._goal, self._progress = protocol, phase, goal, progress
+        request = phase.request
+        # With fixed bounds there is one search, which has the user's limits and reports its own progress.
+        self._is_sampled = choose_bounds(request) is BoundsMode.AUTOMATIC and not request.begin
+        self._scheduler = scheduler if self._is_sampled else Scheduler(0)
+        self._work = Work(self._plan(), lambda run, end: self._search.perform(run, end), is_answer)
+        if self._is_sampled and explicit_seconds(request) is None:
+            scheduler.add(self._work)
+        else:
+            self._work.budget = Deadline.after(math.inf)
+
+    def _plan(self) -> Series:
+        yield from self._search.plan()
+
+    @cached_property
+    def _planned(self) -> Plan:
+        return plan_enumeration(self._protocol, self._phase.request, self._goal, self._phase.share)
+
+    @cached_property
+    def _compiled(self) -> CompiledProblem:
+        request, protocol = self._planned.request, self._protocol
+        program, begin = compile_model(protocol), TracePrefix.of(request.begin)
+        # like a temporal property, a goal is checked by the caller, so the problem needs no property of its own
+        return build_problem(
+            program, protocol, (), symmetry=request.symmetry, without=request.without, begin=begin, temporal=True
+        )
+
+    @cached_property
+    def _search(self) -> StuckSearch:
+        planned, (program, problem, _) = self._planned, self._compiled
+        scope = RecoveryScope(problem.system.without, recovery_bounds(program, self._protocol))
+        budget = plan_budget(self._protocol, program, self._phase.request, self._phase.share)
+        options = _options(planned, planned.main, self._progress)
+        if self._is_sampled:  # its time counts from the start of each run
+            options = replace(options, limits=planned.main.limits, progress=lambda _: None)
+        return StuckSearch(problem, self._goal, scope, budget, options, partial(_explore, planned.main, self._compiled))
+
+    def finish(self) -> Result:
+        """Wait for the runs, and return their result."""
+        planned, statistics = self._planned, Statistics(within="recovery")
+        log = self._scheduler.finish(self._work, lambda _: self._progress(statistics) if self._is_sampled else None)
+        options = _options(planned, planned.main, self._progress)
+        result = replace(self._search.result(log), elapsed_seconds=statistics.elapsed)
+        result = confirm_precondition(result, self._compiled, self._goal, options)
+        if result.violations and result.recovery:
+            unlimited, begin = replace(options, limits=Limits()), TracePrefix.of(planned.request.begin)
+            result = describe_stuck(shrink_result(result, self._protocol.parameters, unlimited, begin))
+        return replace(result, follow_up=follow_up_arguments(planned, result))
 
 
 def _with_diagnosis(result: Result, lead: PhaseResult) -> Result:
@@ -157,20 +206,26 @@ def _options(plan: Plan, search: SearchPlan, progress: Progress) -> Options:
 
 
 def _search(
-    plan: Plan, search: SearchPlan, compiled: CompiledProblem, progress: Progress, broken: Result | None
+    scheduler: Scheduler,
+    plan: Plan,
+    search: SearchPlan,
+    compiled: CompiledProblem,
+    progress: Progress,
+    broken: Result | None,
 ) -> Result:
     """Run one search. `broken` is the result with a violated design rule that led to it, if any."""
     request, begin, options = plan.request, TracePrefix.of(plan.request.begin), _options(plan, search, progress)
     query = SearchQuery(compiled.program, plan.protocol, plan.properties, request.without, False, options, begin=begin)
-    if search.bounds is BoundsMode.AUTOMATIC:
-        query = replace(query, options=replace(options, focus=Pursuit(query, request.seed).focus()))
     if request.walks:
+        if search.bounds is BoundsMode.AUTOMATIC:
+            focus = LongWalks(query, Bounds.of(compiled.program, plan.protocol), request.seed).focus()
+            query = replace(query, options=replace(options, focus=focus))
         result = run_simulation(query, search.engine, request.walks, wider=search.bounds is BoundsMode.AUTOMATIC)
     elif search.bounds is BoundsMode.AUTOMATIC:
         query = replace(query, symmetry=True, any_messages=search.unbounded_network, cluster=request.cluster)
         query = replace(query, ignored=plan.ignored)
         lead = next((each.found for each in broken.violations), None) if broken is not None else None
-        result = _search_automatically(plan, search, compiled, Pursuit(query, request.seed, lead))
+        result = _search_automatically(scheduler, plan, search, compiled, query, lead)
     else:
         result = _explore(_resume_if_started(search, request), compiled, options)
         if not (search.shrink and result.any_messages):  # on a bounded network the trace is already a shortest one
@@ -178,20 +233,26 @@ def _search(
     return shrink_result(result, plan.protocol.parameters, replace(options, limits=Limits()), begin)
 
 
-def _search_automatically(plan: Plan, search: SearchPlan, compiled: CompiledProblem, pursuit: Pursuit) -> Result:
-    """Search with automatic bounds and then, for a pass, wherever a broken rule or the user's own code leads."""
-    query, request, seconds = pursuit.query, plan.request, search.seconds
+def _search_automatically(
+    scheduler: Scheduler,
+    plan: Plan,
+    search: SearchPlan,
+    compiled: CompiledProblem,
+    query: SearchQuery,
+    lead: Trace | None,
+) -> Result:
+    """Search with automatic bounds. If the model raises an error after a broken rule, look for a violation too."""
+    request, seed = plan.request, plan.request.seed
+    budget = None if search.seconds is None else Deadline.after(search.seconds, query.options.limits.since)
     is_repeated = plan.safety is not None and search is not plan.safety
-    # A start state or a reachability query asks about other behaviours, and an assertion cannot be deselected.
-    if request.begin or request.never or plan.ignored == "assertion" or is_repeated or not pursuit.may_search:
-        return search_with_automatic_bounds(compiled, query, seconds, request.seed)
-    deadline = pursuit_deadline(seconds, query.options.limits.since)
+    # A start state or a reachability query asks about other behaviours.
+    walks_far = not (request.begin or request.never or is_repeated)
     try:
-        result = search_with_automatic_bounds(compiled, query, before_pursuit(seconds), request.seed)
-        return pursuit.extend(result, deadline, is_required=seconds is None)
+        return search_with_automatic_bounds(scheduler, compiled, query, budget, seed, lead=lead, walks_far=walks_far)
     except ModelFailed as error:
-        lead = find_earlier_violation(error)
-        found = replace(pursuit, lead=lead).find_despite_errors(deadline) if lead else None
+        lead = find_earlier_violation(error) if walks_far else None
+        bounds = Bounds.of(compiled.program, plan.protocol)
+        found = AutomaticCheck(query, bounds, seed, budget, lead=lead).find_despite_errors(scheduler) if lead else None
         if found is None:
             raise
         return replace(found, warnings=(*found.warnings, describe_later_error(error)))
@@ -224,6 +285,6 @@ def _explore(search: SearchPlan, compiled: CompiledProblem, options: Options) ->
 def _probe(plan: Plan, unbounded: bool, protocol: Protocol, names: Sequence[str], max_states: int) -> Result:
     """Run a small auxiliary search with the plan's resources."""
     limits = Limits(states=max_states, memory=plan.main.limits.memory)
-    options = Options(limits, threads=plan.request.threads, cached=not plan.request.no_cache)
+    options = Options(limits, go_on=True, threads=plan.request.threads, cached=not plan.request.no_cache)
     search = replace(plan.main, unbounded_network=unbounded, scale=None)
     return _explore(search, compile_problem(protocol, names), options)

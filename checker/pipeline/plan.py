@@ -9,7 +9,6 @@ from pathlib import Path
 from ...models.language import Fifo, ModelError, Protocol
 from ...models.language.external import is_external
 from ...models.language.never import NEVER_PREFIX
-from ...models.language.protocol import substituted_processes
 from ...models.semantics.lineage import is_bundled_protocol
 from ...models.semantics.properties import declares_invariants
 from ...models.semantics.retransmissions import declared_retransmissions, takes_retransmissions, with_retransmissions
@@ -211,11 +210,11 @@ def hard_limits(request: CheckRequest) -> Limits:
 
 
 def _adds_retransmissions(protocol: Protocol, request: CheckRequest) -> bool:
-    """Return whether a bundled protocol takes the retransmissions that it omits at fixed bounds."""
+    """Return whether a bundled protocol takes the retransmissions that its published counts and checkpoints omit."""
     model = type(protocol)
-    if takes_retransmissions(model) or substituted_processes(model):  # a mutant's counterexample needs none
+    if takes_retransmissions(model):
         return False
-    if choose_bounds(request) is BoundsMode.AUTOMATIC:
+    if not (is_exact(protocol, request) or storage_options(request)):
         return True
     return request.begin is not None and takes_a_retransmission(open_recording(request.begin), model)
 

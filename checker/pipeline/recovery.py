@@ -1,4 +1,4 @@
-"""Planning of the recovery check: its goals, the search for start states, and the bounds to sample."""
+"""The options of the recovery check: its goals, the search for start states, and the bounds to sample."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from ..ir import Program
 from ..ir.changes import changed_classes, unchanged_protocols
 from ..ir.roles import ParameterRole
 from ..runtime.deadline import Deadline
-from ..strategies.auto_bounds.minimum import is_small
+from ..strategies.auto_bounds.required import is_small
 from ..strategies.bounds import Bounds
 from ..strategies.recovery.search import RecoveryBudget
 from .budget import enumeration_seconds, share_seconds

@@ -15,7 +15,7 @@ from ...models.semantics.properties import properties
 from ...traces import Trace
 from ...traces.moments import Kind
 from ...traces.show import format_source_path
-from ..core import ModelFailed, Result, Verdict
+from ..core import Doubt, ModelFailed, Result, Verdict, decide
 from .budget import guarantee_seconds
 from .request import CheckRequest
 
@@ -50,7 +50,7 @@ def request_guarantees(request: CheckRequest, result: Result) -> CheckRequest | 
         return None
     seconds = guarantee_seconds(request)
     rest = replace(request, properties=guarantees, waive=(), expected="", deadlock=False)
-    if seconds is None:  # the budget keeps running, so little is left beyond the minimum
+    if seconds is None:
         return rest
     return replace(rest, seconds=round(seconds, 1), time_limit=None, since=time.monotonic()) if seconds >= 1 else None
 
@@ -86,12 +86,11 @@ def describe_later_error(error: ModelFailed) -> str:
 
 def as_undecided(guarantees: Sequence[str], broken: Result, error: ModelFailed) -> Result:
     """Return the result of a search for a broken guarantee that an error ended, given that of the broken rule."""
-    return replace(
+    result = replace(
         broken,
-        verdict=Verdict.INCONCLUSIVE,
-        reason=f"an error ended the search: {error.what}",
         properties=dict.fromkeys(guarantees, Verdict.INCONCLUSIVE),
         violations=(),
         warnings=(describe_later_error(error),),
         elapsed_seconds=0.0,
     )
+    return decide(result, [Doubt(f"an error ended the search: {error.what}")])

@@ -9,12 +9,12 @@ from ...models.language import ModelError, Protocol
 from ...models.semantics import System
 from ...models.semantics.temporal import TemporalSpecification, mentions_temporal
 from .. import ir
-from ..core import Limits, Options, Parameters, Progress, Result, TracePrefix, Verdict
+from ..core import Doubt, Limits, Options, Parameters, Progress, Result, TracePrefix, Verdict, decide
 from ..core.warning import WarningKind, drop_warnings
 from ..frontend import compile_model
 from ..strategies.bounds import Bounds
 from ..strategies.problem import build_problem
-from .budget import temporal_budget, temporal_limit
+from .budget import temporal_budget
 from .caveats import list_caveats
 from .commands import follow_up_arguments
 from .plan import Plan
@@ -55,7 +55,7 @@ def check_temporal_properties(
     if not is_alone:  # the safety search reports unused actions for its own, wider bounds
         return replace(result, warnings=drop_warnings(result.warnings, WarningKind.IDLE_STEP, result.actions))
     if result.verdict is Verdict.HOLDS and Verdict.HOLDS not in result.properties.values():
-        result = replace(result, verdict=Verdict.INCONCLUSIVE, reason="every property is vacuous")
+        result = decide(result, [Doubt("every property is vacuous")])
     caveats = list_caveats(replace(planned, safety=None), program, result, result)
     return replace(result, warnings=(*result.warnings, *caveats))
 
@@ -63,7 +63,7 @@ def check_temporal_properties(
 def _check(planned: Plan, program: ir.Program, names: Sequence[str], share: float, progress: Progress) -> Result:
     """Check temporal properties in memory, on a bounded network and without symmetry, whatever the plan uses."""
     from ..strategies.temporal import check_temporal
-    from ..strategies.temporal_bounds import FOLLOWED_STATES, check_with_increasing_bounds
+    from ..strategies.temporal_bounds import FOLLOWED_STATES, TemporalSearch
 
     request, limits, begin = planned.request, planned.main.limits, TracePrefix.of(planned.request.begin)
     model, keep_going = type(planned.protocol), request.keep_going or bool(request.expected)
@@ -78,8 +78,6 @@ def _check(planned: Plan, program: ir.Program, names: Sequence[str], share: floa
     if planned.main.bounds is BoundsMode.FIXED:
         result = check(planned.protocol.parameters, names, limits)
     else:
-        budget, limit = temporal_budget(request, share), temporal_limit(request, share)
         bounds = Bounds.of(program, planned.protocol, grows=begin is None)
-        limits = replace(limits, seconds=round(limit.seconds, 1))
-        result = check_with_increasing_bounds(check, bounds, names, limits, budget, keep_going)
+        result = TemporalSearch(check, bounds, names, limits, temporal_budget(request, share), keep_going).run()
     return replace(result, follow_up=follow_up_arguments(planned, result))

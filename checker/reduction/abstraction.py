@@ -8,16 +8,22 @@ from dataclasses import replace
 from itertools import pairwise
 
 from ...models.language import Bag, MessageSet, Protocol
+from ...models.language.arithmetic import evaluate_bound
 from ...models.language.decorators import MethodRole
 from ...models.language.domains import Bound
-from ...models.language.protocol import try_parameters
+from ...models.language.protocol import as_instance_of, try_parameters
 from ...models.semantics import Envelope, Kind, Outcome, State, Step, StepFailed, System
 from ...models.semantics.network import NetworkSemantics, build_network_semantics
+from ...models.semantics.retransmissions import takes_retransmissions, with_retransmissions
 from ...models.semantics.shape import methods_with_role
 from ...traces import Moment, Trace
+from ...traces.network_usage import peak_in_flight
+from ...traces.partial_replay import PartialReplayer
 from ...traces.verify import retake
 from ..core import SelfCheckFailed, verify_and_explain
 from ..core.send_only import ends_in_violation
+
+_REPLAYABLE = "invariant", "step invariant", "assertion"
 
 
 def abstract_network(protocol: Protocol) -> Protocol | None:
@@ -68,6 +74,68 @@ def concretise_trace(trace: Trace, protocol: Protocol) -> Trace | None:
         return verify_and_explain(taken) if ends_in_violation(taken) else None
     wider = _raise_bounds(protocol, short)
     return None if wider is None else concretise_trace(trace, wider)
+
+
+def fit_trace(trace: Trace, protocol: Protocol) -> Trace | None:
+    """Concretise a trace, if need be with a higher literal capacity, or without duplicates that it does not need.
+
+    Return None if the violation needs more duplicates than the network allows. Raises: as `concretise_trace`.
+    """
+    if (exact := concretise_trace(trace, protocol)) is not None:
+        return exact
+    network = type(protocol).network
+    if not isinstance(network, Bag):
+        return None
+    roomy = with_capacity(protocol, count_in_flight(trace, protocol))
+    if (exact := concretise_trace(trace, roomy)) is not None or trace.kind not in _REPLAYABLE:
+        return exact
+    loose = concretise_trace(trace, _on_network(protocol, replace(network, capacity=None, duplicates=trace.length)))
+    own = System(_on_network(protocol, replace(network, capacity=None)), trace.system.without)
+    for variant in _shorter_variants(loose) if loose else ():
+        steps = [each.step for each in variant.moments]
+        once = (each._replace(kind=Kind.RECEIVE) if each.kind is Kind.DUPLICATE else each for each in steps)
+        if found := PartialReplayer(own, variant).take(variant, once):
+            system = System(with_capacity(protocol, peak_in_flight(found)), trace.system.without)
+            fitted = PartialReplayer(system, found).follow(found)
+            return fitted and verify_and_explain(fitted)
+    return None
+
+
+def _shorter_variants(trace: Trace) -> Iterator[Trace]:
+    """Yield a counterexample, and then again after each step that can be deleted from it."""
+    yield trace
+    replayer, before = PartialReplayer(trace.system, trace), None
+    while before is not trace:
+        before = trace
+        for number in range(trace.length, 0, -1):
+            if number <= trace.length and (shorter := replayer.follow(trace, [number])):
+                yield (trace := shorter)
+
+
+def count_in_flight(trace: Trace, protocol: Protocol) -> int:
+    """Return the most messages that an abstract trace has in flight on the protocol's `Bag`."""
+    network = type(protocol).network
+    if not isinstance(network, Bag):
+        return 0
+    system = System(protocol)
+    unbounded = replace(network, duplicates=trace.length, capacity=None)
+    bag = build_network_semantics(unbounded, system.key, system.shape.resolver.count)
+    return max(held for _, held in _replay_in_bag(trace, system, bag))
+
+
+def with_capacity(protocol: Protocol, least: int) -> Protocol:
+    """Return the protocol with room for that many messages: by raising its parameter, or else on another `Bag`."""
+    network = type(protocol).network
+    if not isinstance(network, Bag) or network.capacity is None:
+        return protocol
+    if evaluate_bound(str(network.capacity), protocol.parameters) >= least:
+        return protocol
+    return _raise_bounds(protocol, {network.capacity: least}) or _on_network(protocol, replace(network, capacity=least))
+
+
+def _on_network(protocol: Protocol, network: Bag) -> Protocol:
+    takes = takes_retransmissions(type(protocol))
+    return with_retransmissions(as_instance_of(type(protocol).with_network(network), protocol), takes)
 
 
 def _bag_steps_and_bounds(

@@ -17,7 +17,7 @@ _MANY = 10**6
 
 @once_per_check
 def unlimited_crash_bounds(program: ir.Program) -> tuple[str, ...]:
-    """Return the parameters that limit crashes with a restart, and that nothing else depends on."""
+    """Return the parameters that limit tolerated crashes with a restart, and that nothing else depends on."""
     excluded = constrained_parameters(program) | network_bound_names(program.network)
     return tuple(
         each.name for each in program.parameters if each.name not in excluded and _only_counts(program, each.name)
@@ -32,7 +32,7 @@ def _only_counts(program: ir.Program, name: str) -> bool:
 
 
 def _is_counted_by(fault: object, name: str) -> bool:
-    return isinstance(fault, Crash) and not fault.stays_down and fault.times == name
+    return isinstance(fault, Crash) and fault.promised and not fault.stays_down and fault.times == name
 
 
 def uncounted_faults(program: ir.Program, system: System) -> dict[int, int]:
@@ -45,12 +45,6 @@ def uncounted_faults(program: ir.Program, system: System) -> dict[int, int]:
         for name in names
         if _is_counted_by(fault, name) and protocol.parameters[name]
     }
-
-
-def bound_names(protocol: Protocol, faults: Iterable[int]) -> list[str]:
-    """Return the parameters that bound some uncounted faults."""
-    declared = (type(protocol).faults[number] for number in faults)
-    return [str(each.times) for each in declared if isinstance(each, Crash)]
 
 
 def with_crashes_of(protocol: Protocol, traces: Iterable[Trace]) -> Protocol:

@@ -28,7 +28,8 @@ def report(result: Result, command: Callable[[Result], str]) -> str:
         blocks = [block for each in result.violations for block in _violation_blocks(result, each, command)]
         return "\n\n".join(filter(None, [warnings, *blocks]))
     rows = [*_coverage_rows(result), (headline_label(result), _conclusion(result))]
-    return "\n\n".join(filter(None, [str(result.diagnosis or ""), warnings, _format_rows(rows)]))
+    blocks = [text.format_unconfirmed(result, format_steps), str(result.diagnosis or ""), warnings, _format_rows(rows)]
+    return "\n\n".join(filter(None, blocks))
 
 
 def _format_rows(rows: list[tuple[str, str]]) -> str:
@@ -67,8 +68,11 @@ def _violation_rows(result: Result, violation: Violation) -> Rows:
 def _coverage_rows(result: Result) -> Rows:
     is_simulation = result.stop_reason is StopReason.WALKS and not result.exhaustive
     yield ("simulated", _describe_simulation(result)) if is_simulation else _search_row(result)
-    if result.coverage and result.exhaustive and result.coverage.also_explored:
-        yield "also", coverage_text.summarise_others(result.coverage)
+    if result.coverage and result.exhaustive:
+        if others := coverage_text.summarise_others(result.coverage):
+            yield "also", others
+        if lower := coverage_text.describe_lower(result.coverage):
+            yield "up to", lower
     yield from (("faults", each) for each in result.faults)
     if result.beginning:
         yield "from", f"{result.beginning}; only states reachable from there are checked"

@@ -9,6 +9,7 @@ from typing import Any
 from ...models.language.parameters import format_parameter_value
 from ...traces.show import format_bounds
 from ..core import ANY, Coverage, Result
+from ..core.runs import is_within
 from ..loading.model import WITH
 
 HEADER = ("bound", "initial", "exhaustive", "partial", "random walks", "pruned")
@@ -24,17 +25,40 @@ def format_coverage(coverage: Coverage, cut: Mapping[str, int]) -> str:
 
 
 def summarise_others(coverage: Coverage) -> str:
-    """Name each other exhaustive search by the bounds in which it exceeds the main one."""
+    """Name the largest other exhaustive searches by the bounds in which they exceed the main one."""
     seen = coverage.seen or coverage.given
+    bounds = [seen, *({**seen, **each.changed} for each in coverage.also_explored)]
+    largest = [
+        each
+        for each, own in zip(coverage.also_explored, bounds[1:], strict=True)
+        if not any(other is not own and is_within(own, other) for other in bounds)
+    ]
     higher = [
         {name: value for name, value in each.changed.items() if value is ANY or _exceeds(value, seen[name])}
-        for each in coverage.also_explored
+        for each in largest
     ]
-    pairs = list(zip(higher, coverage.also_explored, strict=True))
+    pairs = list(zip(higher, largest, strict=True))
     named = [raised or each.changed for raised, each in pairs]
     kept = (each for each in named if not any(each.items() < other.items() for other in named))
     text = "; ".join(dict.fromkeys(map(format_bounds, kept)))
     return text + " (with other bounds lower)" * any(raised and raised != each.changed for raised, each in pairs)
+
+
+def describe_lower(coverage: Coverage) -> str:
+    """Say for which parameters the exhaustive searches also cover lower values."""
+    if not coverage.up_to:
+        return ""
+    return f"{', '.join(coverage.up_to)}: lower values are covered too"
+
+
+def format_runs(coverage: Coverage) -> str:
+    """List each run with the bounds in which it differs from the initial ones, and its outcome."""
+    lines = []
+    for run in coverage.runs:
+        changed = {name: value for name, value in run.parameters.items() if value != coverage.given[name]}
+        bounds = f" ({format_bounds(changed)})" if changed else ""
+        lines.append(f"{run.kind:6}  {run.purpose}{bounds}: {run.outcome}")
+    return "\n".join(lines)
 
 
 def _exceeds(value: int, other: Any) -> bool:

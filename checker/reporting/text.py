@@ -34,7 +34,8 @@ def report(result: Result) -> str:
     )
     statistics = _summary_table(result), bounds, shards.format_shards(result.usage.shards), _actions(result)
     counterexamples = (_format_with_command(result, violation) for violation in result.violations)
-    blocks = [_format_verdicts(result), *counterexamples, *statistics]
+    runs = coverage_text.format_runs(result.coverage) if result.coverage and not result.violations else ""
+    blocks = [_format_verdicts(result), *counterexamples, format_unconfirmed(result), *statistics, runs]
     blocks += [str(result.diagnosis or ""), format_warnings(result)]
     return "\n\n".join(block for block in blocks if block)
 
@@ -69,8 +70,8 @@ def describe_guarantees(guarantees: Result | None) -> str:
         return f"undecided: {guarantees.reason}"
     coverage = guarantees.coverage
     parts = [f"they hold at {format_bounds(guarantees.parameters)}".removesuffix(" at ")]
-    if coverage and coverage.also_explored:
-        parts.append(f"also {coverage_text.summarise_others(coverage)}")
+    if coverage and (others := coverage_text.summarise_others(coverage)):
+        parts.append(f"also {others}")
     if coverage and coverage.walked:
         parts.append(f"no violation in {coverage.walked:,} random steps up to {format_bounds(coverage.widest)}")
     return "; ".join(parts)
@@ -233,6 +234,8 @@ def _automatic_bounds_rows(result: Result, coverage: Coverage) -> Iterator[tuple
         if coverage.walked or not result.temporal:
             yield "simulated", f"no violation in {coverage.walked:,} random steps{there} (not exhaustive){sizes}"
         yield "continue", coverage_text.command(result)
+    if coverage.up_to and not result.violations:
+        yield "up to", coverage_text.describe_lower(coverage)
     if coverage.fixed and not result.violations:
         yield "fixed", f"{', '.join(coverage.fixed)} (not raised, because that would change the protocol)"
 
@@ -295,6 +298,14 @@ def format_counterexample(violation: Violation, render: Callable[[Trace], str] =
     of_property = violation.kind in ("invariant", "step invariant", "stuck", "temporal")
     title = "counterexample" + (f" to {violation.name}" if of_property else "")
     return f"{click.style(title, bold=True)}\n\n{render(violation.found).rstrip() if violation.found else _NO_TRACE}"
+
+
+def format_unconfirmed(result: Result, render: Callable[[Trace], str] = EXPORTERS["text"]) -> str:
+    """Format the counterexample that only the unbounded network is known to allow, if there is one."""
+    if result.unconfirmed is None:
+        return ""
+    title = click.style("unconfirmed counterexample, on a network that may repeat any message", bold=True)
+    return f"{title}\n\n{render(result.unconfirmed).rstrip()}"
 
 
 _NO_TRACE = """\

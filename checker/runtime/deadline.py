@@ -23,6 +23,12 @@ class Deadline:
         """Return a budget that counts from `since`, by default from now."""
         return cls(seconds, clock() if since is None else since, clock)
 
+    @classmethod
+    def until(cls, end: float) -> Deadline:
+        """Return the budget from now to a `time.monotonic` value, rounded for messages."""
+        now = time.monotonic()
+        return cls(round(max(0.0, end - now), 1), now)
+
     @property
     def elapsed(self) -> float:
         """The seconds used so far."""

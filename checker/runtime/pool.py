@@ -19,9 +19,6 @@ HEARTBEAT_SECONDS = 0.1
 
 _INDEX_BYTES = 8
 
-CLEANUP_SECONDS = 5.0
-"""Time for a background worker to release its cluster."""
-
 
 def run_forked(
     work: Callable[[], Iterable[T]],
@@ -39,7 +36,7 @@ def run_forked(
         while running:
             if time.monotonic() >= deadline:
                 raise TimeoutError
-            ready = _ready(running)
+            ready = ready_workers(running)
             if not ready:
                 heartbeat()
             for worker in ready:
@@ -70,7 +67,8 @@ def map_unordered(function: Callable[[T], R], items: Sequence[T], workers: int) 
         os.close(put)
 
 
-def _ready(workers: Sequence[ForkedWorker[T]]) -> list[ForkedWorker[T]]:
+def ready_workers(workers: Sequence[ForkedWorker[T]]) -> list[ForkedWorker[T]]:
+    """Return the workers that have an item or have ended, waiting for one heartbeat at most."""
     readable = wait([worker.connection for worker in workers], HEARTBEAT_SECONDS)
     return [worker for worker in workers if worker.connection in readable]
 
@@ -81,7 +79,6 @@ class WorkerPool(Generic[T]):
     def __init__(self, slots: int) -> None:
         self._slots = slots
         self._jobs: dict[ForkedWorker[T], tuple[int, T]] = {}
-        self._background: dict[ForkedWorker[T], T] = {}
 
     @property
     def idle(self) -> list[int]:
@@ -92,45 +89,23 @@ class WorkerPool(Generic[T]):
         """Start a job in a free slot. Its result is `lost` if the worker dies or runs out of memory."""
         self._jobs[ForkedWorker(lambda: [job()])] = slot, lost
 
-    def stream(self, work: Callable[[], Iterator[T]], lost: T) -> None:
-        """Start background work that takes no slot and yields any number of results."""
-        self._background[ForkedWorker(work)] = lost
-
     def collect(self, deadline: float, heartbeat: Callable[[], None]) -> list[T]:
         """Wait for the next results; return none at the `time.monotonic` deadline or if nothing runs.
 
         Raises: exceptions of the jobs and of `heartbeat`.
         """
         results: list[T] = []
-        while (self._jobs or self._background) and not results and time.monotonic() < deadline:
+        while self._jobs and not results and time.monotonic() < deadline:
             heartbeat()
-            for worker in _ready([*self._jobs, *self._background]):
+            for worker in ready_workers(list(self._jobs)):
                 results += self._receive(worker)
         return results
 
     def _receive(self, worker: ForkedWorker[T]) -> tuple[T, ...]:
-        if worker in self._jobs:
-            _, lost = self._jobs.pop(worker)
-            with worker, suppress(MemoryError):
-                return worker.receive() or (lost,)
-            return (lost,)
-        last: tuple[T, ...] = ()
-        try:
-            if item := worker.receive():
-                return item
-        except MemoryError:
-            last = (self._background[worker],)
-        del self._background[worker]
-        worker.stop()
-        return last
-
-    def interrupt(self, seconds: float) -> Iterator[T]:
-        """Ask all workers to finish, and yield the results that arrive within `seconds`."""
-        for worker in (*self._jobs, *self._background):
-            worker.interrupt()
-        deadline = time.monotonic() + seconds
-        while results := self.collect(deadline, lambda: None):
-            yield from results
+        _, lost = self._jobs.pop(worker)
+        with worker, suppress(MemoryError):
+            return worker.receive() or (lost,)
+        return (lost,)
 
     def __enter__(self) -> Self:
         return self
@@ -138,6 +113,3 @@ class WorkerPool(Generic[T]):
     def __exit__(self, *_: object) -> None:
         for worker in self._jobs:
             worker.stop()
-        for worker in self._background:
-            worker.interrupt()
-            worker.stop(CLEANUP_SECONDS)

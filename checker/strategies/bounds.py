@@ -3,10 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cached_property, reduce
 from random import Random
-from typing import Any
 
 from ...models.language import ModelError, Protocol
 from ...models.language.arithmetic import names_in
@@ -14,8 +13,9 @@ from ...models.language.memo import once_per_check
 from ...models.language.parameters import dependent_parameters, without_derived
 from ...models.language.protocol import explicit_parameters, try_parameters
 from .. import ir
-from ..core import ANY, Parameters
-from ..ir.parameter_uses import SILENT, ParameterUses, Use
+from ..core import ANY, Parameters, Result
+from ..core.runs import Frontier, Scope
+from ..ir.parameter_uses import IN_STEPS, SILENT, ParameterUses, Use
 from ..ir.quorums import majority_groups
 from ..ir.roles import (
     ParameterRole,
@@ -140,6 +140,16 @@ class Bounds:
         known = self.rounds, *self.lengths, *self.budgets
         return [name for name in self._names_with_role(ParameterRole.BOUND) if name not in known]
 
+    @property
+    def computed(self) -> list[str]:
+        """The bounds that steps compute with, such as the size of a ring. A higher value covers no lower one."""
+        in_steps = {each.parameter for each in self.uses.all if each.use in IN_STEPS and not each.widens}
+        return [name for name in self.order if name in in_steps and name not in self.clusters]
+
+    def keeping(self, names: Collection[str]) -> Bounds:
+        """Return these bounds with some treated as protocol constants."""
+        return replace(self, roles={**self.roles, **dict.fromkeys(names, ParameterRole.RULE)})
+
     def _is_index(self, name: str) -> bool:
         """Return whether a range may number processes, in which case the model need not work with fewer."""
         return name not in self.lengths and Use.MAP_KEY in self.uses.of(name)
@@ -200,24 +210,26 @@ class Bounds:
         except ModelError:
             return current
 
-    def subsumes(self, parameters: Parameters, others: Parameters) -> bool:
-        """Return whether every behaviour within `others` is also possible within `parameters`."""
-        own = without_derived(type(self.protocol), self.given)
-        return all(
-            parameters[name] == others[name] or self._value_subsumes(name, parameters[name], others[name])
-            for name in own
-        )
+    def scope(self, *, deadlock: bool = False) -> Scope:
+        """Return the facts that turn the runs of a check into coverage."""
+        only_pruning = self.uses.only_pruning(deadlock=deadlock)
+        return Scope(self.given, self.fixed, self.frontier, only_pruning, self.clusters, self.on_messages)
 
-    def _value_subsumes(self, name: str, higher: Any, lower: Any) -> bool:
-        """Return whether the higher value of a bound allows every behaviour of the lower one.
+    def frontier(self, search: Result, rejected: Collection[str] = ()) -> Frontier:
+        """Return the next value of each bound that could add states to an exhaustive search, except the `rejected`."""
+        bounds, current = replace(self, any_messages=search.any_messages), self.of_search(search)
+        cut = [name for name, times in search.cut.items() if times]
+        unlimited = [name for name, value in search.parameters.items() if value is ANY]
+        names = (name for name in bounds.order if name not in (*unlimited, *rejected) and self.can_be_raised(name, cut))
+        raised = {name: bounds.increase(current, name)[name] for name in names}
+        higher = {name: value for name, value in raised.items() if value != current[name]}
+        return Frontier(higher, bounds.left_unraised(cut, [*higher, *unlimited]))
 
-        A larger cluster does so only if the majority size stays the same, so that the new process can stay silent.
-        """
-        if higher is ANY or lower is ANY:
-            return higher is ANY
-        if self.roles[name] is ParameterRole.CLUSTER:
-            return bool(higher == lower + 1 and lower % 2 == 0)
-        return name in self.order and bool(higher > lower)
+    def of_search(self, search: Result) -> Parameters:
+        """Return parameters that repeat a search. A bound that it ignored is the initial one, or 1 if that is 0."""
+        ignored = {name: self.given[name] for name, value in search.parameters.items() if value is ANY}
+        allowed = {name: 1 for name, value in ignored.items() if not value and name not in self.on_messages}
+        return {**search.parameters, **ignored, **allowed}
 
     def _set_all(self, value_of: Callable[[str], int]) -> Parameters:
         """Set each raisable parameter to `value_of(name)`, skipping invalid combinations."""

@@ -3,17 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from types import FunctionType
 from typing import NamedTuple
 
 from ...models.language import ModelError, Protocol
-from ...models.language.aliases import is_bundled
 from ...models.language.errors import suggest_names
 from ...models.language.never import NeverInvariant
 from ...models.language.protocol import with_never
 from ...models.language.temporal import temporal_declarations
 from ...models.semantics import PropertyEvaluator, System
-from ...models.semantics.lineage import has_only_bundled_code
 from ...models.semantics.properties import properties
 from ..core import Problem, Symmetry, TracePrefix, symmetry_of
 from ..frontend import check_unused, compile_model
@@ -83,7 +80,7 @@ def build_problem(
     Raises: `ModelError` if a name is unknown; if there is no property, assertion or deadlock to check; if `deadlock` is
     combined with `without`; or if the protocol cannot replay `begin`.
     """
-    warnings = () if _is_as_shipped(program) else (*check_unused(program), *specification_warnings(program))
+    warnings = *check_unused(program), *specification_warnings(program)
     beginning = begin.on(protocol) if begin else None
     system = disable_steps(
         System(protocol, first=beginning.state if beginning else None), tuple(dict.fromkeys(without)), deadlock
@@ -94,14 +91,6 @@ def build_problem(
     group = symmetry_of(system, program.asymmetric, symmetry)
     changed = (beginning.warning,) if beginning and beginning.warning else ()
     return CompiledProblem(program, Problem(system, evaluator, group, beginning=beginning), (*changed, *warnings))
-
-
-def _is_as_shipped(program: Program) -> bool:
-    """Return whether a program has only bundled code, for which a test shows that there is nothing to warn about."""
-    classes = (program.cls, *(cls for process in program.processes for cls in process.type.classes))
-    members = (each for cls in classes for base in cls.__mro__ for each in vars(base).values())
-    is_patched = any(isinstance(each, FunctionType) and not is_bundled(each) for each in members)
-    return has_only_bundled_code(program.cls) and not is_patched
 
 
 def has_safety_properties(program: Program, names: tuple[str, ...] | None) -> bool:

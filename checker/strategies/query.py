@@ -13,13 +13,13 @@ from .problem import CompiledProblem, build_problem
 
 
 class InvalidBounds(NamedTuple):
-    """The outcome for changed bounds that the protocol does not support, with an optional warning.
+    """The outcome for changed bounds that the protocol does not support, with the warning for it.
 
     The protocol rejects them, its initial state violates a property, or a field overflows a literal range. The last is
     a modelling error and no evidence against the protocol.
     """
 
-    warning: str = ""
+    warning: str
 
 
 @dataclass(frozen=True)
@@ -55,27 +55,38 @@ class SearchQuery:
         )
 
     def evaluate(self, parameters: Parameters, run: Callable[[CompiledProblem], Result]) -> Result | InvalidBounds:
-        """Call `run` on the problem for the given parameters.
-
-        Raises: as `check`, with any changed bounds added to the message; `ModelError` if the initial bounds are
-        invalid.
-        """
+        """Call `run` on the problem for the given parameters. Raises: as `evaluate_at`."""
+        result = evaluate_at(self.protocol, parameters, lambda: run(self.problem_at(parameters)))
         changed = self.describe_changes(parameters)
-        try:
-            result = run(self.problem_at(parameters))
-        except ModelFailed as error:
-            error.what += changed
-            if changed and error.is_overflow:
-                return InvalidBounds(f"skipped these bounds: {error.what}")
-            raise
-        except ModelError:
-            if changed:
-                return InvalidBounds()
-            raise
-        fails_initially = any(violation.found and not violation.length for violation in result.violations)
-        return InvalidBounds() if fails_initially and changed else result
+        violations = result.violations if isinstance(result, Result) and changed else ()
+        if failed := [each.name for each in violations if each.found and not each.length]:
+            return InvalidBounds(f"skipped these bounds: {', '.join(failed)} fails in an initial state{changed}")
+        return result
 
     def describe_changes(self, parameters: Parameters) -> str:
         """Return a suffix such as ` (with terms=3)`, or an empty string for the initial bounds."""
-        changed = [f"{name}={value}" for name, value in parameters.items() if value != self.protocol.parameters[name]]
-        return f" (with {', '.join(changed)})" if changed else ""
+        return _describe_changes(self.protocol, parameters)
+
+
+def evaluate_at(protocol: Protocol, parameters: Parameters, check: Callable[[], Result]) -> Result | InvalidBounds:
+    """Call a check of a protocol at other parameters.
+
+    Raises: as `check`, with any changed bounds added to the message; `ModelError` if the initial bounds are invalid.
+    """
+    changed = _describe_changes(protocol, parameters)
+    try:
+        return check()
+    except ModelFailed as error:
+        error.what += changed
+        if changed and error.is_overflow:
+            return InvalidBounds(f"skipped these bounds: {error.what}")
+        raise
+    except ModelError as error:
+        if changed:
+            return InvalidBounds(f"skipped these bounds: {error.what}{changed}")
+        raise
+
+
+def _describe_changes(protocol: Protocol, parameters: Parameters) -> str:
+    changed = [f"{name}={value}" for name, value in parameters.items() if value != protocol.parameters[name]]
+    return f" (with {', '.join(changed)})" if changed else ""

@@ -6,7 +6,8 @@ from collections.abc import Callable, Container, Mapping
 from dataclasses import replace
 from types import MappingProxyType
 
-from ...models.language import ModelError, Protocol
+from ...models.language import Bag, ModelError, Protocol
+from ...models.language.arithmetic import names_in
 from ...models.language.external import is_external
 from ...models.language.parameters import without_derived
 from ...models.language.protocol import try_parameters
@@ -18,9 +19,12 @@ from ..frontend import compile_model
 from ..ir.roles import ParameterRole, classify_parameters
 from ..loading.trace_matching import with_recorded_proofs
 from ..nodes.lifetime import closing_nodes
+from ..reduction.abstraction import with_capacity
 from .recovery.bounds import recovery_bounds
 
 NO_PARAMETERS: Mapping[str, object] = MappingProxyType({})
+
+ANY_CAPACITY = 10**6
 
 MAX_BOUND_INCREASES = 8
 """Maximum number of times that a replay raises a bound which prunes a recorded step."""
@@ -63,7 +67,13 @@ def _replay_on(recording: Recording, protocol: Protocol, given: Container[str]) 
     bounds = recovery_bounds(program, protocol) if recording.header.kind == "stuck" else None
     roles, limits = classify_parameters(program), (ParameterRole.CAPACITY, ParameterRole.BOUND)
     raisable = [name for name, role in roles.items() if role in limits and name not in given]
-    return _raise_bounds(lambda each: follow(recording, System(each), bounds), protocol, raisable)
+    replayed = _raise_bounds(lambda each: follow(recording, System(each), bounds), protocol, raisable)
+    capacity = program.network.capacity if isinstance(program.network, Bag) else None
+    if capacity and capacity not in protocol._defaults and replayed.cut_by in ("capacity", *names_in(capacity)):
+        # A check raises a capacity that is no parameter for a counterexample, so its replay must too.
+        roomy = with_capacity(protocol.with_parameters(**replayed.raised), ANY_CAPACITY)
+        return replace(follow(recording, System(roomy), bounds), raised=replayed.raised)
+    return replayed
 
 
 def _raise_bounds(attempt: Callable[[Protocol], Replayed], protocol: Protocol, raisable: Container[str]) -> Replayed:

@@ -14,6 +14,7 @@ from ...models.semantics.temporal import Atom, Formula, TemporalSpecification
 from ...traces import Trace
 from ...traces.moments import Kind
 from ..core import (
+    Doubt,
     Finding,
     Findings,
     FinishedRun,
@@ -26,6 +27,7 @@ from ..core import (
     StopSearch,
     Usage,
     Verdict,
+    decide,
     run_until_stopped,
     verify_and_explain,
 )
@@ -243,5 +245,5 @@ class _TemporalSearch:
         if result.verdict is not Verdict.HOLDS:
             return result
         if coverage.reason:
-            return replace(result, verdict=Verdict.INCONCLUSIVE, reason=coverage.reason)
+            return decide(result, [Doubt(coverage.reason, is_partial=True)])
         return replace(result, warnings=(*result.warnings, *(f"{name} is vacuous: {VACUOUS}" for name in undecided)))

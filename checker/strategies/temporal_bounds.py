@@ -2,18 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+import math
+from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import replace
 
-from ...models.language import ModelError
-from ..core import Coverage, Limits, ModelFailed, Parameters, Result, Verdict
-from ..core.warning import WarningKind, select_warnings
+from ..core import Limits, Parameters, Result, Verdict, decide
+from ..core.runs import Outcome, Run, Search
 from ..ir.roles import ParameterRole
 from ..runtime.deadline import Deadline
 from .bounds import Bounds
+from .query import evaluate_at
+from .scheduler import Scheduler, Series, Work
 
 FIRST_ROUND_STATES = 500_000
-"""State limit while each bound is raised for the first time. This round does not depend on the machine's speed."""
+"""State limit while each bound is raised for the first time. The graph of that many states takes a few seconds."""
+
+LATER_STATES, LEAST_CHARGE = 100_000, 10_000
+"""The budget of states for raising bounds further in a default check, and the charge for compiling each search."""
 
 FOLLOWED_STATES = 20_000
 """The largest graph at raised bounds in which behaviours that leave the bounds are followed."""
@@ -22,76 +27,109 @@ TemporalCheck = Callable[[Parameters, Sequence[str], Limits], Result]
 """Check the named properties at the given bounds."""
 
 
-def check_with_increasing_bounds(
-    check: TemporalCheck, bounds: Bounds, names: Sequence[str], limits: Limits, budget: Deadline, keep_going: bool
-) -> Result:
-    """Check the given bounds and raise each one once, within `limits`. Then keep raising them within `budget`.
+class TemporalSearch:
+    """A check at the given bounds, with each raised once, and then raised further within a `budget` or the default."""
 
-    Return the first violation, or else the result at the highest bounds that decided the properties.
-    """
-    deadline = Deadline.after(limits.seconds or 0, limits.since, budget.clock)
-    raising = replace(budget, seconds=min(budget.seconds, deadline.remaining))
-    best = last = check(bounds.given, names, limits)
-    raisable, round_limits = list(bounds.order), replace(limits, states=FIRST_ROUND_STATES)
-    tried: set[str] = set()
-    fallbacks = select_warnings(best.warnings, WarningKind.ENGINE_FALLBACK)
+    def __init__(
+        self,
+        check: TemporalCheck,
+        bounds: Bounds,
+        names: Sequence[str],
+        limits: Limits,
+        budget: Deadline | None,
+        keep_going: bool,
+    ) -> None:
+        self._check, self._bounds, self._names, self._limits = check, bounds, names, limits
+        self._budget, self._keep_going = budget, keep_going
+        self._best: Result | None = None
+        self._adopted: list[Result] = []
 
-    def can_be_raised(name: str) -> bool:
-        return bounds.can_be_raised(name, last.cut) and bounds.increase(last.parameters, name) != last.parameters
+    def run(self) -> Result:
+        """Return the first violation, or else the result at the highest bounds that decided the properties."""
+        bounds = self._bounds
+        log = Scheduler(0).finish(Work(self._plan(), self._perform, lambda _: False, self._budget))
+        best = self._best if self._best is not None else next(iter(log.results), None)
+        if best is None:
+            raise KeyboardInterrupt
+        faults = [name for name in bounds.frontier(best).next if bounds.roles[name] is ParameterRole.FAULTS]
+        unchecked = [name for name in faults if best and not best.parameters[name]]
+        warnings = (f"temporal properties were checked only with {name}=0; add -p {name}=1" for name in unchecked)
+        seconds = sum(each.elapsed_seconds for each in log.results)
+        best = replace(best, warnings=(*best.warnings, *warnings), elapsed_seconds=seconds)
+        outcomes = [
+            _as_lead(each) if any(each.result is one for one in self._adopted) else each for each in log.outcomes
+        ]
+        # A higher bound allows more steps, which fairness can then force, so it covers no lower one.
+        return decide(best, (), replace(log, outcomes=outcomes), replace(bounds.scope(), only_pruning=()))
 
-    while last.exhaustive and (names_to_raise := [name for name in raisable if can_be_raised(name)]):
-        for name in names_to_raise:
-            remaining = [each for each in names if best.properties[each] is not Verdict.VIOLATED]
-            if not remaining or (best.violations and not keep_going) or deadline.is_over:
-                raisable.clear()
-                break
-            tried.add(name)
-            result = _check_if_valid(check, bounds.increase(last.parameters, name), remaining, round_limits)
-            fallbacks += select_warnings(result.warnings if result is not None else (), WarningKind.ENGINE_FALLBACK)
-            if result is not None and result.violations:
-                best = best.with_violations(result.violations) if best.violations else result
-            elif result is not None and result.interrupted:
-                return replace(best, interrupted=True, stop_reason=result.stop_reason)
-            elif result is not None and result.exhaustive and not best.violations:
-                best = result if _replaces(result, best) else best
-            if result is not None and result.exhaustive and result.parameters != last.parameters:
-                last = result
-            else:
-                raisable.remove(name)
-        deadline, round_limits = raising, replace(limits, seconds=raising.seconds, since=raising.since)
-    seen = best.parameters if best.exhaustive else None
-    higher = {name: bounds.increase(last.parameters, name)[name] for name in bounds.order if can_be_raised(name)}
-    untried = tuple(name for name in higher if name not in tried)
-    coverage = Coverage(bounds.given, seen, (), 0, bounds.given, higher, untried, bounds.fixed, minimum_met=bool(seen))
-    coverage = replace(coverage, unraised=bounds.left_unraised(last.cut, higher))
-    faults = [name for name in higher if bounds.roles[name] is ParameterRole.FAULTS and not best.parameters[name]]
-    warnings = [f"temporal properties were checked only with {name}=0; add -p {name}=1" for name in faults if best]
-    warnings += [each for each in dict.fromkeys(fallbacks) if each not in best.warnings]
-    return replace(best, coverage=coverage, warnings=(*best.warnings, *warnings), elapsed_seconds=budget.elapsed)
+    def _plan(self) -> Series:
+        given = self._bounds.given
+        first: Outcome = yield Search(given, "initial bounds", is_initial=True)
+        self._best = first.result
+        if first.result is not None and first.is_exhaustive:
+            highest = yield from self._raise(first.result, ())
+            for name in self._bounds.computed:
+                if highest.parameters[name] != given[name]:
+                    yield from self._raise(first.result, [name])
+
+    def _raise(self, last: Result, kept: Collection[str]) -> Series:
+        """Raise each bound in turn except those `kept`, and return the highest exhaustive result."""
+        bounds, dropped, raised = self._bounds, set(kept), set[str]()
+        states = LATER_STATES if self._budget is None else math.inf
+        while names := [name for name in bounds.frontier(last).next if name not in dropped]:
+            for name in names:
+                if not self._open_names or (name in raised and states <= 0):
+                    return last
+                limit = FIRST_ROUND_STATES if name not in raised else 0 if self._budget else int(states)
+                run = Search(bounds.increase(last.parameters, name), "higher bounds", states=limit, raises=name)
+                result = (yield replace(run, is_required=bool(limit))).result
+                if result is not None:
+                    self._consider(result, may_lead=not kept)
+                    states -= max(result.distinct_states, LEAST_CHARGE) if name in raised else 0
+                raised.add(name)
+                if result is not None and result.exhaustive and result.parameters != last.parameters:
+                    last = result
+                else:
+                    dropped.add(name)
+        return last
+
+    @property
+    def _open_names(self) -> Sequence[str]:
+        best = self._best
+        if best is None or not best.violations:
+            return self._names
+        return [each for each in self._names if self._keep_going and best.properties[each] is not Verdict.VIOLATED]
+
+    def _consider(self, result: Result, *, may_lead: bool) -> None:
+        best = self._best
+        assert best is not None
+        is_suspect = result.temporal is not None and result.temporal.suspect
+        if result.violations:
+            self._best = best.with_violations(result.violations) if best.violations else result
+        elif result.exhaustive and not best.violations and (is_suspect or (may_lead and _replaces(result, best))):
+            self._best = result
+            self._adopted.append(result)
+
+    def _perform(self, run: Run, end: float) -> Iterator[Outcome]:
+        assert isinstance(run, Search)
+        left = Deadline.until(end)
+        limits = replace(self._limits, states=run.states or self._limits.states, seconds=left.seconds, since=left.since)
+        result = evaluate_at(
+            self._bounds.protocol, run.parameters, lambda: self._check(run.parameters, self._open_names, limits)
+        )
+        yield Outcome(run, result) if isinstance(result, Result) else Outcome(run, invalid=result.warning)
+
+
+def _as_lead(outcome: Outcome) -> Outcome:
+    assert isinstance(outcome.run, Search)
+    return replace(outcome, run=replace(outcome.run, leads=True))
 
 
 def _replaces(result: Result, best: Result) -> bool:
     """Return whether a result at higher bounds says more. A suspected violation stands until they show a pass."""
-    if result.temporal and result.temporal.suspect:
-        return True
     is_suspect = best.temporal is not None and best.temporal.suspect
     return bool(result) if is_suspect else _count_decided(result) >= _count_decided(best)
 
 
 def _count_decided(result: Result) -> tuple[bool, int]:
     return bool(result), sum(verdict is Verdict.HOLDS for verdict in result.properties.values())
-
-
-def _check_if_valid(
-    check: TemporalCheck, parameters: Parameters, names: Sequence[str], limits: Limits
-) -> Result | None:
-    """Return None if the model does not support the raised bounds."""
-    try:
-        return check(parameters, names, limits)
-    except ModelFailed as error:
-        if error.is_overflow:
-            return None
-        error.what += f" (with {', '.join(f'{name}={value}' for name, value in parameters.items())})"
-        raise
-    except ModelError:
-        return None

@@ -14,6 +14,7 @@ from ...models.semantics import PropertyEvaluator, System
 from ...traces import Trace
 from ..core import (
     ANY,
+    Doubt,
     FinishedRun,
     LimitExceeded,
     ModelFailed,
@@ -26,19 +27,22 @@ from ..core import (
     Stop,
     StopReason,
     Verdict,
+    decide,
     state_graph,
     symmetry_of,
 )
 from ..core.reduction import LocalAnalysis
+from ..core.runs import Outcome, Run, Search
+from ..core.verdict import doubt_unconfirmed
 from ..engines.native.contract import FallbackRequired
 from ..engines.native.running import FALLBACK_CODES
 from ..engines.native.tabulation import tabulate
 from ..ir import Program
 from ..ir.features import hearing_functions
 from ..ir.roles import message_only_bounds
-from ..reduction.abstraction import abstract_network, concretise_trace
+from ..reduction.abstraction import abstract_network, count_in_flight, fit_trace, with_capacity
 from ..reduction.builder import build_reduction
-from ..reduction.crashes import bound_names, uncounted_faults, with_crashes_of
+from ..reduction.crashes import uncounted_faults, with_crashes_of
 from .exhaustive import aborted_run
 from .idle_handlers import count_idle_handlers
 from .problem import CompiledProblem
@@ -55,9 +59,24 @@ class UnconfirmedTrace(NotReducible):
         super().__init__("the violation on the unbounded network has no trace")
         reason = f"on an unbounded network, which the protocol may not allow, {result.reason}"
         undecided = dict.fromkeys(result.properties, Verdict.INCONCLUSIVE)
-        self.result = replace(
-            result, verdict=Verdict.INCONCLUSIVE, reason=reason, properties=undecided, violations=(), exhaustive=False
-        )
+        result = replace(result, properties=undecided, violations=(), exhaustive=False, doubts=())
+        self.result = decide(result, [Doubt(reason, result.stop_reason)])
+
+
+class SpuriousTrace(NotReducible):
+    """A counterexample that the protocol's own network does not allow. It `needs` that many messages in flight.
+
+    Another trace to the same violation may be allowed, so only a search of that network settles it.
+    """
+
+    def __init__(self, trace: Trace, protocol: Protocol) -> None:
+        super().__init__("the counterexample on the unbounded network needs a delivery that the network forbids")
+        self.trace, self.protocol, self.needs = trace, protocol, count_in_flight(trace, protocol)
+
+    def outcome(self, run: Run) -> Outcome:
+        """Return the outcome of the search that found it."""
+        run = replace(run, parameters=self.protocol.parameters)  # it may have more crashes than the search counted
+        return Outcome(run, bounded=str(self), unconfirmed=self.trace, needs=self.needs)
 
 
 def has_messages(program: Program) -> bool:
@@ -82,9 +101,43 @@ def check_unbounded_with_fallback(
             return check_unbounded(compiled, lambda unbounded: run(unbounded, ""), options, native=native)
         except UnconfirmedTrace as stopped:
             return stopped.result  # respect the limit or interrupt: a bounded search might even pass
+        except SpuriousTrace as spurious:
+            if not options.is_target:
+                return _search_own_network(compiled, run, options, spurious)
+            known_reason = str(spurious)
         except NotReducible as cause:
             known_reason = str(cause)
     return replace(run(compiled, known_reason), bounded=known_reason)
+
+
+def _search_own_network(
+    compiled: CompiledProblem, run: Callable[[CompiledProblem, str], Result], options: Options, spurious: SpuriousTrace
+) -> Result:
+    """Search the same bounds with room for as many messages as a spurious trace has."""
+    roomy, reason = with_room(compiled, spurious.needs), str(spurious)
+    if options.sharded and roomy is not compiled:  # a checkpoint could not be resumed with another capacity
+        stop = Stop(f"a sharded search keeps its capacity, but needs {spurious.needs}", StopReason.STATES)
+        result = FinishedRun("native", compiled.problem, Statistics(), (), stop).result()
+    else:
+        result = run(roomy, reason)
+    result = replace(result, bounded=reason)
+    if result.exhaustive:
+        return result
+    return decide(result, [doubt_unconfirmed(spurious.outcome(Search({}, "fixed bounds")))])
+
+
+def with_room(compiled: CompiledProblem, messages: int) -> CompiledProblem:
+    """Return the problem with a capacity of at least that many messages."""
+    given = compiled.problem
+    protocol = with_capacity(given.system.protocol, messages)
+    if protocol is given.system.protocol:
+        return compiled
+    program = compiled.program
+    if type(protocol) is not type(given.system.protocol):
+        program = on_network(program, type(protocol))
+    system = System(protocol, given.system.without)
+    evaluator = PropertyEvaluator(system, [each.name for each in given.evaluator.properties])
+    return CompiledProblem(program, replace(given, system=system, evaluator=evaluator), compiled.warnings)
 
 
 def check_unbounded(
@@ -110,7 +163,6 @@ def check_unbounded(
         raise NotReducible("deadlock detection depends on the exact messages in flight")
     protocol = compiled.problem.system.protocol
     uncounted = uncounted_faults(compiled.program, compiled.problem.system) if any_crashes else {}
-    free = (*message_only_bounds(compiled.program), *bound_names(protocol, uncounted))
     abstract = partial(_abstract_problem, compiled, options, native, moves, uncounted)
     try:
         result = _run_unbounded(compiled, run, options, abstract)
@@ -126,7 +178,9 @@ def check_unbounded(
     concrete = next((trace.system.protocol for trace in traces if trace), None)
     return replace(
         result,
-        parameters=concrete.parameters if concrete else with_any(protocol.parameters, free),
+        parameters=concrete.parameters
+        if concrete
+        else with_any(result.parameters, message_only_bounds(compiled.program)),
         any_messages=True,
         violations=tuple(replace(v, found=t) for v, t in zip(result.violations, traces, strict=True)),
         draw=partial(state_graph, concrete or protocol, compiled.problem.system.without),
@@ -181,9 +235,9 @@ def _abstract_problem(
         partial(_tabulate, program, problem, options, moves),
     )
     reduction = build_reduction(program, system, evaluator, poll, accelerator, accelerates_first=native)
-    return CompiledProblem(
-        program, replace(problem, reduction=replace(reduction, uncounted=uncounted)), compiled.warnings
-    )
+    if reduction.envelopes:  # without messages there are no tables, and other machine code counts crashes
+        reduction = replace(reduction, uncounted=uncounted)
+    return CompiledProblem(program, replace(problem, reduction=reduction), compiled.warnings)
 
 
 def _tabulate(program: Program, problem: Problem, options: Options, moves: int | None) -> LocalAnalysis | None:
@@ -222,7 +276,7 @@ def _concretise_all(protocol: Protocol, traces: Sequence[Trace | None]) -> list[
 
 
 def _has_raisable_bounds(protocol: Protocol) -> bool:
-    """Return whether all message bounds are parameters. A literal bound is part of the specification."""
+    """Return whether all message bounds are parameters, so that every trace fits at some values of them."""
     return all(bound is None or bound in protocol._defaults for bound in _message_bounds(protocol))
 
 
@@ -233,9 +287,9 @@ def _message_bounds(protocol: Protocol) -> Sequence[Bound | None]:
 
 
 def _concretise_one(protocol: Protocol, trace: Trace) -> Trace:
-    result = concretise_trace(trace, protocol)
+    result = fit_trace(trace, protocol)
     if result is None:
-        raise NotReducible("the counterexample on the unbounded network exceeds the protocol's literal message bounds")
+        raise SpuriousTrace(trace, protocol)
     return result
 
 

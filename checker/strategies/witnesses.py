@@ -16,7 +16,18 @@ from ...models.language.protocol import try_parameters
 from ...models.language.recovery import RecoveryGoal
 from ...models.semantics import PropertyEvaluator, State, System
 from ...models.semantics.recovery.predicates import GoalPredicates
-from ..core import Options, Problem, Result, Stop, StopReason, Verdict, explain_no_transitions, symmetry_of
+from ..core import (
+    Doubt,
+    Options,
+    Problem,
+    Result,
+    Stop,
+    StopReason,
+    Verdict,
+    decide,
+    explain_no_transitions,
+    symmetry_of,
+)
 from ..core.vacuity import ALL_VACUOUS, MAX_INCREASE, describe_idle, describe_vacuous
 from ..ir.roles import message_only_bounds
 from .probes import Probe, Targets, exhaustive_probes, pursue
@@ -36,7 +47,7 @@ def confirm_witnesses(result: Result, compiled: CompiledProblem, options: Option
         return result
     given, system = compiled.problem, concrete.problem.system
     if result.verdict is Verdict.HOLDS and (reason := explain_no_transitions(system, depth=1)):
-        return _undecided(result, reason)
+        return decide(result, [Doubt(reason, is_vacuity=True)])
     steps = [name for name in system.step_names() if result.actions.get(name)]
     exercised = [p.name for p in given.evaluator.properties if p.witness and result.properties[p.name] is Verdict.HOLDS]
     targets = Targets(steps, exercised)
@@ -62,7 +73,7 @@ def confirm_precondition(result: Result, compiled: CompiledProblem, goal: Recove
     if stop := pursue(targets, concrete, (SHORT_WALKS, *exhaustive_probes("reference"), LONG_WALKS), options, ()):
         return _stopped(result, stop)
     reason = f"no execution found on the protocol's own network meets the precondition of {goal.name}"
-    return replace(_undecided(result, reason), exhaustive=False) if targets else result
+    return replace(decide(result, [Doubt(reason)]), exhaustive=False) if targets else result
 
 
 def _meets_precondition(system: System, predicates: GoalPredicates, most_down: int, state: State) -> bool:
@@ -106,6 +117,7 @@ def _without(result: Result, missed: Targets, *, is_certain: bool) -> Result:
     """Withdraw the claims that no probe confirmed."""
     properties = {**result.properties, **dict.fromkeys(missed.witnesses, Verdict.INCONCLUSIVE)}
     result = replace(result, properties=properties, actions={**result.actions, **dict.fromkeys(missed.steps, 0)})
+    result = replace(result, unexercised=(*result.unexercised, *missed.witnesses))
     if result.verdict is not Verdict.HOLDS:
         return result
     if is_certain:
@@ -116,15 +128,9 @@ def _without(result: Result, missed: Targets, *, is_certain: bool) -> Result:
         warnings += [describe_vacuous(name, f"may be vacuous: it was exercised {tail}") for name in missed.witnesses]
     result = replace(result, warnings=(*result.warnings, *warnings))
     if missed.witnesses and Verdict.HOLDS not in properties.values():
-        return _undecided(result, ALL_VACUOUS if is_certain else "every property may be vacuous")
+        return decide(result, [Doubt(ALL_VACUOUS if is_certain else "every property may be vacuous", is_vacuity=True)])
     return result
 
 
 def _stopped(result: Result, stop: Stop) -> Result:
-    result = _undecided(result, f"{stop} before vacuity was ruled out on the protocol's own network")
-    return replace(result, exhaustive=False, stop_reason=stop.reason, interrupted=stop.reason is StopReason.INTERRUPTED)
-
-
-def _undecided(result: Result, reason: str) -> Result:
-    properties = dict.fromkeys(result.properties, Verdict.INCONCLUSIVE)
-    return replace(result, verdict=Verdict.INCONCLUSIVE, reason=reason, properties=properties)
+    return decide(result, [Doubt(f"{stop} before vacuity was ruled out on the protocol's own network", stop.reason)])

@@ -39,6 +39,21 @@ def names_in(bound: Bound) -> list[str]:
         return []  # reported when the bound is evaluated
 
 
+def rises_with(bound: str, name: str) -> bool:
+    """Return whether a well-formed bound cannot fall when a parameter rises, if no parameter is negative."""
+
+    def rises(node: ast.expr) -> bool:
+        if not isinstance(node, ast.BinOp) or name not in names_in(ast.unparse(node)):
+            return True
+        if isinstance(node.op, ast.Sub | ast.FloorDiv) and name in names_in(ast.unparse(node.right)):
+            return False
+        if isinstance(node.op, ast.Mult | ast.FloorDiv) and "-" in ast.unparse(node):  # a factor may be negative
+            return False
+        return not isinstance(node.op, ast.Mod) and rises(node.left) and rises(node.right)
+
+    return rises(_parse(bound).body)
+
+
 def evaluate_bound(text: str, parameters: Mapping[str, Any], what: str = "bound") -> int:
     """Evaluate an expression. If it is invalid, raise a `ModelError` that refers to it as `what`."""
     if len(text) > MAX_LENGTH:

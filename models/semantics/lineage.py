@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import sys
+from types import FunctionType
 
 from ..language import Network, Protocol
 from ..language.inheritance import most_derived
-from ..language.protocol import source_class, substituted_processes
+from ..language.protocol import cluster_classes, source_class, substituted_processes
 
 _BUNDLED = Protocol.__module__.removesuffix("language.protocol")
 
@@ -17,14 +18,22 @@ def is_bundled_class(cls: type) -> bool:
 
 
 def is_bundled_protocol(model: type[Protocol]) -> bool:
-    """Return whether a protocol and all processes substituted into it ship with quorate."""
-    return all(map(is_bundled_class, (source_class(model), *substituted_processes(model))))
+    """Return whether a protocol and all processes substituted into it ship with quorate, and are not patched."""
+    classes = source_class(model), *substituted_processes(model)
+    return all(map(is_bundled_class, classes)) and not patched_methods(model)
 
 
-def is_unchanged_bundled(model: type[Protocol]) -> bool:
-    """Return whether a protocol ships with quorate, is no mutant, and no process was substituted into it."""
-    is_mutant = source_class(model).__module__.startswith(f"{_BUNDLED}mutants.")
-    return is_bundled_protocol(model) and not is_mutant and not substituted_processes(model)
+def patched_methods(model: type[Protocol]) -> list[FunctionType]:
+    """Return the user's functions that were assigned to the bundled classes of a protocol or its processes."""
+    owners = (cls for each in (source_class(model), *cluster_classes(model).values()) for cls in each.__mro__)
+    members = (each for cls in dict.fromkeys(owners) if is_bundled_class(cls) for each in vars(cls).values())
+    functions = (each.fget if isinstance(each, property) else getattr(each, "__func__", each) for each in members)
+    return [each for each in functions if isinstance(each, FunctionType) and not _is_bundled_function(each)]
+
+
+def _is_bundled_function(function: FunctionType) -> bool:
+    # `functools.wraps` copies `__module__`, but not the globals.
+    return str(function.__globals__.get("__name__")).startswith(_BUNDLED.removesuffix("models."))
 
 
 def has_only_bundled_code(model: type[Protocol]) -> bool:

@@ -47,6 +47,8 @@ def run_natively(
             tables, optimiser = compile_tables(program, problem, attempt.options)
             log = FallbackLog(tables.linked.code.sites, attempt)
             runner = make(replace(tables, on_fallback=log.record), attempt.options)
+        elif problem.reduction and problem.reduction.uncounted:
+            raise NotNative("only a search over tables can leave crashes uncounted")
         else:
             model, optimiser = compile_native(program, problem, attempt.options, attempt.slots, walks)
             assert isinstance(model.code, Code)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
@@ -20,6 +19,7 @@ from ...core import (
     Parameters,
     Problem,
     Result,
+    StopReason,
     Violation,
     reconstruct_trace,
     symmetry_of,
@@ -28,13 +28,12 @@ from ...engines.reference.coverage import CoverageTarget
 from ...engines.reference.sampling import Survey, survey
 from ...ir.roles import ParameterRole
 from ...runtime.deadline import Deadline
-from ...strategies.auto_bounds.driver import worker_options
-from ...strategies.auto_bounds.search import AutoBoundsSearch
+from ...strategies.auto_bounds.driver import AutomaticCheck, count_workers
 from ...strategies.bounds import Bounds
 from ...strategies.exhaustive import explore
 from ...strategies.problem import CompiledProblem
-from ...strategies.pursuit import Pursuit
 from ...strategies.query import SearchQuery
+from ...strategies.scheduler import Scheduler
 from ...strategies.shrinking import shrink_result
 from .goal import ProofGoal
 
@@ -235,19 +234,18 @@ class ViolationSearch:
         return explore("auto", query.problem_at(self._bounds.given), replace(query.options, limits=limits))
 
     def _explore_automatically(self) -> Result | None:
-        """Run the fixed minimum of work of a check with automatic bounds, until the time limit at most."""
-        options, deadline = Options(threads=self.threads), time.monotonic() + self.seconds
-        worker = worker_options(replace(options, focus=Pursuit(self._query, self.seed).focus()))
+        """Do the required runs of a check with automatic bounds, apart from long walks, within the time limit."""
+        options, budget = Options(threads=self.threads), Deadline.after(self.seconds)
         any_messages = set(self._bounds.on_messages) <= set(self.free)
 
         def run(symmetry: bool) -> Result | None:
-            query, now = (
-                replace(self._query, symmetry=symmetry, any_messages=any_messages, options=worker),
-                time.monotonic(),
-            )
-            search = AutoBoundsSearch(query, self._bounds, self.seed, Deadline(0.0, now), deadline - now)
-            search.run(self.heartbeat)
-            return search.found
+            query = replace(self._query, symmetry=symmetry, any_messages=any_messages)
+            check = AutomaticCheck(query, self._bounds, self.seed, walks_far=False)
+            with Scheduler(count_workers(options)) as scheduler:
+                log = check.run(scheduler, check.plan(), budget)
+            if log.stop.reason is StopReason.INTERRUPTED:
+                raise KeyboardInterrupt
+            return check.violated(log)
 
         try:
             result = run(symmetry=True)

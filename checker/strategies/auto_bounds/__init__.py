@@ -1,1 +1,1 @@
-"""Automatic bounds: search with increasing bounds until a time budget runs out."""
+"""Automatic bounds: the plan of searches and walks for a model whose user gives none."""

@@ -1,94 +1,279 @@
-"""Entry point of a check with automatic bounds."""
+"""The plan of a check with automatic bounds, and its result."""
 
 from __future__ import annotations
 
+import math
 import time
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
-from ...core import FinishedRun, NotSymmetric, Options, Result, Statistics, Stop, StopReason, Verdict, run_until_stopped
+from ....traces import Trace
+from ....traces.show import format_bounds
+from ...core import (
+    Ceiling,
+    FinishedRun,
+    NotSymmetric,
+    Options,
+    Result,
+    Statistics,
+    Stop,
+    StopReason,
+    TracePrefix,
+    decide,
+)
+from ...core.claims import build_coverage, main_search
+from ...core.runs import Log, Outcome, Run, Search, Walks
 from ...core.warning import TaggedWarning, WarningKind
 from ...runtime.deadline import Deadline
 from ...runtime.resources import divide_memory
 from ..bounds import Bounds
+from ..perform import perform
 from ..problem import CompiledProblem
 from ..query import SearchQuery
+from ..scheduler import Scheduler, Series, Work, alone, is_violation
+from ..unbounded_network import has_messages
+from . import swarm
+from .long_walks import LongWalks
+from .preparation import prepare_for_runs
+from .raising import STATE_BUDGET, TIME_SHARE, highest_outcome, keep_declared, raise_bounds, random_walks
+from .required import change_leader, count_nodes, has_costly_steps, is_small, lowest_walks, plan_required
+from .series import follow, on_network_of, search_bounded
 
-DEFAULT_BUDGET_SECONDS = 10.0
-"""The default time budget."""
+MAX_UNBOUNDED_STATES = 500_000
+"""States at the initial bounds after which the default check bounds messages. Each keeps its path, so more are slow."""
 
-OVERTIME_SECONDS = 230.0
-"""Extra time to finish the initial bounds and the rest of the minimum for a pass. Not added to an explicit budget."""
+TOO_MANY_STATES = "the state space is too large with an unbounded network"
+
+
+def count_workers(options: Options) -> int:
+    """Return as many workers as the memory suffices for, but two at least, so that no search can block the walks."""
+    return divide_memory(options.limits.memory, options.workers, at_least=2).workers
+
+
+class AutomaticCheck:
+    """The runs for a query. `lead` is a counterexample to a design rule that it does not check.
+
+    With a `budget` it goes on until the time is over. It takes long walks if it `walks_far`.
+    """
+
+    def __init__(
+        self,
+        query: SearchQuery,
+        bounds: Bounds,
+        seed: int,
+        budget: Deadline | None = None,
+        *,
+        lead: Trace | None = None,
+        walks_far: bool = True,
+    ) -> None:
+        self._query, self._bounds, self._seed, self._budget, self._lead = query, bounds, seed, budget, lead
+        self._walks_far = walks_far
+        self._required = plan_required(query, bounds, seed)
+        self._long = LongWalks(query, bounds, seed, lead)
+        self._memory = divide_memory(query.options.limits.memory, query.options.workers, at_least=2)
+        self._focus = self._long.focus()
+        self._is_final = False
+        searched = [each.parameters for each in self._required.runs if isinstance(each, Search)]
+        walked = [each.parameters for each in self._required.runs if isinstance(each, Walks)]
+        # Costly steps get much slower in a wide layout, and the initial search may be the only one that they allow.
+        searched = [] if has_costly_steps(query.program) else searched
+        self._search_ceiling = Ceiling(query.program, [bounds.given, *searched])
+        self._walk_ceiling = Ceiling(query.program, [bounds.lowest(0), *walked])
+        self._far_ceiling = Ceiling(query.program, ())  # it only lets runs at equal bounds share their code
+
+    def plan(self) -> Series:
+        """Yield the required runs and, beside them, those that fill idle workers."""
+        extra = [lowest_walks(self._bounds, self._seed)]
+        if self._budget is not None:
+            seeds = ((self._seed << 32) + (number << 20) for number in range(1, 1 + self._memory.workers))
+            extra += (self._until_final(random_walks(self._bounds, seed)) for seed in seeds)
+        if self._query.cluster:
+            extra.append(alone(Walks(self._bounds.given, "cluster", is_required=False, on_cluster=True)))
+        yield [self._main(), *extra]
+
+    def required(self) -> Series:
+        """Yield the runs that a pass requires, and return their outcomes."""
+        outcomes: list[Outcome] = yield [self._searches(), self._walks()]
+        if self._walks_far:
+            outcomes += yield [self._long.pursue(outcomes)]
+        return outcomes
+
+    def _main(self) -> Series:
+        outcomes = yield from self.required()
+        best = main_search(outcomes)
+        if self._budget is not None and best is not None and best.exhaustive:
+            # With each round, the bounds that were too large get a share of what is left.
+            for _ in range(2):
+                outcomes += yield [raise_bounds(self._bounds, highest_outcome(outcomes), 0, budget=math.inf)]
+            self._is_final = build_coverage(Log(outcomes), self._bounds.scope()).is_final
+
+    def _until_final(self, runs: Iterable[Run]) -> Series:
+        for run in runs:
+            if self._is_final:
+                return
+            yield run
+
+    def _walks(self) -> Series:
+        outcomes = yield [alone(each) for each in self._required.walks]
+        if self._walks_far:
+            yield from self._long.explore(outcomes)
+
+    def _searches(self) -> Series:
+        bounds, program = self._bounds, self._query.program
+        initial: Outcome = yield from self._initial()
+        if initial.result is None or not initial.is_exhaustive:
+            return
+        is_final = not any(bounds.frontier(initial.result))
+
+        def needed(runs: Sequence[Run]) -> list[Run]:
+            is_resized = any(run.parameters[name] != bounds.given[name] for run in runs for name in bounds.clusters)
+            return [on_network_of(initial, each) for each in runs if is_resized or not is_final]
+
+        earlier = initial if has_costly_steps(program) else None
+        series = [follow(needed(each), bounds, earlier) for each in self._required.series]
+        outcomes = yield [change_leader(needed(self._required.leader_change)), *series]
+        nodes = count_nodes(program)
+        highest = yield from raise_bounds(bounds, highest_outcome([initial, *outcomes]), nodes)
+        # A higher value of these covers no lower one. The series and the walks keep the clusters of a large model.
+        names = [name for name in bounds.order if name not in bounds.scope().only_pruning]
+        names = [name for name in names if is_small(program) or name not in bounds.clusters]
+        changed = [name for name in names if highest.run.parameters[name] != bounds.given[name]]
+        groups = keep_declared(bounds, changed)
+        yield [raise_bounds(bounds, initial, nodes, budget=STATE_BUDGET / 2, kept=each) for each in groups]
+
+    def _initial(self) -> Series:
+        is_unbounded = self._query.any_messages and has_messages(self._query.program)
+        run = Search(self._bounds.given, "initial bounds", any_messages=is_unbounded, is_initial=True)
+        if is_unbounded:  # leave the means to fall back to bounded messages
+            run = replace(run, share=TIME_SHARE) if self._budget else replace(run, states=MAX_UNBOUNDED_STATES)
+        outcome: Outcome = yield run
+        # a lack of time or memory must not weaken the default check
+        gives_up = not outcome.is_exhaustive and (self._budget is not None or not outcome.unfinished)
+        if is_unbounded and (outcome.bounded or gives_up):
+            outcome = yield from search_bounded(outcome)
+        return outcome
+
+    def perform(self, run: Run, end: float) -> Iterator[Outcome]:
+        """Do a run of the plan, in a worker."""
+        query = self._query
+        if isinstance(run, Walks) and run.on_cluster:
+            yield from swarm.run_swarm(query, self._bounds, self._seed, end if self._budget else None)
+            return
+        limits = replace(query.options.limits, memory=self._memory.each)
+        options = replace(query.options, limits=limits, progress=lambda _: None, threads=1, focus=self._focus)
+        if isinstance(run, Search):
+            # The counts on an unbounded network depend on the order, and so would the limit that a search reaches.
+            is_parallel = not run.limit and (self._budget is not None or not run.any_messages)
+            threads = max(1, min(query.options.workers, self._memory.workers) // 2) if is_parallel else 1
+            options = replace(options, ceiling=self._search_ceiling, threads=threads)
+        elif isinstance(run, Walks) and run.focus is not None:
+            options = replace(options, ceiling=self._far_ceiling, focus=run.focus)
+            query = replace(query, begin=TracePrefix.of(self._lead)) if run.follows_lead else query
+        else:
+            options = replace(options, ceiling=self._walk_ceiling)
+        yield perform(replace(query, options=options), run, end)
+
+    def run(self, scheduler: Scheduler, plan: Series, budget: Deadline | None) -> Log:
+        """Do the runs of a plan until one finds a violation. Raises: as `SearchQuery.evaluate`."""
+        query, given = self._query, self._bounds.given
+        since = query.options.limits.since or time.monotonic()
+
+        def heartbeat(running: Sequence[Run]) -> None:
+            shown = max(running, key=lambda each: isinstance(each, Search)).parameters if running else given
+            changed = {name: value for name, value in shown.items() if value != given[name]}
+            query.options.progress(Statistics(started=since, within=format_bounds(changed) or "the given bounds"))
+
+        prepare_for_runs(query)
+        return scheduler.finish(
+            Work(plan, self.perform, lambda each: is_violation(each, query.ignored), budget), heartbeat
+        )
+
+    def find_despite_errors(self, scheduler: Scheduler) -> Result | None:
+        """Look for a violation after the `lead`, on walks that avoid the steps that raise."""
+        log = self.run(scheduler, self._long.avoid_errors(), self._budget)
+        if log.stop.reason is StopReason.INTERRUPTED:
+            raise KeyboardInterrupt
+        return self.violated(log)
+
+    def violated(self, log: Log) -> Result | None:
+        """Return the result with a violation: that of the initial bounds, unless only another breaks a guarantee."""
+        found = [each for each in log.outcomes if is_violation(each, self._query.ignored)]
+        if not found:
+            return None
+        best = max(found, key=_rank)
+        assert best.result is not None
+        # a trace that continues the lead includes its prefix
+        return (
+            replace(best.result, beginning=None)
+            if isinstance(best.run, Walks) and best.run.follows_lead
+            else best.result
+        )
+
+    def result(self, compiled: CompiledProblem, log: Log) -> Result:
+        """Return the result of the plan's runs."""
+        query, bounds, result = self._query, self._bounds, self.violated(log)
+        result = main_search(log.outcomes) if result is None else result
+        if result is None:
+            stop = log.shortfall or log.stop or Stop("the initial search did not finish", StopReason.MEMORY)
+            result = FinishedRun("native", compiled.problem, Statistics(), (), stop).result()
+        is_finished = self._walks_far and result.exhaustive and not (result.doubts or log.shortfall)
+        doubts = list(self._long.doubts(log.outcomes)) if is_finished else []
+        result = decide(result, doubts, log, bounds.scope(deadlock=query.options.deadlock), query.ignored)
+        warnings = list(self._warnings(result))
+        if result and is_finished and result.engine == "native":
+            warnings += self._long.warnings(log.outcomes)
+        initial = [each for each in log.outcomes if isinstance(each.run, Search) and each.run.is_initial]
+        bounded = (initial[0].bounded or TOO_MANY_STATES) if len(initial) > 1 else ""
+        return replace(result, warnings=(*result.warnings, *warnings), bounded=bounded)
+
+    def _warnings(self, result: Result) -> Iterator[str]:
+        coverage = result.coverage
+        assert coverage is not None
+        if coverage.simulated_only and not result.violations:
+            yield (
+                f"a change of leader{self._query.describe_changes(coverage.simulated_only)} was covered only by "
+                "simulation; to explore it exhaustively, set those bounds with -p"
+            )
+        for name in self._bounds.clusters:
+            if result.parameters[name] < self._bounds.given[name]:
+                size = f"{name}={result.parameters[name]}"
+                yield f"the violation has {size}; if the model needs more, declare that with @fits"
+        if self._query.cluster and not (result.violations or coverage.is_final or coverage.on_cluster):
+            yield "the cluster ran no simulation: it needs more time, or disconnected"
 
 
 def search_with_automatic_bounds(
-    compiled: CompiledProblem, query: SearchQuery, seconds: float | None, seed: int
+    scheduler: Scheduler,
+    compiled: CompiledProblem,
+    query: SearchQuery,
+    budget: Deadline | None,
+    seed: int,
+    *,
+    lead: Trace | None = None,
+    walks_far: bool = True,
 ) -> Result:
-    """Explore increasing bounds and simulate wider ones for `seconds`, or for the default budget."""
-    from .search import AutoBoundsSearch  # slow to import, and every check needs this module's constants
-    from .swarm import validate_swarm
-
+    """Do the runs that a pass requires and, with a `budget`, more until it is over. Raises: as `check`."""
     if query.cluster is not None:
-        validate_swarm(query.cluster, query.protocol)
-    progress, since = query.options.progress, query.options.limits.since or time.monotonic()
-    budget, overtime = (DEFAULT_BUDGET_SECONDS, OVERTIME_SECONDS) if seconds is None else (seconds, 0.0)
-    query = replace(query, options=worker_options(query.options))
+        swarm.validate_swarm(query.cluster, query.protocol)
+    since = query.options.limits.since or time.monotonic()
     bounds = Bounds.of(compiled.program, query.protocol, grows=query.begin is None)
-    deadline = Deadline(budget, since)
-    search = AutoBoundsSearch(query, bounds, seed, deadline, overtime)
-    warnings: tuple[str, ...] = ()
 
-    def run() -> None:
-        search.run(lambda: progress(Statistics(started=since, within=search.within)))
+    def check(query: SearchQuery) -> Result:
+        automatic = AutomaticCheck(query, bounds, seed, budget, lead=lead, walks_far=walks_far)
+        return automatic.result(compiled, automatic.run(scheduler, automatic.plan(), budget))
 
     try:
-        stop = run_until_stopped(run)
-    except NotSymmetric as difference:
-        # the user did not ask for symmetry, so an asymmetric model is no error
+        result = check(query)
+    except NotSymmetric as difference:  # the user did not ask for symmetry, so an asymmetric model is no error
         text = f"states were not merged under symmetry: {difference}"
-        warnings = (TaggedWarning(text, WarningKind.SYMMETRY_FALLBACK, str(difference), compiled.program.place),)
-        search = AutoBoundsSearch(replace(query, symmetry=False), bounds, seed, deadline, overtime)
-        stop = run_until_stopped(run)
-    stop = stop or search.lost or search.shortfall
-    stop = stop or Stop(f"the time budget of {budget + overtime:g} s ran out", StopReason.TIME)
-    result = search.best if search.found is None else search.found
-    if result is None or (search.lost and search.found is None):
-        result = FinishedRun("native", compiled.problem, Statistics(), (), stop).result()
-    coverage = search.coverage
-    is_cut_short = result.exhaustive and not (result.violations or (coverage.is_final and coverage.minimum_met))
-    interrupted = stop.reason is StopReason.INTERRUPTED
-    is_ignored = result.violations and result.exhaustive and search.found is None  # the expected violation can pass
-    if (result.verdict is Verdict.HOLDS or is_ignored) and not coverage.minimum_met:
-        reason = f"{stop} before the minimum for a pass finished"
-        if seconds is None:
-            undecided = dict.fromkeys(result.properties, Verdict.INCONCLUSIVE)
-            undecided |= {each.name: Verdict.VIOLATED for each in result.violations}
-            result = replace(result, verdict=Verdict.INCONCLUSIVE, reason=reason, properties=undecided)
-            result = replace(result, exhaustive=False, stop_reason=stop.reason)
-        else:
-            warnings += (f"{reason}, so this result covers less than a default check",)
-    if coverage.simulated_only and not result.violations:
-        warnings += (
-            f"a change of leader{query.describe_changes(coverage.simulated_only)} was covered only by simulation; "
-            "to explore it exhaustively, set those bounds with -p",
-        )
-    warnings += tuple(
-        f"the violation has {name}={result.parameters[name]}; if the model needs more, declare that with @fits"
-        for name in bounds.clusters
-        if result.parameters[name] < bounds.given[name]
-    )
-    return replace(
-        result,
-        elapsed_seconds=time.monotonic() - since,
-        coverage=coverage,
-        warnings=tuple(dict.fromkeys((*result.warnings, *warnings, *search.warnings))),
-        interrupted=interrupted,
-        stop_reason=stop.reason if is_cut_short or interrupted else result.stop_reason,
-        bounded=search.bounded,
-    )
+        warning = TaggedWarning(text, WarningKind.SYMMETRY_FALLBACK, str(difference), compiled.program.place)
+        result = check(replace(query, symmetry=False))
+        result = replace(result, warnings=(*result.warnings, warning))
+    return replace(result, elapsed_seconds=time.monotonic() - since)
 
 
-def worker_options(options: Options) -> Options:
-    """Return the options of the workers: as many as the memory suffices for, a share of it each, and no progress."""
-    share = divide_memory(options.limits.memory, options.workers, at_least=2)
-    threads, limits = min(options.workers, share.workers), replace(options.limits, memory=share.each)
-    return replace(options, threads=threads, limits=limits, progress=lambda statistics: None)
+def _rank(outcome: Outcome) -> tuple[bool, bool]:
+    result = outcome.result
+    assert result is not None
+    breaks_guarantee = any(each.name not in result.design_rules for each in result.violations)
+    return not outcome.is_untraced, breaks_guarantee

@@ -1,4 +1,4 @@
-"""Work that every job would repeat, done once before the workers are forked."""
+"""Work that every run would repeat, done once before the workers are forked."""
 
 from __future__ import annotations
 
@@ -23,12 +23,12 @@ _LAZY_MODULES = "lower.code", "lower.tabulated", "engine.tables.analysis", "engi
 """The parts of the native engine that a single search imports only if it needs them."""
 
 
-def prepare_for_jobs(query: SearchQuery) -> None:
+def prepare_for_runs(query: SearchQuery) -> None:
     """Load the native engine, and run the analyses that are remembered for the check and hold for all bounds."""
     preload()
     for name in _LAZY_MODULES:
         import_module(f"{native.__name__}.{name}")
-    with suppress(ModelError):  # The first job reports it.
+    with suppress(ModelError):  # The first run reports it.
         next(find_routes(Instance(query.program, query.protocol.parameters)), None)
         if query.any_messages and has_messages(query.program) and (protocol := abstract_network(query.protocol)):
             system = System(protocol)

@@ -4,20 +4,24 @@ from __future__ import annotations
 
 import math
 import sys
+import time
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import cached_property
 
 from ....models.language import ModelError, Protocol
-from ...core import Limits, ModelFailed, Options, run_until_stopped, verify_and_explain
+from ...core import Limits, ModelFailed, Options, verify_and_explain
+from ...core.runs import Outcome, Run
 from ...frontend import compile_model
+from ..bounds import Bounds
+from ..perform import perform
 from ..query import SearchQuery
-from .jobs import Job, JobResult, run_job
+from .raising import random_walks
 
 WORKER_MEMORY_BYTES = 2**31
 
-LOCAL_SLOWDOWN = 8
-"""Time factor for reproducing a remote error here, since this machine may be slower."""
+DEFAULT_SECONDS = 10.0
+"""The time for which a cluster walks if the user gave no budget. Its size is unknown, so its work is not counted."""
 
 
 def validate_swarm(address: str, protocol: Protocol) -> None:
@@ -34,23 +38,20 @@ def validate_swarm(address: str, protocol: Protocol) -> None:
         raise ModelError("connected", "Ray is already initialised", because=why, instead="call ray.shutdown() first")
 
 
-def run_swarm(address: str, query: SearchQuery, jobs: Iterator[Job], deadline: float) -> Iterator[JobResult]:
-    """Run jobs on a cluster and yield their results until `deadline`. Raises: `ModelError`, `SelfCheckFailed`."""
+def run_swarm(query: SearchQuery, bounds: Bounds, seed: int, end: float | None) -> Iterator[Outcome]:
+    """Take walks on the query's cluster until `end`, and yield their outcomes. Raises: as `SearchQuery.evaluate`."""
     from ...engines.distributed.cluster import package_sources, ray_connection
 
-    with package_sources() as sources, ray_connection(address, sources):
+    assert query.cluster is not None
+    runs = (replace(each, on_cluster=True) for each in random_walks(bounds, (seed << 32) + 2**31))
+    with package_sources() as sources, ray_connection(query.cluster, sources):
         from ...engines.distributed.cluster.workers import map_on_cluster
 
-        yield from map(_verify_locally, map_on_cluster(_RemoteQuery(query), jobs, deadline))
-
-
-def reproduce_error(query: SearchQuery, job: Job, error: ModelFailed) -> ModelFailed:
-    """Reproduce a remote error so that it points to the user's files; return the original if it does not recur."""
-    try:
-        run_until_stopped(lambda: run_job(query, replace(job, seconds=LOCAL_SLOWDOWN * job.seconds), math.inf))
-    except ModelFailed as local_error:
-        return local_error
-    return error
+        for outcome in map_on_cluster(_RemoteQuery(query), runs, end or time.monotonic() + DEFAULT_SECONDS):
+            if outcome.detail:  # repeat the run here, so that its error points to the user's files
+                perform(query, outcome.run, math.inf)
+                raise outcome.detail
+            yield _verify_locally(outcome)
 
 
 class _RemoteQuery:
@@ -67,14 +68,14 @@ class _RemoteQuery:
         options = Options(Limits(memory=WORKER_MEMORY_BYTES), *self._switches, cached=self._cached)
         return SearchQuery(compile_model(self._protocol), self._protocol, *self._selection, options, begin=self._begin)
 
-    def __call__(self, job: Job, deadline: float) -> JobResult:
+    def __call__(self, run: Run, end: float) -> Outcome:
         try:
-            return run_job(self._query, job, deadline)
+            return perform(self._query, run, end)
         except ModelFailed as error:
-            return JobResult(job, error=error)
+            return Outcome(run, detail=error)
 
 
-def _verify_locally(outcome: JobResult) -> JobResult:
+def _verify_locally(outcome: Outcome) -> Outcome:
     if outcome.result is None:
         return outcome
     violations = tuple(

@@ -4,22 +4,22 @@ from __future__ import annotations
 
 import math
 import time
-from collections.abc import Iterator
-from contextlib import closing
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 from functools import partial
 
 from ....models.language import Protocol
-from ...core import LimitExceeded, Limits, Options, Result, Statistics, Stop, StopReason, WalkOptions, run_until_stopped
+from ...core import LimitExceeded, Limits, Options, Result, Statistics, StopReason, WalkOptions, run_until_stopped
+from ...core.runs import Outcome, Run
 from ...nodes.lifetime import closing_nodes
+from ...runtime.deadline import Deadline
 from ...runtime.resources import available_memory
-from ...runtime.supervisor import WorkerLost
-from ..auto_bounds import driver
+from .. import scheduler
+from ..scheduler import Scheduler, Series, Work, alone
 from ..shrinking import shrink_result
 from .bounds import bound_names, leave_room_for_start, raise_bounds
 from .counterexamples import build_finding
-from .jobs import Counterexample, Search, Selection, Status, Walks
-from .running import Job, run_jobs
+from .jobs import Counterexample, Report, Search, Selection, Status, Walks
 from .verdict import Evidence
 
 WIDENINGS = (3, 4)
@@ -75,8 +75,7 @@ class _Check:
         self._query = query
         self._limits = limits = query.options.limits.begun()
         if query.is_automatic and not query.walks:
-            default = driver.DEFAULT_BUDGET_SECONDS + driver.OVERTIME_SECONDS
-            self._limits = replace(limits, seconds=query.seconds or default)
+            self._limits = replace(limits, seconds=query.seconds or scheduler.RUN_SECONDS)
         self._free = (
             [] if query.is_exact else [name for name in bound_names(query.protocol) if name not in query.pinned]
         )
@@ -85,10 +84,7 @@ class _Check:
 
     def run(self) -> Result:
         evidence, query = self._evidence, self._query
-        try:
-            stop = run_until_stopped(self._gather)
-        except WorkerLost as lost:
-            stop = Stop(f"{lost}; if memory ran out, lower the bounds", StopReason.WORKER_LOST)
+        stop = run_until_stopped(self._gather)
         findings = [build_finding(evidence.protocol, query.selection, each) for each in self._found.values()]
         result = evidence.result(findings, stop)
         if stop.reason is not StopReason.INTERRUPTED:
@@ -101,16 +97,31 @@ class _Check:
             evidence.protocol = leave_room_for_start(query.protocol, self._free)
             evidence.ask_for_inputs()
         jobs = list(self._jobs())
-        with closing(run_jobs(jobs, query.options.workers, self._heartbeat)) as reports:
-            for report in reports:
-                if isinstance(report, Status):
-                    evidence.statuses[report.job] = report
-                    if self._has_settled():
-                        return
-                else:
-                    self._found.setdefault(report.name, report)
-                    if not query.options.go_on and report.name != query.ignored:
-                        return
+
+        def perform(run: Run, end: float) -> Iterator[Report | Outcome]:
+            yield from next(job for each, job in jobs if each is run)()
+            yield Outcome(run)
+
+        def plan() -> Series:
+            yield [alone(run) for run, _ in jobs]
+
+        # Walks can be endless, so all runs start at once. The heartbeat applies the time limit.
+        work = Work(plan(), perform, self._is_decisive, Deadline.after(math.inf), has_children=True)
+        with Scheduler(len(jobs) if query.options.workers > 1 else 0) as workers:
+            log = workers.finish(work, lambda _: self._heartbeat())
+        lost = (each.stop for each in log.outcomes if each.stop.reason in (StopReason.WORKER_LOST, StopReason.MEMORY))
+        if stop := log.stop or next(lost, log.stop):
+            raise LimitExceeded(stop)
+
+    def _is_decisive(self, report: Report | Outcome) -> bool:
+        """Note a report, and return whether it ends the check."""
+        if isinstance(report, Outcome):
+            return bool(report.stop)
+        if isinstance(report, Status):
+            self._evidence.statuses[report.job] = report
+            return self._has_settled()
+        self._found.setdefault(report.name, report)
+        return not self._query.options.go_on and report.name != self._query.ignored
 
     def _has_settled(self) -> bool:
         """Return whether more walks can change nothing: they stay within a finished search, or it hit a limit."""
@@ -118,7 +129,7 @@ class _Check:
         if search is None:
             return False
         if search.stop and not self._query.is_automatic:
-            raise LimitExceeded(search.stop)
+            return True
         walks = self._evidence.walks
         is_covered = search.is_done and not self._free and len(walks) == self._evidence.series
         if is_covered and all(each.is_done or each.statistics.generated >= AUDIT_STEPS for each in walks):
@@ -132,19 +143,21 @@ class _Check:
         self._limits.time.check(Statistics())
         self._query.options.progress(evidence.progress(self._limits.since or 0))
 
-    def _jobs(self) -> Iterator[Job]:
+    def _jobs(self) -> Iterator[tuple[Run, Callable[[], Iterator[Report]]]]:
         query, protocol = self._query, self._evidence.protocol
         series = list(self._series())
         self._evidence.series = len(series)
         memory = (self._limits.memory or available_memory()) // (1 if query.options.workers == 1 else len(series) + 1)
         for number, walks in enumerate(series):
-            yield partial(replace(walks, limits=replace(walks.limits, memory=memory)).run, -1 - number)
+            job = partial(replace(walks, limits=replace(walks.limits, memory=memory)).run, -1 - number)
+            yield Run(walks.protocol.parameters, "wider bounds"), job
         if not query.walks:
             larger = {name: raise_bounds(protocol, {name: 1}) for name in self._free if query.is_automatic}
             larger = {name: each for name, each in larger.items() if each is not protocol}
             states = self._limits.states or (FIRST_STATES if query.is_automatic and not query.seconds else None)
             limits = Limits(depth=self._limits.depth, states=states, memory=memory)
-            yield partial(Search(protocol, larger, OPTIONAL_STATES, query.selection, limits).run, 0)
+            search = Search(protocol, larger, OPTIONAL_STATES, query.selection, limits)
+            yield Run(protocol.parameters, "initial bounds"), partial(search.run, 0)
 
     def _series(self) -> Iterator[Walks]:
         query, simulation = self._query, self._query.walks

@@ -1,4 +1,4 @@
-"""The verdict on external nodes, which claims no more than their searches and walks have shown."""
+"""The evidence about external nodes, which claims no more than their searches and walks have shown."""
 
 from __future__ import annotations
 
@@ -11,18 +11,20 @@ from ....models.semantics import System
 from ....traces.show import format_bounds
 from ...core import (
     COMPLETED,
-    Coverage,
+    Doubt,
     Finding,
     FinishedRun,
-    Parameters,
-    PartialSearch,
+    Problem,
     Result,
     Statistics,
     Stop,
     StopReason,
     Verdict,
     WalkOptions,
+    decide,
 )
+from ...core.claims import highest
+from ...core.runs import Frontier, Log, Outcome, Run, Scope, Search, Walks
 from ...core.vacuity import ALL_VACUOUS, describe_idle, describe_vacuous
 from .jobs import Selection, Status
 
@@ -38,6 +40,10 @@ ASSUMPTIONS = (
 NO_KEY = Stop(
     "no violation in the walks; an exhaustive search needs the state key `hidden` in every reply", StopReason.WALKS
 )
+
+
+_FINISHED = Stop("finished")
+"""The stop of a run that is complete, since only the workers know which properties are vacuous."""
 
 
 @dataclass
@@ -101,18 +107,17 @@ class Evidence:
     def result(self, findings: Sequence[Finding], stop: Stop) -> Result:
         """Return the result of a check that ended with `stop`. Raises: `ModelFailed` if a finding is a model error."""
         problem, shortfall = self.selection.problem(self.protocol), self._shortfall(stop)
-        # The run is marked as stopped, since only the workers know which properties are vacuous.
-        ended = stop if findings else shortfall or Stop("finished")
-        result = FinishedRun(ENGINE, problem, self._statistics(), findings, ended).result()
+        ended = stop if findings else shortfall
+        result = FinishedRun(ENGINE, problem, self._statistics(), findings, ended or _FINISHED).result()
         declined = [f"no input {' or '.join(self.declined)}"] if self.declined else []
         result = replace(result, assumptions=(*ASSUMPTIONS, *declined, *result.assumptions))
-        if self.is_automatic or any(each.parameters != self.protocol.parameters for each in self.walks):
-            result = replace(result, coverage=self._coverage(not shortfall))
         if findings:
             widest = [each.trace.system.protocol.parameters for each in findings if each.trace]
-            result = replace(result, parameters=_highest(widest))
+            result = replace(result, parameters=highest(widest))
+        is_wider = self.is_automatic or any(each.parameters != self.protocol.parameters for each in self.walks)
+        log, scope = (self._log(problem, shortfall), self._scope()) if is_wider else (None, None)
         if shortfall:
-            return result
+            return decide(result, (), log, scope)
         finished = [each for each in self.statuses.values() if each.is_search and each.is_done]
         vacuous = [name for name in finished[0].vacuous if all(name in each.vacuous for each in finished)]
         objection = self._objection(
@@ -122,13 +127,15 @@ class Evidence:
             name: Verdict.INCONCLUSIVE if objection or name in vacuous else Verdict.HOLDS for name in result.properties
         }
         verdicts |= {each.name: Verdict.VIOLATED for each in findings}
-        result = replace(result, exhaustive=True, properties=verdicts, stop_reason=StopReason.COMPLETED)
+        result = replace(result, exhaustive=True, properties=verdicts, stop_reason=StopReason.COMPLETED, doubts=())
         if findings:
-            return replace(result, reason=f"{findings[0].name} is violated")
+            return decide(replace(result, reason=f"{findings[0].name} is violated"), (), log, scope)
         if objection:
-            return replace(result, reason=objection)
-        result = replace(result, verdict=Verdict.HOLDS, warnings=(*result.warnings, *self._warnings(result, vacuous)))
-        return replace(result, reason=f"explored {result.covered}")
+            return decide(result, [Doubt(objection, is_vacuity=objection.startswith(ALL_VACUOUS))], log, scope)
+        result = decide(result, (), log, scope)
+        return replace(
+            result, reason=f"explored {result.covered}", warnings=(*result.warnings, *self._warnings(result, vacuous))
+        )
 
     def _objection(self, result: Result, vacuous: Sequence[str], required: Sequence[str]) -> str:
         """Return the reason that finished searches checked too little, if they did."""
@@ -160,35 +167,24 @@ class Evidence:
             actions=sum((each.actions for each in parts), Counter[str]()),
         )
 
-    def _coverage(self, is_enough: bool) -> Coverage:
+    def _log(self, problem: Problem, shortfall: Stop) -> Log:
+        """Return the latest status of each search and series of walks as its outcome."""
+        outcomes = []
+        for number, status in sorted(self.statuses.items(), key=lambda item: (item[0] < 0, abs(item[0]))):
+            run: Run = Walks(status.parameters, "wider bounds")
+            if status.is_search:
+                purpose = "higher bounds" if number else "initial bounds"
+                run = Search(status.parameters, purpose, is_required=not number, is_initial=not number)
+            ended = Stop(status.stop or _FINISHED, StopReason.STATES)
+            result = FinishedRun(ENGINE, problem, status.statistics, (), ended).result()
+            is_exhaustive = status.is_search and status.is_done
+            outcomes.append(Outcome(run, replace(result, parameters=status.parameters, exhaustive=is_exhaustive)))
+        if shortfall and not self.simulation:
+            outcomes.append(Outcome(Run(self.protocol.parameters, "the rest"), stop=shortfall))
+        return Log(outcomes)
+
+    def _scope(self) -> Scope:
+        """Return the scope, in which no value covers another, since the nodes may compute with any parameter."""
         given = self.protocol.parameters
-        larger = [each for number, each in sorted(self.statuses.items()) if number > 0]
-
-        def summarise(is_done: bool) -> tuple[PartialSearch, ...]:
-            return tuple(
-                PartialSearch(
-                    dict(each.parameters.items() - given.items()), each.statistics.distinct, each.statistics.depth
-                )
-                for each in larger
-                if each.is_done is is_done
-            )
-
         fixed = tuple(name for name in given if name not in self.free)
-        return Coverage(
-            given=given,
-            seen=given if self.search and self.search.is_done else None,
-            begun=summarise(False),
-            walked=self._walked,
-            widest=_highest([given, *(each.parameters for each in self.walks)]),
-            next={name: given[name] + 1 for name in self.free},
-            untried=(),
-            fixed=fixed,
-            minimum_met=is_enough,
-            also_explored=summarise(True),
-            unraised=fixed,
-        )
-
-
-def _highest(parameters: Sequence[Parameters]) -> Parameters:
-    first = parameters[0]
-    return {name: max(each[name] for each in parameters) if type(first[name]) is int else first[name] for name in first}
+        return Scope(given, fixed, lambda *_: Frontier({name: given[name] + 1 for name in self.free}, fixed))

@@ -17,14 +17,16 @@ from ....models.semantics.properties import properties
 from ...core import Result
 from ...core.proof import Proof
 from ...loading.model_errors import convert_model_errors
+from ...pipeline.budget import USUAL_SECONDS
 from ...pipeline.execute import run_check
 from ...pipeline.proving.request import ProofRequest
 from ...reporting import coverage_text
 from ...reporting.formats import CaseResult, ReportCase
 from ...runtime.serialisation import serialise
-from ...strategies.auto_bounds.driver import DEFAULT_BUDGET_SECONDS
-from ...strategies.auto_bounds.schedule import STATES_PER_SECOND
 from .entry import ConfiguredCheck
+
+STATES_PER_SECOND = 300_000
+"""A conservative search rate."""
 
 DEFAULT_ESTIMATE_SECONDS = 5.0
 """Estimated duration of a check that has no recorded state count."""
@@ -58,7 +60,7 @@ class CheckTask(NamedTuple):
         if self.entry.proof:
             return PROOF_ESTIMATE_SECONDS
         if not self.entry.is_exact:
-            return self.entry.request.seconds or DEFAULT_BUDGET_SECONDS
+            return self.entry.request.seconds or USUAL_SECONDS
         sizes = (size for size in type(self.protocol).sizes if size.name == self.entry.asked.size)
         counts = next((size.symmetric if self.entry.request.symmetry else size.figures for size in sizes), None)
         return counts.distinct / STATES_PER_SECOND if counts else DEFAULT_ESTIMATE_SECONDS

@@ -9,17 +9,20 @@ from collections.abc import Mapping
 from functools import reduce
 from typing import NamedTuple
 
-from ...models.language import Fifo, ModelError
-from ...models.semantics import System
-from ..core import Parameters
-from ..engines.native.layout.pack import Packing
-from ..engines.native.layout.state import StateLayout
-from ..engines.native.running import SLOTS
-from ..ir import Program
-from ..ir.roles import ParameterRole, history_only_bounds
-from .bounds import Bounds
+from ....models.language import Fifo, ModelError
+from ....models.semantics import System
+from ....traces.show import format_bounds
+from ...core import Parameters
+from ...engines.native.layout.pack import Packing
+from ...engines.native.layout.state import StateLayout
+from ...engines.native.running import SLOTS
+from ...ir import Program
+from ...ir.roles import ParameterRole, history_only_bounds
+from ..bounds import Bounds
 
 ROUNDS = 15
+"""The highest round. It is the most that fits four bits, and far more than any bundled bug needs."""
+
 LENGTHS = (5, 3, 2, 1)
 """The lengths of sequences to try. Long ones may make states too large, or a message too wide for the native engine."""
 
@@ -34,34 +37,42 @@ MESSAGES_PER_PROCESS = 5
 
 
 class DeepBounds(NamedTuple):
-    """Bounds, and the part of the usual number of walks that they can afford."""
+    """Bounds, the part of the usual number of walks that they can afford, and a warning if they have fewer rounds."""
 
     parameters: Parameters
     share: float
+    shortfall: str = ""
 
 
-def deep_bounds(program: Program, bounds: Bounds, base: Parameters, *, is_varied: bool) -> DeepBounds | None:
-    """Return bounds of at least `base` with its cluster sizes, or None if none suit the native engine.
+def deep_bounds(program: Program, bounds: Bounds, base: Parameters, *, is_varied: bool) -> DeepBounds:
+    """Return bounds of at least `base` with its cluster sizes, that suit the native engine if any do.
 
     Unless `is_varied`, the faults, symbols and other ranges stay as they are, since more choices dilute the walks.
     """
     totals = history_only_bounds(program)
 
-    def at_length(length: int) -> Parameters:
+    def at(rounds: int, length: int) -> Parameters:
         def least(name: str) -> int:
             if name == bounds.rounds:
-                return ROUNDS
+                return rounds
             return length if name in bounds.lengths else EVENTS if name in totals else bounds.given[name] + is_varied
 
         return _raise_all(program, bounds, base, {name: least(name) for name in _ranges(bounds)}, 2 * is_varied)
 
     found = None
     for length in LENGTHS:
-        if (words := _count_words(program, bounds, parameters := at_length(length))) is not None:
+        if (words := _count_words(program, bounds, parameters := at(ROUNDS, length))) is not None:
             found = DeepBounds(parameters, min(1.0, USUAL_WORDS / words))
             if words <= USUAL_WORDS or length <= 2:
                 break
-    return found
+    if found:
+        return found
+    for rounds in range(ROUNDS - 1, bounds.given[bounds.rounds], -1) if bounds.rounds else ():
+        if (words := _count_words(program, bounds, parameters := at(rounds, 1))) is not None:
+            reached = f"{bounds.rounds}={rounds} with {format_bounds({name: base[name] for name in bounds.clusters})}"
+            shortfall = f"the long walks reached only {reached}, since the native engine has no layout for more"
+            return DeepBounds(parameters, min(1.0, USUAL_WORDS / words), shortfall)
+    return DeepBounds(at(ROUNDS, LENGTHS[1]), 1.0)  # the reference engine takes them, and reports that
 
 
 def far_bounds(program: Program, bounds: Bounds, base: Parameters, by: int) -> Parameters:

@@ -1,0 +1,182 @@
+"""The searches and walks that a plan asks for, and the log of what became of them."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from ..runtime.stop import COMPLETED, Stop, StopReason
+from .coverage import ANY, Parameters
+from .focus import Focus
+
+if TYPE_CHECKING:
+    from ...traces import Trace
+    from .result import Result
+
+WALK_STEPS = 60
+"""The usual length of a walk. Longer ones waste their time after low bounds have disabled most actions."""
+
+_UNFINISHED = StopReason.TIME, StopReason.MEMORY, StopReason.INTERRUPTED, StopReason.WORKER_LOST
+
+
+@dataclass(frozen=True)
+class Run:
+    """One piece of work at fixed bounds. `purpose` names it for users."""
+
+    parameters: Parameters
+    purpose: str
+    is_required: bool = True
+    """Whether a pass needs it. The others use up the time that the user gave."""
+    is_trial: bool = False
+    """Whether the model may not be meant for these cluster sizes, so that raising an exception is no failure."""
+    tests_quorums: bool = False
+    """Whether it adds voters, so that a property that fails initially may show a bug and not invalid bounds."""
+    shortfall: str = ""
+    """What it lacks of the run that a pass should have had."""
+
+
+@dataclass(frozen=True)
+class Search(Run):
+    """An exhaustive search. It gives up after `limit` generated states or `states` distinct ones, unless that is 0."""
+
+    any_messages: bool = False
+    any_crashes: bool = False
+    """Whether, on the unbounded network, it allows any number of each crash that it allows at all, if it can."""
+    is_thorough: bool = False
+    """Whether the analysis of each process before the search may take longer than the limit suggests."""
+    limit: int = 0
+    states: int = 0
+    bounded_limit: int = 0
+    """The limit if the search has to be repeated on a bounded network."""
+    capacity: int = 0
+    """The least number of messages in flight that a bounded network must allow."""
+    share: float = 1.0
+    """The part of the remaining time that it may take, if the user gave a budget."""
+    is_initial: bool = False
+    leads: bool = False
+    """Whether the result may report it as the main search."""
+    raises: str = ""
+    """The one parameter in which it exceeds an earlier search, if any."""
+
+
+@dataclass(frozen=True)
+class Walks(Run):
+    """Seeded random walks."""
+
+    count: int = 0
+    seed: int = 0
+    steps: int = WALK_STEPS
+    focus: Focus | None = None
+    """Set for long walks, which have weights and machine code of their own."""
+    follows_lead: bool = False
+    """Whether they start where a design rule was broken."""
+    replaces: Parameters | None = None
+    """The bounds of the search that they stand in for."""
+    is_spare: bool = False
+    """Whether they run only while the initial search stalls, and count only if they find a violation."""
+    on_cluster: bool = False
+
+
+@dataclass(frozen=True)
+class Outcome:
+    """What became of a run. Without a `result`, one of the other fields gives the reason."""
+
+    run: Run
+    result: Result | None = None
+    stop: Stop = COMPLETED
+    """The lack of time, memory or a worker that left it without a result."""
+    invalid: str = ""
+    """The warning that the model does not support these bounds."""
+    bounded: str = ""
+    """The reason that the search needs a bounded network."""
+    unconfirmed: Trace | None = None
+    """A counterexample on the unbounded network that the protocol's own network does not allow."""
+    needs: int = 0
+    """The number of messages that it has in flight."""
+    is_untraced: bool = False
+    """Whether a limit ended the run after a violation, but before its trace was built."""
+    detail: Any = None
+    """Further findings, for the plan that asked for the run."""
+
+    @property
+    def is_exhaustive(self) -> bool:
+        """Whether an engine reported that it explored the whole state space."""
+        return self.result is not None and self.result.exhaustive
+
+    @property
+    def unfinished(self) -> Stop:
+        """The reason that the run ended early, if that depends on the machine or the user."""
+        if self.result is not None and self.result.stop_reason in _UNFINISHED:
+            return Stop(self.result.reason, self.result.stop_reason)
+        return self.stop
+
+
+class Frontier(NamedTuple):
+    """The `next` value of each bound that could add states to a search, and the bounds that could but have none."""
+
+    next: Parameters
+    unraised: tuple[str, ...]
+
+
+@dataclass(frozen=True)
+class Scope:
+    """The facts about a model's parameters that turn runs into coverage."""
+
+    given: Parameters
+    fixed: tuple[str, ...]
+    frontier: Callable[[Result, Collection[str]], Frontier]
+    """Look beyond an exhaustive search, given the bounds whose next value the model rejects."""
+    only_pruning: Collection[str] = ()
+    """The parameters of which a higher value covers a lower one."""
+    clusters: Collection[str] = ()
+    on_messages: Collection[str] = ()
+
+
+@dataclass(frozen=True)
+class Log:
+    """The outcomes of a plan, in its own order, which no timing affects. `stop` is what ended it early."""
+
+    outcomes: Sequence[Outcome] = ()
+    stop: Stop = COMPLETED
+    is_timed: bool = False
+    """Whether the user set the time, and so accepts less than the required runs."""
+
+    @property
+    def results(self) -> list[Result]:
+        """The results of the runs that have one."""
+        return [each.result for each in self.outcomes if each.result is not None]
+
+    @property
+    def shortfall(self) -> Stop:
+        """The reason that a required run is unfinished, if one is."""
+        # a search that gets only a share of the time is followed by another if it needs more
+        whole = (each for each in self.outcomes if not (isinstance(each.run, Search) and each.run.share < 1))
+        stops = [each.unfinished for each in whole if each.run.is_required and each.unfinished]
+        return (self.stop or stops[0]) if stops else COMPLETED
+
+
+def covers(higher: Parameters, lower: Parameters, only_pruning: Collection[str]) -> bool:
+    """Return whether a search at `higher` has every behaviour of one at `lower`."""
+    for name, value in higher.items():
+        if value is ANY or value == lower[name]:
+            continue
+        if name not in only_pruning or lower[name] is ANY or value < lower[name]:
+            return False
+    return True
+
+
+def is_within(lower: Parameters, higher: Parameters) -> bool:
+    """Return whether no parameter is higher. That suggests a smaller state space, but is no claim about behaviours."""
+    return covers(higher, lower, [name for name, value in higher.items() if type(value) is int])
+
+
+def reached_by(outcomes: Iterable[Outcome]) -> Mapping[object, Parameters]:
+    """Return the bounds of the first run that took each step or watched branch, or broke each unchecked rule."""
+    reached: dict[object, Parameters] = {}
+    for outcome in outcomes:
+        if outcome.result is not None:
+            taken = (name for name, times in outcome.result.actions.items() if times)
+            for each in (*taken, *outcome.result.reached):
+                reached.setdefault(each, outcome.run.parameters)
+    return reached

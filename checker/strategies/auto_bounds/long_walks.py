@@ -1,0 +1,166 @@
+"""Long walks at high bounds, where a model gives reason to look further.
+
+They try a protocol on five servers, follow a broken design rule to its harm, take the steps that a candidate change
+adds, and keep each parameter that steps compute with at its declared value.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from functools import cached_property
+from itertools import count
+
+from ....models.semantics import System
+from ....models.semantics.properties import properties
+from ....traces import Trace
+from ....traces.branches import Arm
+from ....traces.show import format_source_path
+from ...core import Doubt, Parameters
+from ...core.focus import Focus
+from ...core.runs import Outcome, Walks, reached_by
+from ..bounds import Bounds
+from ..changes import Change
+from ..query import SearchQuery
+from ..scheduler import Series
+from .high_bounds import deep_bounds, far_bounds
+from .raising import keep_declared
+
+LARGE_CLUSTER = 5
+"""The least number of voters with which an entry can be on two of them and still be lost."""
+
+LONG_WALKS = 32_768
+"""The number of walks of a run on a large cluster, which takes about two seconds. Other runs get a fraction of it."""
+
+LARGE_RUNS, HARM_RUNS = 2, 14
+"""The runs on a large cluster, and those added once a rule has broken. About one in eight finds a late reply's harm."""
+
+LONG_STEPS = 250
+"""The length of a walk: enough for several elections on five servers."""
+
+RAISES = (6, 16)
+"""The least and the greatest amount by which bounds are raised for code that no search has reached."""
+
+STEPS_PER_RAISE = 25
+"""The steps that a walk needs to use up one more round or entry."""
+
+
+class LongWalks:
+    """The long walks for a query. `lead` is a counterexample to a design rule that it does not check."""
+
+    def __init__(self, query: SearchQuery, bounds: Bounds, seed: int, lead: Trace | None = None) -> None:
+        self._query, self._bounds, self._lead = query, bounds, lead
+        self._change = Change(query.program, query.protocol)
+        self._seeds = count((seed << 32) + 2**14)
+
+    @cached_property
+    def _guides(self) -> tuple[str, ...]:
+        if (checked := self._query.properties) is None:
+            return ()
+        declared = properties(System(self._query.protocol).shape)
+        return tuple(each.name for each in declared if each.is_rule and not each.lemma and each.name not in checked)
+
+    def focus(self, missing: Sequence[object] = ()) -> Focus:
+        """Return the focus of all runs for the query."""
+        return replace(self._change.focus(missing), guides=self._guides)
+
+    def explore(self, earlier: Sequence[Outcome]) -> Series:
+        """Walk on large and usual clusters, and with the declared values, after the `earlier` short walks."""
+        bounds, reached = self._bounds, reached_by(earlier)
+        focus, broken = self._phased(reached), [reached[name] for name in self._guides if name in reached]
+        runs = list(self._from_lead(focus))
+        if self._lead or broken or any(name in bounds.majorities for name in bounds.clusters):
+            large = self._with_voters(LARGE_CLUSTER)
+            sizes = [self._with_voters(3), *(self._with_sizes_of(each) for each in broken)]
+            runs += LARGE_RUNS * [self._deep(large, LONG_WALKS, focus)]
+            others = {tuple(each.values()): each for each in sizes if each != large}
+            runs += (self._deep(each, LONG_WALKS // 4, focus) for each in others.values())
+        for kept in keep_declared(bounds, bounds.computed):
+            runs.append(replace(self._far(bounds.given, self.focus(), kept), purpose=f"declared {', '.join(kept)}"))
+        yield self._together(runs)
+
+    def pursue(self, earlier: Sequence[Outcome]) -> Series:
+        """Look for the harm of a rule that any `earlier` run broke, and for the changed code that none reached."""
+        reached, large, usual = reached_by(earlier), self._with_voters(LARGE_CLUSTER), self._with_voters(3)
+        if large != usual and (self._lead or any(name in reached for name in self._guides)):
+            run = replace(self._deep(large, LONG_WALKS, self._phased(reached)), purpose="harm of a broken rule")
+            reached = reached_by([*earlier, *(yield self._together(HARM_RUNS * [run]))])
+        if missing := self._missing(reached):
+            yield self._together(self._far(base, self.focus(missing)) for base in (usual, self._with_larger_clusters()))
+
+    def avoid_errors(self) -> Series:
+        """Look for a violation after the `lead`, on walks that avoid the steps that raise."""
+        focus = replace(self.focus(), phased=True, skips_errors=True)
+        yield self._together([*self._from_lead(focus), self._deep(self._with_voters(3), LONG_WALKS // 2, focus)])
+
+    def doubts(self, outcomes: Iterable[Outcome]) -> Iterator[Doubt]:
+        """Yield a doubt if no run took a step that the change adds."""
+        if steps := [each for each in self._missing(reached_by(outcomes)) if isinstance(each, str)]:
+            yield Doubt(
+                f"the change adds {', '.join(steps)}, but no search took {'it' if len(steps) == 1 else 'them'}, "
+                "even at raised bounds; look for a guard that is never true, or start from higher bounds with -p "
+                "and --time"
+            )
+
+    def warnings(self, outcomes: Iterable[Outcome]) -> Iterator[str]:
+        """Yield a warning for each branch of the change that no run took. Only machine code reports them."""
+        for arm in self._missing(reached_by(outcomes)):
+            if isinstance(arm, Arm):
+                place = f"{format_source_path(arm.file)}:{arm.line}"
+                what = f"{arm.condition} was never {str(arm.holds).lower()}"
+                yield f"a branch of the change was never taken: {what}, at {place}"
+
+    def _together(self, runs: Iterable[Walks]) -> list[Series]:
+        return [_walk(replace(each, seed=next(self._seeds))) for each in runs]
+
+    def _phased(self, reached: Mapping[object, Parameters]) -> Focus:
+        return replace(self.focus(self._missing(reached)), phased=True)
+
+    def _missing(self, reached: Mapping[object, Parameters]) -> list[object]:
+        if self._query.without:  # the omitted steps may be the only way to others
+            return []
+        return [each for each in (*self._change.added_steps, *sorted(self._change.branches)) if each not in reached]
+
+    def _with_voters(self, size: int) -> Parameters:
+        bounds = self._bounds
+        return bounds.resize(bounds.given, [name for name in bounds.resizable if bounds.given[name] < size], size)
+
+    def _with_sizes_of(self, other: Parameters) -> Parameters:
+        return self._bounds.update(self._bounds.given, {name: other[name] for name in self._bounds.clusters})
+
+    def _with_larger_clusters(self) -> Parameters:
+        bounds, larger = self._bounds, self._bounds.given
+        for name in bounds.clusters:
+            larger = bounds.resize(larger, [name], max(larger[name] + 2, min(self._change.largest_number + 2, 7)))
+        return larger
+
+    def _from_lead(self, focus: Focus) -> Iterator[Walks]:
+        if self._lead is not None and self._lead.moments[-1].state is not None:
+            run = self._deep(self._lead.system.protocol.parameters, LONG_WALKS // 4, focus)
+            yield replace(run, purpose="harm of a broken rule", follows_lead=True)
+
+    def _deep(self, base: Parameters, walks: int, focus: Focus) -> Walks:
+        is_small = all(base[name] < LARGE_CLUSTER for name in self._bounds.clusters)
+        deep = deep_bounds(self._query.program, self._bounds, base, is_varied=is_small)
+        run = self._run(deep.parameters, math.ceil(deep.share * walks), LONG_STEPS, focus)
+        return replace(run, shortfall=deep.shortfall)
+
+    def _far(self, base: Parameters, focus: Focus, kept: Sequence[str] = ()) -> Walks:
+        bounds = self._bounds
+        declared = max((bounds.given[name] for name in kept), default=0)  # another bound may have to overtake it
+        by = min(max(RAISES[0], self._change.largest_number + 2), RAISES[1]) + declared
+        parameters = far_bounds(self._query.program, bounds.keeping(kept), base, by)
+        return self._run(parameters, LONG_WALKS // 8, STEPS_PER_RAISE * by, focus)
+
+    def _run(self, parameters: Parameters, walks: int, steps: int, focus: Focus) -> Walks:
+        added = [parameters[name] - self._bounds.given[name] for name in self._bounds.clusters]
+        run = Walks(parameters, "long walks", count=walks, steps=steps, focus=focus)
+        return replace(run, is_trial=any(not 0 <= each <= 1 for each in added), tests_quorums=any(added))
+
+
+def _walk(run: Walks) -> Series:
+    outcome: Outcome = yield run
+    # An error at bounds that the model may not support must not hide a violation there.
+    if outcome.invalid and run.focus and not run.focus.skips_errors:
+        yield replace(run, focus=replace(run.focus, skips_errors=True))

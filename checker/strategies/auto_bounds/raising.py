@@ -1,0 +1,97 @@
+"""Searches that raise each bound in turn, for as long as a budget of states, or the user's time, lasts."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Collection, Iterator
+from dataclasses import replace
+from itertools import count, cycle
+from random import Random
+
+from ...core import Parameters
+from ...core.claims import main_search
+from ...core.runs import Outcome, Search, Walks
+from ..bounds import Bounds
+from ..scheduler import Series
+from .series import GROWTH, on_network_of, search
+
+STATE_BUDGET = 2_000_000
+"""The generated states for raising the bounds of a default check: about two seconds, with the charge below."""
+
+STATES_PER_NODE, LEAST_CHARGE = 400, 125_000
+"""The charge for starting a search, in states: for each IR node, and at least. Compiling takes about that long."""
+
+TINY_SEARCH = 5_000
+"""The generated states up to which a bound that only prunes is doubled. A step of one would be mostly compilation."""
+
+TIME_SHARE = 0.35
+"""The part of the remaining time for one search, so that one bound that is too large leaves time for the others."""
+
+EXTRA_WALKS = 32_768
+"""The walks at each of the random bounds that fill the user's time. With fewer, compiling would dominate."""
+
+
+def raise_bounds(
+    bounds: Bounds, start: Outcome, nodes: int, *, budget: float = STATE_BUDGET, kept: Collection[str] = ()
+) -> Series:
+    """Raise each bound of an exhaustive search in turn, except those `kept`. Return the outcome of the highest.
+
+    `nodes` is the size of the program. With an infinite `budget`, the searches are optional and limited by time.
+    """
+    only_pruning, is_timed = bounds.scope().only_pruning, math.isinf(budget)
+    dropped, careful = set(kept), set[str]()
+    for name in cycle(bounds.order):
+        result = start.result
+        assert result is not None
+        wanted = {each: value for each, value in bounds.frontier(result).next.items() if each not in dropped}
+        if not wanted or budget < max(1, GROWTH * result.generated_states):
+            break
+        if name not in wanted:
+            continue
+        current = bounds.of_search(result)
+        parameters = step = bounds.increase(current, name)
+        if name in only_pruning and name not in careful and result.generated_states < TINY_SEARCH:
+            parameters = bounds.raise_to(step, {name: 2 * current[name]})
+        is_main = keeps_majorities(bounds, current, parameters)
+        if not (is_main or is_timed):  # the required searches have the next even size
+            dropped.add(name)
+            continue
+        run = Search(parameters, "higher bounds", not is_timed, is_trial=not is_main, raises=name)
+        run = replace(run, any_messages=True, any_crashes=True, leads=is_main and not kept)
+        if is_timed:
+            run = replace(run, share=TIME_SHARE)
+        else:  # one bound that is too large must not use up the budget
+            run = replace(run, limit=int(budget / 2), bounded_limit=int(budget / 2))
+        outcome: Outcome = yield from search(on_network_of(start, run))
+        generated = outcome.result.generated_states if outcome.result is not None else 0
+        budget -= max(min(generated, run.limit), LEAST_CHARGE, STATES_PER_NODE * nodes)
+        if outcome.is_exhaustive and is_main:
+            start = outcome
+        elif parameters != step:
+            careful.add(name)
+        else:
+            dropped.add(name)
+    return start
+
+
+def keeps_majorities(bounds: Bounds, lower: Parameters, higher: Parameters) -> bool:
+    """Return whether no cluster grows, except to the next odd size. Others cost more than they add to a summary."""
+    return all(higher[name] in (lower[name], lower[name] | 1) for name in bounds.clusters)
+
+
+def keep_declared(bounds: Bounds, names: Collection[str]) -> Iterator[tuple[str, ...]]:
+    """Yield the parameters to keep at their declared values while the others rise: each of `names`, and all."""
+    groups = dict.fromkeys([*((name,) for name in names), tuple(names)])
+    return (group for group in groups if group and set(bounds.order) - set(group))
+
+
+def highest_outcome(outcomes: Collection[Outcome]) -> Outcome:
+    """Return the outcome of the main search."""
+    main = main_search(outcomes)
+    return next(each for each in outcomes if each.result is main)
+
+
+def random_walks(bounds: Bounds, seed: int) -> Iterator[Walks]:
+    """Yield endless walks at wider and then at random bounds."""
+    for number, parameters in zip(count(seed), bounds.widenings(Random(seed))):
+        yield Walks(parameters, "random bounds", is_required=False, count=EXTRA_WALKS, seed=number)

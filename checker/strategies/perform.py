@@ -1,0 +1,127 @@
+"""One search or batch of walks at fixed bounds, as a worker performs it."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable
+from dataclasses import replace
+from functools import partial
+
+from ..core import (
+    Doubt,
+    LimitExceeded,
+    ModelFailed,
+    NotReducible,
+    Options,
+    Result,
+    Runner,
+    Statistics,
+    Stop,
+    StopReason,
+    WalkOptions,
+    decide,
+)
+from ..core.runs import WALK_STEPS, Outcome, Run, Search, Walks
+from ..engines.native.engine import NativeExplorer, NativeWalker
+from ..engines.reference import Walker
+from ..runtime.deadline import Deadline
+from .exhaustive import make_reference_explorer, run_on_engine
+from .problem import CompiledProblem
+from .query import InvalidBounds, SearchQuery
+from .unbounded_network import SpuriousTrace, UnconfirmedTrace, check_unbounded, with_room
+
+REFERENCE_SLOWDOWN = 100
+"""The divisor of a search's limits on the reference engine, which is about that much slower."""
+
+REFERENCE_WALK_SLOWDOWN = 512
+"""The divisor of the steps of walks on the reference engine, where a walk computes every successor of each state."""
+
+MOVES_PER_STATE = 8
+"""The local moves that the analysis before a search may try for each state of its limit, at about the same cost."""
+
+
+def perform(query: SearchQuery, run: Run, end: float) -> Outcome:
+    """Do a run by the `time.monotonic` value `end`. Raises: as `SearchQuery.evaluate`."""
+    try:
+        result = _evaluate(query, run, end)
+    except SpuriousTrace as spurious:
+        return spurious.outcome(run)
+    except UnconfirmedTrace as stopped:
+        return Outcome(run, stopped.result, is_untraced=True)
+    except NotReducible as reason:
+        return Outcome(run, bounded=str(reason))
+    except ModelFailed as error:
+        if not run.is_trial:
+            raise
+        return Outcome(run, invalid=f"skipped these bounds: {error.what}")
+    if isinstance(result, InvalidBounds):
+        return Outcome(run, invalid=result.warning)
+    if run.is_trial and any(each.kind == "assertion" and each.name != query.ignored for each in result.violations):
+        return Outcome(run, invalid=f"skipped these bounds: an assertion fails{query.describe_changes(run.parameters)}")
+    if (
+        isinstance(run, Search)
+        and result.exhaustive
+        and not result.violations
+        and 0 < run.limit < result.generated_states
+    ):
+        # Limits are polled, so whether such a search finishes depends on the machine.
+        result = decide(result, [Doubt(stop := _at_limit(run.limit), stop.reason)])
+    return Outcome(run, result, is_untraced=not all(each.found for each in result.violations))
+
+
+def _evaluate(query: SearchQuery, run: Run, end: float) -> Result | InvalidBounds:
+    """Do the run. If it `tests_quorums`, set aside the properties that fail initially and check the others."""
+    results: list[Result] = []
+
+    def check(problem: CompiledProblem) -> Result:
+        left = Deadline.until(end)
+        limits = replace(query.options.limits, seconds=left.seconds, since=left.since)
+        options = replace(query.options, limits=limits, brief=not isinstance(run, Search) or bool(run.limit))
+        results.append(_search(run, problem, options) if isinstance(run, Search) else _walk(run, problem, options))
+        return results[-1]
+
+    outcome = query.evaluate(run.parameters, check)
+    if isinstance(outcome, Result) or not (run.tests_quorums and results):
+        return outcome
+    failed = [violation.name for violation in results[0].violations]
+    others = tuple(name for name in results[0].properties if name not in failed)
+    if len(others) < len(results[0].properties):
+        rest = _evaluate(replace(query, properties=others), run, end)
+        if isinstance(rest, Result) and (rest.violations or Outcome(run, rest).unfinished):
+            return rest
+    return outcome
+
+
+def _search(run: Search, problem: CompiledProblem, options: Options) -> Result:
+    def start(runner: Callable[..., Runner], slowdown: int, model: object, given: Options) -> Runner:
+        if run.limit:  # `Limits.states` would record every path, and the cost of a distinct state varies too much
+            given = replace(given, progress=partial(_stop_after, math.ceil(run.limit / slowdown)))
+        return runner(
+            model, replace(given, limits=replace(given.limits, states=math.ceil(run.states / slowdown) or None))
+        )
+
+    def explore(compiled: CompiledProblem) -> Result:
+        reference = partial(start, make_reference_explorer, REFERENCE_SLOWDOWN)
+        return run_on_engine("auto", compiled, options, reference, partial(start, NativeExplorer, 1)).result()
+
+    if not run.any_messages:
+        return explore(with_room(problem, run.capacity))
+    moves = MOVES_PER_STATE * run.limit if run.limit and not run.is_thorough else None
+    return check_unbounded(problem, explore, options, moves=moves, any_crashes=run.any_crashes)
+
+
+def _walk(run: Run, problem: CompiledProblem, options: Options) -> Result:
+    assert isinstance(run, Walks)
+    few = math.ceil(run.count * min(1.0, WALK_STEPS / run.steps) / REFERENCE_WALK_SLOWDOWN)
+    reference = partial(Walker, walks=WalkOptions(few, run.steps, run.seed))
+    native = partial(NativeWalker, walks=WalkOptions(run.count, run.steps, run.seed))
+    return run_on_engine("auto", problem, options, reference, native, walks=True).result()
+
+
+def _stop_after(generated: int, statistics: Statistics) -> None:
+    if statistics.generated > generated:
+        raise LimitExceeded(_at_limit(generated))
+
+
+def _at_limit(generated: int) -> Stop:
+    return Stop(f"the search generated {generated:,} states", StopReason.STATES)

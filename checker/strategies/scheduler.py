@@ -1,0 +1,383 @@
+"""The scheduler: the only code that knows about the workers, retries and time of the runs of a check.
+
+A plan is a generator. It yields a `Run` and receives its `Outcome`, or yields a list of plans, which then share the
+workers, and receives all their outcomes.
+"""
+
+from __future__ import annotations
+
+import math
+import time
+from collections.abc import Callable, Generator, Iterable, Iterator, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Any, Self
+
+from ..core import COMPLETED, Stop, StopReason, run_until_stopped
+from ..core.runs import Log, Outcome, Run, Search, Walks
+from ..runtime.deadline import Deadline
+from ..runtime.pool import ready_workers
+from ..runtime.supervisor import ForkedWorker, WorkerLost
+
+Series = Generator["Run | Sequence[Series]", Any, Any]
+
+Perform = Callable[[Run, float], Iterable[Any]]
+"""Do a run by a `time.monotonic` value. Yield its outcome last, after any reports of its progress."""
+
+RUN_SECONDS = 240.0
+"""The time for one run if the user gave no budget. Counted runs take seconds, so only the initial search gets here."""
+
+GRACE_SECONDS = 3.0
+"""Time after its end in which a run can still report, so that no violation is lost."""
+
+TRACE_SECONDS = 8.0
+"""Time to rebuild the trace of a violation that was found just before a limit. It may extend the budget."""
+
+STALLED_SECONDS = 12.0
+"""Time after which an unfinished initial search lets spare walks begin. That of a bundled protocol takes less."""
+
+INITIAL_WAIT_SECONDS = 8.0
+"""Time for which a violation waits for the initial search, whose counterexample would need no raised bounds."""
+
+CLEANUP_SECONDS = 5.0
+"""Time for a worker to release its cluster or its nodes."""
+
+LOST = Stop("a worker process died; if memory ran out, set a lower --memory-limit", StopReason.WORKER_LOST)
+
+
+def alone(run: Run) -> Series:
+    """Return the plan of a single run."""
+    yield run
+
+
+def is_violation(report: object, expected: str = "") -> bool:
+    """Return whether a report is an outcome with a violation, other than the `expected` one."""
+    result = report.result if isinstance(report, Outcome) else None
+    return result is not None and any(each.name != expected for each in result.violations)
+
+
+@dataclass(eq=False)
+class Work:
+    """A plan and its progress. `ends` sees every report, and returns whether the rest of the plan is needless."""
+
+    plan: Series
+    perform: Perform
+    ends: Callable[[Any], bool] = is_violation
+    budget: Deadline | None = None
+    has_children: bool = False
+    """Whether its runs start programs, which they have to stop themselves."""
+    outcomes: dict[tuple[int, ...], Outcome] = field(default_factory=dict, init=False)
+    stop: Stop = field(default=COMPLETED, init=False)
+    error: Exception | None = field(default=None, init=False)
+    is_begun: bool = field(default=False, init=False)
+    is_ended: bool = field(default=False, init=False)
+
+    def logged(self, prefix: tuple[int, ...] = ()) -> list[Outcome]:
+        """Return the outcomes of a part of the plan, in its own order."""
+        return [self.outcomes[key] for key in sorted(self.outcomes) if key[: len(prefix)] == prefix]
+
+
+@dataclass(eq=False)
+class _Branch:
+    """A series of a plan. Its `path` and the number of its current step order the log."""
+
+    work: Work
+    series: Series
+    path: tuple[int, ...] = ()
+    parent: _Branch | None = None
+    step: int = 0
+    children: int = 0
+
+    @property
+    def key(self) -> tuple[int, ...]:
+        return (*self.path, self.step)
+
+
+@dataclass(eq=False)
+class _Task:
+    """An attempt at a run. It has a `source` of reports once it has started."""
+
+    branch: _Branch
+    run: Run
+    is_retry: bool = False
+    least_seconds: float = 0.0
+    source: ForkedWorker[Any] | Generator[Any] | None = None
+    started: float = math.inf
+    end: float = math.inf
+    outcome: Outcome | None = None
+
+    @property
+    def is_initial(self) -> bool:
+        return isinstance(self.run, Search) and self.run.is_initial
+
+    @property
+    def is_spare(self) -> bool:
+        return isinstance(self.run, Walks) and self.run.is_spare
+
+    @property
+    def is_remote(self) -> bool:
+        return isinstance(self.run, Walks) and self.run.on_cluster
+
+
+class Scheduler:
+    """A number of workers for the plans of one check. With none, all runs take turns in this process."""
+
+    def __init__(self, workers: int) -> None:
+        self._workers = workers
+        self._works: list[Work] = []
+        self._tasks: list[_Task] = []
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        for task in list(self._tasks):
+            self._remove(task)
+
+    def add(self, work: Work) -> Work:
+        """Let a plan use the workers that are idle while `finish` waits for another."""
+        if work not in self._works:
+            self._works.append(work)
+        return work
+
+    def finish(self, work: Work, heartbeat: Callable[[Sequence[Run]], None] = lambda running: None) -> Log:
+        """Run a plan to its end, and call `heartbeat` regularly. Raises: the errors of the plan and its runs."""
+
+        def run_all() -> None:
+            self._begin(self.add(work))
+            while any(not each.is_spare for each in self._of(work)):
+                heartbeat([each.run for each in self._of(work) if each.source])
+                self._launch(work)
+                self._collect(self._tasks)
+                self._expire()
+
+        try:
+            if stop := run_until_stopped(run_all):
+                self._interrupt(work, stop)
+        finally:
+            self._cancel(work, work.stop)
+        if work.error:
+            raise work.error
+        return Log(work.logged(), work.stop, is_timed=work.budget is not None)
+
+    def _of(self, work: Work) -> list[_Task]:
+        return [each for each in self._tasks if each.branch.work is work]
+
+    def _begin(self, work: Work) -> None:
+        if not work.is_begun:
+            work.is_begun = True
+            self._advance(_Branch(work, work.plan), None)
+
+    def _advance(self, branch: _Branch, received: object) -> None:
+        """Resume a series, and queue what it yields."""
+        work, parent = branch.work, branch.parent
+        try:
+            step = branch.series.send(received)
+        except StopIteration:
+            if parent is not None:
+                parent.children -= 1
+                if not parent.children:
+                    self._advance(parent, work.logged(parent.key))
+            return
+        except Exception as error:
+            self._fail(work, error)
+            return
+        branch.step += 1
+        if isinstance(step, Run):
+            self._tasks.append(_Task(branch, step))
+        elif not step:
+            self._advance(branch, [])
+        else:
+            branch.children = len(step)
+            for number, series in enumerate(step):
+                if not work.is_ended:
+                    self._advance(_Branch(work, series, (*branch.key, number), branch), None)
+
+    def _launch(self, awaited: Work) -> None:
+        """Start as many runs as there are idle workers. The awaited plan goes first."""
+        for work in (awaited, *self._works):
+            while self._has_idle_worker() and not awaited.is_ended:
+                self._begin(work)
+                waiting = [each for each in self._of(work) if not (each.source or each.is_spare)]
+                if not waiting or not self._start(min(waiting, key=self._priority)):
+                    break
+        own = self._of(awaited)
+        patience = STALLED_SECONDS if awaited.budget is None else min(STALLED_SECONDS, awaited.budget.seconds / 2)
+        is_stalled = any(each.is_initial and time.monotonic() - each.started > patience for each in own)
+        for task in own:
+            if task.source is None and (task.is_remote or (task.is_spare and is_stalled)) and task in self._tasks:
+                self._start(task)
+
+    def _has_idle_worker(self) -> bool:
+        busy = [each for each in self._tasks if each.source and not (each.is_spare or each.is_remote)]
+        return not self._workers or len(busy) < self._workers
+
+    def _priority(self, task: _Task) -> tuple[object, ...]:
+        """Put required runs first, and alternate between searches and walks, which find different bugs."""
+        alike = sum(1 for each in self._tasks if each.source and type(each.run) is type(task.run))
+        return not task.run.is_required, alike, task.branch.key
+
+    def _start(self, task: _Task) -> bool:
+        """Start a run, unless its plan has no time left."""
+        work, run, now = task.branch.work, task.run, time.monotonic()
+        seconds = RUN_SECONDS if work.budget is None else work.budget.remaining
+        if max(seconds, task.least_seconds) <= 0:
+            self._run_out(work)
+            return False
+        share = run.share if isinstance(run, Search) and work.budget else 1.0
+        task.started, task.end = now, now + max(share * seconds, task.least_seconds)
+
+        def reports() -> Generator[Any]:
+            yield from work.perform(run, task.end)
+
+        try:
+            task.source = ForkedWorker(reports) if self._workers else reports()
+        except WorkerLost as lost:
+            self._conclude(task, Outcome(run, stop=Stop(str(lost), StopReason.WORKER_LOST)))
+        return True
+
+    def _collect(self, tasks: Sequence[_Task]) -> None:
+        """Wait briefly for reports, and handle them."""
+        running = [each for each in tasks if each.source]
+        if self._workers:
+            ready = ready_workers([each.source for each in running if isinstance(each.source, ForkedWorker)])
+            running = [each for each in running if each.source in ready]
+        for task in running:
+            if task in self._tasks:  # an earlier report may have ended its plan
+                self._receive(task)
+
+    def _receive(self, task: _Task) -> None:
+        source, work = task.source, task.branch.work
+        assert source is not None
+        try:
+            received = source.receive() if isinstance(source, ForkedWorker) else _take_turn(source)
+        except WorkerLost:
+            self._conclude(task, Outcome(task.run, stop=LOST))
+        except MemoryError:
+            self._conclude(task, Outcome(task.run, stop=Stop("memory ran out", StopReason.MEMORY)))
+        except Exception as error:
+            self._remove(task)
+            if not work.is_ended:  # a violation stands, whatever happens to another run
+                self._fail(work, error)
+        else:
+            if received is None:
+                self._conclude(task, task.outcome or Outcome(task.run, stop=COMPLETED if task.is_remote else LOST))
+            else:
+                self._note(task, *received)
+
+    def _note(self, task: _Task, report: object) -> None:
+        work = task.branch.work
+        if isinstance(report, Outcome) and not task.is_remote:
+            task.outcome = report
+            return
+        if isinstance(report, Outcome):  # a cluster reports each of its batches
+            work.outcomes[(*task.branch.key, len(work.outcomes))] = report
+        if work.ends(report):
+            self._end(work)
+
+    def _conclude(self, task: _Task, outcome: Outcome) -> None:
+        """Log the outcome of a run, and then repeat the run, end its plan or resume its series."""
+        branch, work = task.branch, task.branch.work
+        self._remove(task)
+        if outcome.unfinished.reason is StopReason.INTERRUPTED and not (work.stop or is_violation(outcome)):
+            if not self._workers:
+                work.outcomes[branch.key] = outcome
+                raise KeyboardInterrupt
+            outcome = Outcome(task.run, stop=LOST)  # this process sent no signal
+        if outcome.stop.reason is StopReason.WORKER_LOST and work.is_ended:
+            outcome = Outcome(task.run, stop=work.stop or outcome.stop)
+        self._record(task, outcome)
+        is_lost = outcome.stop.reason is StopReason.WORKER_LOST and not task.is_remote
+        if (is_lost or outcome.is_untraced) and not (task.is_retry or work.is_ended):
+            self._retry(task, is_lost=is_lost)
+        elif work.ends(work.outcomes.get(branch.key, outcome)):
+            self._end(work)
+        elif outcome.unfinished.reason is StopReason.TIME and work.budget is None and task.run.is_required:
+            self._run_out(work)
+        elif not work.is_ended:
+            self._advance(branch, outcome)
+
+    def _record(self, task: _Task, outcome: Outcome) -> None:
+        outcomes, key = task.branch.work.outcomes, task.branch.key
+        earlier = outcomes.get(key)
+        if earlier and earlier.is_untraced and not (is_violation(outcome) or outcome.bounded):
+            return  # the violation counts even if the second attempt misses it
+        if is_violation(outcome) or not (task.is_spare or (task.is_remote and not outcome.stop)):
+            outcomes[key] = outcome
+
+    def _retry(self, task: _Task, *, is_lost: bool) -> None:
+        work, run = task.branch.work, task.run
+        seconds = time.monotonic() - task.started
+        if is_lost and work.budget:
+            work.budget = work.budget.extended(seconds)
+        if not is_lost and isinstance(run, Search):
+            run = replace(run, limit=0, states=0)
+        least = 0.0 if is_lost else seconds + TRACE_SECONDS
+        self._tasks.append(_Task(task.branch, run, is_retry=True, least_seconds=least))
+
+    def _expire(self) -> None:
+        """Stop the runs that are overdue."""
+        for task in list(self._tasks):
+            if time.monotonic() > task.end + GRACE_SECONDS and task in self._tasks:
+                self._conclude(task, task.outcome or Outcome(task.run, stop=self._time_stop(task.branch.work)))
+
+    def _run_out(self, work: Work) -> None:
+        """End a plan for lack of time. With a budget, the running tasks are about to report by themselves."""
+        work.stop = work.stop or self._time_stop(work)
+        for task in self._of(work):
+            if work.budget is None or not (task.source or task.least_seconds):
+                self._abandon(task, work.stop)
+
+    def _time_stop(self, work: Work) -> Stop:
+        if work.budget is None:
+            return Stop.at_time(RUN_SECONDS)
+        return Stop(f"the time budget of {work.budget.seconds:.3g} s ran out", StopReason.TIME)
+
+    def _end(self, work: Work) -> None:
+        """End a plan whose question is answered, but give its initial search a little more time."""
+        work.is_ended = True
+        for task in self._of(work):
+            if task.is_initial and isinstance(task.source, ForkedWorker):
+                task.end = min(task.end, time.monotonic() + INITIAL_WAIT_SECONDS - GRACE_SECONDS)
+            else:
+                self._abandon(task, work.stop or Stop("a violation ended the check", StopReason.VIOLATION))
+
+    def _fail(self, work: Work, error: Exception) -> None:
+        work.error = error
+        self._cancel(work, COMPLETED)
+
+    def _interrupt(self, work: Work, stop: Stop) -> None:
+        """Ask the workers to finish, and take the outcomes that arrive in time."""
+        work.stop, work.is_ended = stop, True
+        for task in self._of(work):
+            if isinstance(task.source, ForkedWorker):
+                task.source.interrupt()
+            else:
+                self._abandon(task, stop)
+        end = time.monotonic() + GRACE_SECONDS
+        while self._of(work) and time.monotonic() < end:
+            if run_until_stopped(lambda: self._collect(self._of(work))):
+                return
+
+    def _cancel(self, work: Work, stop: Stop) -> None:
+        work.is_ended = True
+        for task in self._of(work):
+            self._abandon(task, stop)
+
+    def _abandon(self, task: _Task, stop: Stop) -> None:
+        self._remove(task)
+        if task.run.is_required and stop and task.branch.key not in task.branch.work.outcomes:
+            self._record(task, task.outcome or Outcome(task.run, stop=stop))
+
+    def _remove(self, task: _Task) -> None:
+        self._tasks.remove(task)
+        if isinstance(task.source, ForkedWorker) and (task.is_remote or task.branch.work.has_children):
+            task.source.interrupt()
+            task.source.stop(CLEANUP_SECONDS)
+        elif isinstance(task.source, ForkedWorker):
+            task.source.stop()
+        elif task.source is not None:
+            task.source.close()
+
+
+def _take_turn(reports: Iterator[Any]) -> tuple[Any] | None:
+    return next(((each,) for each in reports), None)
