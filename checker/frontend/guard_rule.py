@@ -49,7 +49,7 @@ class _GuardRule(TrendAnalysis):
         self.totality = Totality(program, self.signs)
         self._cluster = cluster
         self._senders = cache(partial(sending_clusters, program, receiver=cluster))
-        self._partial: dict[str, set[int]] = {}
+        self._partial: dict[tuple[str, bool], set[int]] = {}
 
     def source(self, expr: ir.Expr) -> Trend:
         if not isinstance(expr, HEARD):
@@ -112,9 +112,12 @@ class _GuardRule(TrendAnalysis):
             deciding = [operands[0].outline(), operands[1]]
         if not control and not any(deciding):
             return
-        if function.name not in self._partial:
-            self._partial[function.name] = set(map(id, find_failures(self.program, function)))
-        is_partial = id(node) in self._partial[function.name] or isinstance(node, ir.Nth)
+        # A failure that more messages can prevent would go unnoticed, so even an unlikely one counts.
+        is_hidden = any(deciding) or not control.rises()
+        key = function.name, is_hidden
+        if key not in self._partial:
+            self._partial[key] = set(map(id, find_failures(self.program, function, self.signs if is_hidden else None)))
+        is_partial = id(node) in self._partial[key] or isinstance(node, ir.Nth)
         if is_partial and (any(deciding) or not self.totality.shows(function, node, join(operands).clusters)):
             self.errors.append(make_error("heard-may-fail", node.place, use=_quote(node)))
 

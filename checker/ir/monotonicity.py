@@ -94,7 +94,7 @@ def join(trends: Iterable[Trend]) -> Trend:
 class Context(NamedTuple):
     """The position of some code. `control` is the change of whether it runs.
 
-    A value is `decisive` if the step is disabled whenever it is false.
+    A value is `decisive` if the step is disabled, or the property violated, whenever it is false.
     """
 
     control: Trend = CONSTANT
@@ -153,6 +153,10 @@ class TrendAnalysis:
     def inspect(self, function: ir.Function, node: ir.Node, operands: Sequence[Trend], control: Trend) -> None:
         """Observe an operation or a simple statement. The operand of a comprehension is the set of its iterations."""
 
+    def may_stop_at(self, decisive: Trend) -> bool:
+        """Return whether the code that a false decisive value skips can be analysed as if it always ran."""
+        return decisive.rises()
+
     def result(self, name: str, arguments: Sequence[Trend] = (), context: Context = Context()) -> Trend:  # noqa: B008
         """Return the change of a function's result. Omitted arguments are constant."""
         key = name, tuple(arguments), context
@@ -198,7 +202,7 @@ class TrendAnalysis:
                 return self._for(frame, stmt, replace(operands[0], cause=stmt.iterable), variables, at)
             case ir.Return(value=value):
                 frame.result |= join(operands)
-                disables = context.decisive and _is_literal(value, False) and at.path.times(DOWN).rises()
+                disables = context.decisive and _is_literal(value, False) and self.may_stop_at(at.path.times(DOWN))
                 frame.returned |= CONSTANT if disables else at.path
                 return None
             case ir.Break():  # also analysed as if it did not jump, which `_for` relies on
@@ -419,7 +423,7 @@ class _Scope(NamedTuple):
         for item in expr.items:
             trend = scope.trend(item) if is_and or item is expr.items[-1] else scope._operand(item)
             value |= trend
-            if not (is_and and self.context.decisive and trend.rises()):
+            if not (is_and and self.context.decisive and self.analysis.may_stop_at(trend)):
                 scope = scope._under(replace(trend, cause=item).times(UP if is_and else DOWN))
         return CONSTANT if not is_and and _is_literal(expr.items[-1], True) else value
 
@@ -441,7 +445,7 @@ class _Scope(NamedTuple):
         outer = self if is_all else self._replace(context=self.context.operand())
         scope, count = outer._iterations(expr.generators)
         value = scope.trend(expr.body) | count.times(DOWN if is_all else UP, expr)
-        if value and not (outer.context.decisive and value.rises()):
+        if value and not (outer.context.decisive and self.analysis.may_stop_at(value)):
             # The messages decide at which item it stops. Only the first iterable is evaluated in any case.
             first, *rest = expr.generators
             variables = {

@@ -58,7 +58,7 @@ def _transition_obstacles(scope: MonotonicityScope) -> Iterator[str]:
 
 
 def _property_obstacles(scope: MonotonicityScope, properties: Sequence[ir.Property]) -> Iterator[str]:
-    """Yield a reason for each property that more messages could make true or vacuous."""
+    """Yield a reason for each property that more messages could make true or vacuous, or keep from failing."""
     on_steps = {prop.name for prop in scope.program.step_invariants}
     for prop in properties:
         if prop.name in on_steps and prop.function in scope.asking:
@@ -67,3 +67,8 @@ def _property_obstacles(scope: MonotonicityScope, properties: Sequence[ir.Proper
             yield f"{prop.name} may be false with some messages and true with more"
         if prop.witness and Monotonicity.DOWN in scope.result(prop.witness):
             yield f"{prop.name} may become vacuous when messages are added"
+        failure = scope.hidden_failure(prop.function, is_invariant=True)
+        if failure is None and prop.witness:
+            failure = scope.hidden_failure(prop.witness, is_invariant=False)
+        if failure is not None:
+            yield f"{prop.name} may raise an error with some messages and not with more, at {failure.place}"

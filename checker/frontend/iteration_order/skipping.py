@@ -9,8 +9,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
+from ....models.language import Map
+from ....models.language.memo import once_per_check
 from ... import ir
 from ...ir.callgraph import fields_written, walk_reachable
+from ...ir.signs import Signs
 from ..evaluation import may_fail
 from .loops import assigned_locals, find_exits
 from .updates import extreme_arguments, is_same, strip
@@ -41,15 +44,19 @@ def find_skips(program: ir.Program) -> list[Skip]:
     return analysis.found
 
 
-def find_failures(program: ir.Program, function: ir.Function) -> list[ir.Node]:
-    """Return the operations of a function that may fail, and one for each call that may."""
-    return _SkipAnalysis(program).failures(function)
+def find_failures(program: ir.Program, function: ir.Function, signs: Signs | None = None) -> list[ir.Node]:
+    """Return the operations of a function that may fail, and one for each call that may.
+
+    With `signs`, also return those that are too unlikely to fail for a warning, such as a negative index.
+    """
+    return _SkipAnalysis(program, signs).failures(function)
 
 
 class _SkipAnalysis:
     """A traversal whose methods return the operations that may fail."""
 
-    def __init__(self, program: ir.Program) -> None:
+    def __init__(self, program: ir.Program, signs: Signs | None = None) -> None:
+        self._signs = signs
         self.found: list[Skip] = []
         self._program = program
         self._failures: dict[tuple[str, Fatal], list[ir.Node]] = {}
@@ -65,6 +72,7 @@ class _SkipAnalysis:
 
     def failures(self, function: ir.Function) -> list[ir.Node]:
         """Return all operations of a function that may fail."""
+        self._current = function.name
         return self._block(function.body, (), None)
 
     def _block(self, body: Sequence[ir.Stmt], facts: Facts, fatal: Fatal) -> list[ir.Node]:
@@ -131,11 +139,34 @@ class _SkipAnalysis:
                 return self._expr(condition, _independent(facts, frozenset({target.name}), False))
             case ir.Call(functions=functions):
                 failures += [failure for name in functions for failure in self.function(name, fatal)]
-            case _ if may_fail([expr]) and not _is_safe(expr, facts):
+            case _ if (may_fail([expr]) and not _is_safe(expr, facts)) or self._rarely_fails(expr, facts):
                 failures.append(expr)
         if hasattr(expr, "generators"):
             return failures + self._comprehension(expr, expr.generators, facts, fatal)
         return failures + self._operands(expr, facts)
+
+    def _rarely_fails(self, expr: ir.Expr, facts: Facts) -> bool:
+        if self._signs is None:
+            return False
+        match expr:
+            case ir.SeqItem(value=whole, index=index):
+                if _has_lower_limit(index, ir.Length(index.place, ir.Int(), whole), facts):
+                    return False
+                return not self._signs.is_natural(self._program.functions[self._current], index)
+            case ir.MapItem(value=whole, key=key) if not isinstance(whole.type, ir.DictT):
+                return not _is_tested(key, whole, facts) and not self._is_total(whole)
+        return isinstance(expr, ir.Nth)
+
+    def _is_total(self, table: ir.Expr) -> bool:
+        """Return whether a map has every key of its type. One that a display or comprehension makes need not."""
+        match table:
+            case ir.ReadField() | ir.Every():
+                return True
+            case ir.MapUpdate(value=inner):
+                return self._is_total(inner)
+            case ir.MakeMap() | ir.MapOf() | ir.Literal():
+                return not _is_partial_map(table)
+        return not _has_partial_maps(self._program)
 
     def _comprehension(
         self, expr: ir.Expr, clauses: Sequence[ir.Generator], facts: Facts, fatal: Fatal
@@ -205,8 +236,7 @@ def _is_safe(operation: ir.Expr, facts: Facts) -> bool:
         case ir.Unwrap(value=value):
             return any(_shows_presence(test, outcome, value) for test, outcome in facts)
         case ir.MapItem(value=ir.Expr(type=ir.MapT(key=keys)) as whole, key=key):
-            tested = ir.Contains(key.place, ir.Bool(), key, whole)
-            return _is_covered(key.type, keys) or any(outcome and is_same(test, tested) for test, outcome in facts)
+            return _is_covered(key.type, keys) or _is_tested(key, whole, facts)
         case ir.SeqItem(value=whole, index=index):
             return _is_index(index, ir.Length(index.place, ir.Int(), whole), facts)
         case ir.ExtremeOf(
@@ -214,6 +244,29 @@ def _is_safe(operation: ir.Expr, facts: Facts) -> bool:
         ):
             return True
     return isinstance(operation, ir.ProcessAt | ir.Majority)
+
+
+def _is_tested(key: ir.Expr, table: ir.Expr, facts: Facts) -> bool:
+    tested = ir.Contains(key.place, ir.Bool(), key, table)
+    return any(outcome and is_same(test, tested) for test, outcome in facts)
+
+
+def _is_partial_map(node: ir.Node) -> bool:
+    """Return whether a node makes a map that may lack keys although its type does not say so."""
+    if not isinstance(node, ir.MakeMap | ir.MapOf | ir.Literal) or type(node.type) is not ir.MapT:
+        return False
+    match node:
+        case ir.Literal(value=Map() as table, type=ir.MapT(key=ir.EnumT(cls=members))):
+            return any(each not in table for each in members)
+    return True
+
+
+@once_per_check
+def _has_partial_maps(program: ir.Program) -> bool:
+    """Return whether a program uses such a map for anything but an update."""
+    nodes = list(ir.walk(*program.functions.values()))
+    updates = {id(node.entries) for node in nodes if isinstance(node, ir.MapUpdate)}
+    return any(_is_partial_map(node) and id(node) not in updates for node in nodes)
 
 
 def _shows_presence(test: ir.Expr, outcome: bool, value: ir.Expr) -> bool:
@@ -248,6 +301,18 @@ def _is_index(index: ir.Expr, length: ir.Expr, facts: Facts) -> bool:
     return False
 
 
+def _has_lower_limit(index: ir.Expr, length: ir.Expr, facts: Facts) -> bool:
+    """Return whether an index that `_is_index` accepts is also known not to lie before the first item."""
+    term, offset = _linear(index)
+    if term is None or is_same(term, length):
+        return True
+    for low, high, gap in (each for test, outcome in facts for each in _inequalities(test, outcome)):
+        (lower, below), (upper, above) = _linear(low), _linear(high)
+        if lower is None and is_same(upper, term) and below + gap - above + offset >= 0:
+            return True
+    return False
+
+
 def _inequalities(test: ir.Expr, outcome: bool) -> Iterator[tuple[ir.Expr, ir.Expr, int]]:
     """Yield each `low + gap <= high` that the outcome of a test implies."""
     match test:
@@ -260,7 +325,8 @@ def _inequalities(test: ir.Expr, outcome: bool) -> Iterator[tuple[ir.Expr, ir.Ex
             yield from ((left, right, 0), (right, left, 0))
         case ir.Equal(left=ir.Length() as length, right=ir.Literal(value=0) as zero):
             yield zero, length, 1
-        case ir.Contains(item=item, collection=ir.Range(hi=hi, step=ir.Literal(value=1))) if outcome:
+        case ir.Contains(item=item, collection=ir.Range(lo=lo, hi=hi, step=ir.Literal(value=1))) if outcome:
+            yield lo, item, 0
             yield from ((item, each, 1) for each in _upper_bounds(hi))
 
 
