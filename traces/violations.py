@@ -123,7 +123,7 @@ def _find_reasons(trace: Trace) -> tuple[Reason, ...]:
     if trace.kind == "stuck" and last.state is not None:
         return explain_stuck(system, trace.violated, trace.recovery, last.state)
     if trace.kind in ("assertion", "error"):
-        cause = _reproduce_exception(system, before, last.step, last.state)
+        cause = reproduce_exception(system, before, last.step, last.state)
         return () if cause is None else explain_failure(cause)
     return ()
 
@@ -134,11 +134,12 @@ def _load_view(system: System, state: State) -> View:
     return view
 
 
-def _reproduce_exception(system: System, before: State | None, step: Step, after: State | None) -> Exception | None:
+def reproduce_exception(system: System, before: State | None, step: Step, after: State | None) -> Exception | None:
+    """Return the exception that a step raises or, if it leads to `after`, that a property raises there."""
     if after is not None:
         return _find_failure(system, _build_full_evaluator(system), before, step, after)
     try:
-        list(system.initial()) if before is None else system.take(before, step)
+        system.take(before, step)
     except StepFailed as failed:
         return failed.cause
     return None

@@ -6,7 +6,7 @@ from .confirmation import check_transition, confirm_failure, confirm_violation, 
 from .counterexample import reconstruct_trace, verify_and_explain
 from .coverage import ANY, Coverage, Parameters, PartialSearch
 from .failures import ModelFailed, NotSymmetric, SelfCheckFailed
-from .finding import Finding, Findings, StopSearch, erase_loops, failed_step
+from .finding import Finding, Findings, StopSearch, assertion_place, erase_loops, failed_step
 from .graph import state_graph
 from .induction import build_cti
 from .limits import Limits

@@ -13,6 +13,7 @@ from .failures import SelfCheckFailed
 from .finding import Finding, failed_step
 from .options import Problem
 from .send_only import saturating_steps, without_idle_sends
+from .source_files import raising_line
 
 
 def reconstruct_trace(finding: Finding, problem: Problem) -> Trace:
@@ -105,7 +106,11 @@ class _TraceReconstructor:
         for step, failed in self._attempts(moments):
             if isinstance(failed, StepFailed):
                 again = failed_step(failed, finding.before)
-                if (again.kind, again.name) == (finding.kind, finding.name):
+                if finding.place is None:
+                    is_same = again.name == finding.name
+                else:
+                    is_same = raising_line(failed.cause) == finding.place
+                if is_same and again.kind == finding.kind:
                     return Moment(step, (), None)
         raise SelfCheckFailed("the failing step succeeds on replay")
 

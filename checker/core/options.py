@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 
+from ...models.language import Place
 from ...models.semantics import PropertyEvaluator, State, System
 from ..runtime.resources import available_cpus
 from ..runtime.stop import Stop, StopReason
@@ -64,6 +65,8 @@ class Options:
     room: Mapping[str, int] = field(default_factory=dict)
     """The spare room that the native engine has found it needs for values that a step takes out of their domain."""
     focus: Focus = field(default_factory=Focus)
+    known_assertion: Place | None = None
+    """If set, only a failure on this line is named `assertion`, and walks go past it. Others are named by line."""
 
     @property
     def workers(self) -> int:

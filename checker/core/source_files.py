@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import traceback
+from functools import cache
 from pathlib import Path
 from types import ModuleType
 
@@ -16,6 +17,7 @@ _INTERNAL_PACKAGES = tuple(PACKAGE_ROOT / room for room in ("models/language", "
 _STDLIB = Path(os.__file__).parent
 
 
+@cache
 def is_model_file(file: str) -> bool:
     """Return whether a file is model code, as opposed to part of the checker or the standard library."""
     in_python = Path(file).is_relative_to(_STDLIB) and "site-packages" not in file
@@ -28,6 +30,15 @@ def is_user_module(module: ModuleType) -> bool:
     """Return whether a module is the user's own: neither installed nor part of quorate."""
     where = getattr(module, "__file__", None) or next(iter(getattr(module, "__path__", ())), "<nowhere>")
     return is_model_file(where) and "site-packages" not in where and not Path(where).is_relative_to(PACKAGE_ROOT)
+
+
+def raising_line(failure: BaseException | None) -> Place | None:
+    """Return the line of `locate_exception`, without reading the source, so that a search can ask for every failure."""
+    frames = list(traceback.walk_tb(failure.__traceback__)) if failure else []
+    for frame, line in reversed(frames):
+        if is_model_file(frame.f_code.co_filename):
+            return Place(frame.f_code.co_filename, line)
+    return None
 
 
 def locate_exception(failure: BaseException | None) -> Place | None:

@@ -108,7 +108,8 @@ class _Driver:
 
     def __post_init__(self) -> None:
         self.memory = RegionAllocator(None)
-        self.oracle = ReferenceOracle(self.model, self.options, Findings(go_on=self.options.go_on), self.memory)
+        findings = Findings(go_on=self.options.go_on, known_assertion=self.options.known_assertion)
+        self.oracle = ReferenceOracle(self.model, self.options, findings, self.memory)
         self.ledger = SearchHistory("", self.model.slots)
 
     def begin(self, poll: Callable[[], None]) -> None:

@@ -21,6 +21,7 @@ from ...core import (
     require_stuttering,
     saturate_network,
 )
+from ...core.finding import name_by_place
 from ..native.engine.memory import RegionAllocator, signed
 from ..native.engine.model import NativeModel, mask_of
 from ..native.engine.program import is_unbounded
@@ -109,7 +110,7 @@ class ReferenceOracle:
         for step, tried in self.model.system.attempts(before):
             is_stuck = False
             if isinstance(tried, StepFailed):
-                yield failed_step(tried, before)
+                yield name_by_place(failed_step(tried, before), self._options.known_assertion)
             elif isinstance(tried, Outcome):
                 yield from self._at(before, step, tried.state)
         if before and is_stuck:

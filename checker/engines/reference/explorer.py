@@ -40,7 +40,7 @@ class ReferenceExplorer:
         self._symmetry = problem.symmetry
         self._options = options
         self._limits = replace(options.limits, memory=options.limits.memory or memory_used() + available_memory())
-        self._findings = Findings(go_on=options.go_on)
+        self._findings = Findings(go_on=options.go_on, known_assertion=options.known_assertion)
         self._found: State | None = None
         self._expanded = 0
         self.statistics = Statistics()

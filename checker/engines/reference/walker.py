@@ -21,13 +21,14 @@ from ...core import (
     first_violation,
     run_until_stopped,
 )
+from ...core.finding import is_known_failure, name_by_place
 
 Choice = tuple[Step, State]
 """A step and its successor state."""
 
 
 class Walker:
-    """A simulator that runs random walks until the first finding.
+    """A simulator that runs random walks until the first finding other than a known assertion.
 
     A walk chooses among the steps that change the state, and gives each step title a new random weight from 1 to 128.
     Properties are checked on every successor, whether or not it is chosen.
@@ -43,17 +44,23 @@ class Walker:
         self._weights = swarm_weights(self._random, 8)
         self.statistics = Statistics()
         self.usage = Usage()
-        self.findings: list[Finding] = []
+        self._known: Finding | None = None
+        self._found: Finding | None = None
+
+    @property
+    def findings(self) -> list[Finding]:
+        """The first failure of the known assertion and the finding that ended the walks, where there is one."""
+        return [each for each in (self._known, self._found) if each]
 
     def run(self) -> Stop:
         """Run the walks and return the reason for stopping."""
         ended = run_until_stopped(self._walk_all)
-        return ended or (COMPLETED if self.findings else self._walks.found_nothing)
+        return ended or (COMPLETED if self._found else self._walks.found_nothing)
 
     def _walk_all(self) -> None:
         for _ in range(self._walks.walks):
             self._walk()
-            if self.findings:
+            if self._found:
                 return
 
     def _walk(self) -> None:
@@ -73,18 +80,24 @@ class Walker:
         if finding is None:
             choices, finding = self._check_choices(before, choices)
         if finding is not None:
-            self.findings.append(replace(finding, path=erase_loops(self._path), shortest=False))
+            self._found = self._with_path(finding)
         if choices:
             weights = [self._weights[step.title] for step, _ in choices]
             self._enter(*self._random.choices(choices, weights)[0])
         return bool(choices) and finding is None
+
+    def _with_path(self, finding: Finding) -> Finding:
+        named = name_by_place(finding, self._options.known_assertion)
+        return replace(named, path=erase_loops(self._path), shortest=False)
 
     def _choices(self, before: State | None) -> tuple[list[Choice], Finding | None]:
         """Return the transitions within the constraints, or no transitions and a finding if one fails."""
         choices: list[Choice] = []
         for step, tried in self._problem.system.attempts(before):
             if isinstance(tried, StepFailed):
-                return [], failed_step(tried, before)
+                if not is_known_failure(tried, self._options.known_assertion):
+                    return [], failed_step(tried, before)
+                self._known = self._known or self._with_path(failed_step(tried, before))
             if isinstance(tried, Outcome):
                 try:
                     choices += [(step, tried.state)] if self._problem.system.within(tried.state) else []

@@ -30,8 +30,8 @@ class NativeExplorer:
         self._options = options
         self._sizes = sizes
         # Findings of the first pass, and of the second pass with traces.
-        self._seen = Findings(go_on=False)
-        self._found = Findings(go_on=options.go_on)
+        self._seen = Findings(go_on=False, known_assertion=options.known_assertion)
+        self._found = Findings(go_on=options.go_on, known_assertion=options.known_assertion)
         self._memory: Counter[str] = Counter()
         self._encoding = None if isinstance(model, TableModel) else EncodingChoice(model, options)
         self.statistics = Statistics()

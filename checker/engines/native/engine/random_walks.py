@@ -6,16 +6,19 @@ from array import array
 from collections import Counter
 from collections.abc import Callable
 from dataclasses import replace
+from itertools import islice
 
-from .....models.semantics import Outcome, PropertyEvaluator, PropertyFailed, State, StepFailed
+from .....models.semantics import Outcome, PropertyEvaluator, PropertyFailed, State, StepFailed, Tried
 from ....core import Finding, LimitExceeded, Options, Statistics, WalkOptions, erase_loops, failed_step, first_violation
+from ....core.finding import is_known_failure, name_by_place
 from ....runtime.stop import Stop
-from ..contract import WITHIN, FallbackRequired, undecided_error
+from ..contract import CUT, WITHIN, FallbackRequired, undecided_error
 from .archive import WalkArchive, family_size
 from .control import (
     ARRIVED,
     ASK,
     DONE,
+    ENTRIES,
     ENTRY,
     FAILED,
     GAVE_UP,
@@ -60,11 +63,20 @@ class WalkWorker(KernelWorker):
         k = self.code.words
         return [self.path.read(i * k, k) for i in range(self.cells[LENGTH])]
 
+    def last_state(self) -> list[int]:
+        """Return the packed state that the current walk has reached."""
+        return self.path.read((self.cells[LENGTH] - 1) * self.code.words, self.code.words)
+
+    def skip(self, entry: int) -> None:
+        """Make the walk choose again among its entries, with this one pruned. The others keep their numbers."""
+        self.cells[self._at["TAGS"] + entry] = CUT
+        self.cells[PENDING] = 1
+
 
 class RandomWalks:
     """Task that runs `count` walks, stopping once the lowest-numbered walk with a finding is known.
 
-    `found` holds that walk's index and finding.
+    `found` holds that walk's index and finding, and `known` the same for the known assertion, which ends no walk.
     """
 
     def __init__(
@@ -79,6 +91,7 @@ class RandomWalks:
     ) -> None:
         self._model = model
         self._most = options.limits.states
+        self._known_assertion = options.known_assertion
         self._guides, self._family = options.focus.guides, family_size(options.focus)
         self._chunks = iter(range(0, count, self._family))
         self._count = count
@@ -92,6 +105,7 @@ class RandomWalks:
         self._table = FingerprintTable(model.program, memory, self._shared, threads * WALK_BATCH)
         self._queue: WorkQueue[WalkWorker] = WorkQueue(self._pool, self._shared, self._table)
         self.found: tuple[int, Finding] | None = None
+        self.known: tuple[int, Finding] | None = None
 
     def begin(self, poll: Callable[[], None]) -> None:
         """Collect the initial states within the constraints, recording any failure, and call `poll` for each.
@@ -103,7 +117,7 @@ class RandomWalks:
         try:
             for _, tried in self._model.system.attempts(None):
                 poll()
-                if isinstance(tried, StepFailed):
+                if isinstance(tried, StepFailed) and not self._note_known(0, tried, list):
                     self._find(0, failed_step(tried, None), [])
                     break
                 state = tried.state if isinstance(tried, Outcome) else None
@@ -157,7 +171,7 @@ class RandomWalks:
 
     def _handle_status(self, worker: WalkWorker, code: int) -> bool:
         if code == ASK:
-            worker.put(self._model.expanded(worker.states()[-1]))
+            worker.put(self._model.expanded(worker.last_state()))
             worker.cells[PENDING] = 1
         elif code == TABLE_FULL:
             self._queue.pause()
@@ -167,9 +181,31 @@ class RandomWalks:
             raise undecided_error(self._model.code, worker.cells[VERDICT])
         elif code >= FAILED:
             with self._model.lock:
-                if worker.cells[WALK] < self._shared.cells[LOWEST]:
+                is_skipped = code == FAILED and self._skip_known(worker)
+                if not is_skipped and worker.cells[WALK] < self._shared.cells[LOWEST]:
                     self._confirm(worker, code)
         return code == ASK or code >= FAILED
+
+    def _skip_known(self, worker: WalkWorker) -> bool:
+        """Let a walk choose again without the steps that fail the known assertion. Return whether it chose one."""
+        if self._known_assertion is None:
+            return False
+        decode, walk = self._model.code.decode, worker.cells[WALK]
+        before, skipped = decode(worker.last_state()), []
+        for number, (_, tried) in enumerate(islice(self._model.system.attempts(before), worker.cells[ENTRIES])):
+            if self._note_known(walk, tried, lambda: list(map(decode, worker.states()))):
+                worker.skip(number)
+                skipped.append(number)
+        return worker.cells[ENTRY] in skipped
+
+    def _note_known(self, walk: int, tried: Tried | StepFailed, path: Callable[[], list[State]]) -> bool:
+        """Return whether a step fails the known assertion, and record the lowest-numbered walk in which one does."""
+        if not isinstance(tried, StepFailed) or not is_known_failure(tried, self._known_assertion):
+            return False
+        if self.known is None or walk < self.known[0]:
+            states = path()
+            self.known = walk, self._with_path(failed_step(tried, states[-1] if states else None), states)
+        return True
 
     def _check_self(self) -> None:
         """Cross-check a few states of the last walks on the reference engine."""
@@ -210,5 +246,8 @@ class RandomWalks:
         return finding
 
     def _find(self, walk: int, finding: Finding, path: list[State]) -> None:
-        self.found = walk, replace(finding, path=erase_loops(path), shortest=False)
+        self.found = walk, self._with_path(finding, path)
         self._shared.cells[LOWEST] = walk
+
+    def _with_path(self, finding: Finding, path: list[State]) -> Finding:
+        return replace(name_by_place(finding, self._known_assertion), path=erase_loops(path), shortest=False)

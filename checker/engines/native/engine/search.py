@@ -4,12 +4,15 @@ from __future__ import annotations
 
 from .....models.semantics import State
 from ....core import Finding, LimitExceeded, unbounded_network
+from ....core.finding import is_known_failure
 from ....runtime.stop import Stop
 from ..contract import FallbackRequired
 from .control import (
     ASK,
     BATCH,
     DONE,
+    ENTRY,
+    FAILED,
     LIMIT,
     PARENT,
     POSITION,
@@ -29,6 +32,8 @@ class BreadthFirstSearch(LevelSearch):
     """Exhaustive search. With `logged`, it visits states in the reference engine's order."""
 
     _found_new = False
+    _known_failures: tuple[list[int], frozenset[int]] = ([], frozenset())
+    """The last state with a failing step, and the numbers of its steps that fail the known assertion."""
 
     def _enter(self, state: State) -> None:
         words = self._insert(state)
@@ -80,8 +85,21 @@ class BreadthFirstSearch(LevelSearch):
         return code == DONE or super()._handle_status(worker, item, code)
 
     def _confirm(self, worker: SearchWorker, item: WorkItem, code: int) -> None:
-        path = self._frontier.path(item.block, worker.cells[POSITION] + worker.cells[PARENT])
-        confirm(self._model, worker, path, code, self._findings)
+        index = worker.cells[POSITION] + worker.cells[PARENT]
+        if code == FAILED and self._is_known_failure(worker, self._words_of(item, index)):
+            worker.cells[ENTRY] += 1
+        else:
+            confirm(self._model, worker, self._frontier.path(item.block, index), code, self._findings)
+
+    def _is_known_failure(self, worker: SearchWorker, words: list[int]) -> bool:
+        """Return whether a worker's entry fails the known assertion, and that has been reported already."""
+        known = self._findings.known_assertion
+        if known is None or all(each.name != "assertion" for each in self._findings.found):
+            return False
+        if self._known_failures[0] != words:
+            attempts = enumerate(self._model.system.attempts(self._model.code.decode(words)))
+            self._known_failures = words, frozenset(n for n, (_, tried) in attempts if is_known_failure(tried, known))
+        return worker.cells[ENTRY] - worker.end_of(worker.cells[PARENT] - 1) in self._known_failures[1]
 
     def _expand_by_reference(self, worker: SearchWorker, item: WorkItem) -> None:
         """Expand the next parent on the reference engine and load its entries into the worker."""

@@ -27,6 +27,7 @@ class NativeWalker:
         self._memory: Counter[str] = Counter()
         self.statistics = Statistics()
         self.findings: list[Finding] = []
+        self._has_found = False
 
     @property
     def usage(self) -> Usage:
@@ -34,11 +35,11 @@ class NativeWalker:
         return Usage(self._options.workers, dict(self._memory))
 
     def run(self) -> Stop:
-        """Simulate and return the stop reason, or `COMPLETED` after a finding.
+        """Simulate and return the stop reason, or `COMPLETED` after a finding other than a known assertion.
 
         Raises: `FallbackRequired` if the run needs the reference engine; `SelfCheckFailed`.
         """
-        return run_until_stopped(self._walk) or (COMPLETED if self.findings else self._walks.found_nothing)
+        return run_until_stopped(self._walk) or (COMPLETED if self._has_found else self._walks.found_nothing)
 
     def _walk(self) -> None:
         # Only a single thread can stop exactly at the state limit.
@@ -67,4 +68,6 @@ class NativeWalker:
             yield
         finally:
             if work.found is not None:
-                self.findings = [work.found[1]]
+                self._has_found = True
+            if work.found is not None or not self._has_found:
+                self.findings = [each[1] for each in (work.known, work.found) if each]

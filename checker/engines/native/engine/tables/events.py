@@ -52,6 +52,7 @@ class Events:
         self._findings = findings
         self._path = path
         self._has_goals = goals is not None
+        self._failed_moves: set[tuple[int, int]] = set()
         self.unsure: set[str] = set()
         wanted = model.evaluator.vacuous() if goals is None else goals
         memory[cells.UNSEEN] = sum(1 << n for n, name in enumerate(self._code.witnesses) if name in wanted)
@@ -60,6 +61,7 @@ class Events:
             cells.DECIDE_GUARD: self._decide_guard,
             cells.BAD_STATE: self._bad_state,
             cells.BAD_STEP: self._bad_step,
+            cells.FAILED_MOVE: self._failed_move,
             cells.WITNESS: self._witness,
             cells.STUTTERS: self._stutters,
             cells.UNDECIDED: self._undecided,
@@ -95,6 +97,12 @@ class Events:
             steps = ((saturated, step, tried) for step, tried in model.system.attempts(saturated))
         self._report(list(self._on_steps(before, steps)), path, before)
         self._memory[cells.KNOWN_STEPS] |= broken
+
+    def _failed_move(self, worker: Region, local: int, origin: int, number: int) -> None:
+        """Report a failing action or delivery once per local state, which alone decides how it fails."""
+        if (local, origin) not in self._failed_moves:
+            self._failed_moves.add((local, origin))
+            self._bad_step(worker, 0, 0, number)
 
     def _on_steps(self, before: State, steps: Iterable[tuple[State, Step, Tried | StepFailed]]) -> Iterator[Finding]:
         """Yield the findings in the steps from `before`."""

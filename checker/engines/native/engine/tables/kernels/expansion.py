@@ -44,6 +44,7 @@ from ..cells import (
     EARLIER,
     ENABLED,
     ENTRY,
+    FAILED_MOVE,
     FAULT,
     FAULTY,
     FRESH,
@@ -326,7 +327,7 @@ def add_gathered(a: Words, w: Words, count: Word, entry: Word, enabled: Word, ne
     first = count - MAX_MERGED if count > MAX_MERGED else 0
     for i in range(count if w[IS_SAMPLING] or entry & FRESH else first, count):
         step = at(w, a[GATHERED_AT] + i * GATHERED_CELLS)
-        if (step[ENTRY] ^ entry) >> COUNTER_SHIFT == 0 and step[ENTRY] & FRESH == 0:
+        if (step[ENTRY] ^ entry) >> COUNTER_SHIFT == 0 and step[ENTRY] & FRESH == 0 and not fails(a, entry):
             step[ENABLED] |= enabled
             step[NEW] += new
             return count
@@ -336,6 +337,12 @@ def add_gathered(a: Words, w: Words, count: Word, entry: Word, enabled: Word, ne
     step[NEW] = new
     step[ORIGIN] = origin
     return count + 1
+
+
+@kernel
+def fails(a: Words, entry: Word) -> Word:
+    """Return whether a process fails in the move of an entry. Equal entries may then stand for different failures."""
+    return a[lshr(entry, MOVE_SHIFT) + STATUS] == LOCAL_FAILED
 
 
 @kernel
@@ -464,7 +471,10 @@ def conclude(a: Words, w: Words, status: Word, counter: Word, p: Word, step: Wor
     elif status == LOCAL_UNSURE:
         ask(a, w, UNDECIDED, 0, 0, 0)
     elif status == LOCAL_FAILED and step[NEW]:
-        ask(a, w, BAD_STEP, 0, 0, ctz(step[ENABLED]))
+        if p < a[PROCESSES] and fails(a, step[ENTRY]) and a[lshr(step[ENTRY], MOVE_SHIFT) + FAULT] < 0:
+            ask(a, w, FAILED_MOVE, w[a[KEY_AT] + p], step[ORIGIN], ctz(step[ENABLED]))
+        else:
+            ask(a, w, BAD_STEP, 0, 0, ctz(step[ENABLED]))
     if (w[IS_NEW_BRANCH] or w[IS_SAMPLING]) and load(a, STOP) == 0:
         w[STEP_STATUS] = LOCAL_DISABLED if status == LOCAL_DISABLED_LATE else status
         ask(a, w, CHECK_STEP, p, step[ORIGIN], 63 - clz(step[ENABLED]))
