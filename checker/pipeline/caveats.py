@@ -9,6 +9,7 @@ from ..core import Result, Verdict
 from ..ir import Program
 from ..ir.roles import ParameterRole, classify_parameters
 from ..strategies.bounds import Bounds
+from .commands import exceeds_capacity
 from .plan import Plan, exact_options, message_parameters, names_message_bounds, storage_options
 from .request import BoundsMode
 
@@ -17,6 +18,8 @@ COLLISION_THRESHOLD = 1e-3
 
 def list_caveats(plan: Plan, program: Program, result: Result, safety: Result) -> Iterator[str]:
     """Yield the warnings for `result`. `safety` is the result of the plan's widest search for safety violations."""
+    if exceeds_capacity(plan, result):
+        yield "the counterexample has more messages in flight than the network's capacity, which only limits a search"
     if plan.request.walks or (result.violations and Verdict.HOLDS not in result.properties.values()):
         return
     yield from _implied_bounds(plan, program, result)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
+from ...models.language import Bag
 from ...models.language.never import NEVER_PREFIX
 from ...models.language.parameters import format_parameter_value, without_derived
 from ..core import ANY, Result
@@ -89,10 +90,19 @@ def follow_up_arguments(plan: Plan, result: Result) -> tuple[str, ...]:
         request = replace(request, properties=names or None, waive=(), never=never, deadlock=False)
     if ANY in result.parameters.values():  # there is no trace to take the message bounds from
         parameters = parameters or {name: value for name, value in result.parameters.items() if name not in messages}
+    elif exceeds_capacity(plan, result):  # only the unbounded network finds it again
+        parameters = {name: value for name, value in parameters.items() if name not in messages}
     elif not parameters or (messages and messages.isdisjoint(parameters)):
         request = replace(request, exactly=True)
     request = replace(request, symmetry=bool(result.symmetry), keep_going=len(violated) > 1)
     return tuple(to_arguments(request, parameters))
+
+
+def exceeds_capacity(plan: Plan, result: Result) -> bool:
+    """Return whether a counterexample has more messages in flight than any parameter of the model could allow."""
+    own = type(plan.protocol).network
+    networks = (type(each.found.system.protocol).network for each in result.violations if each.found)
+    return isinstance(own, Bag) and own.capacity is not None and any(each != own for each in networks)
 
 
 def _parameters(plan: Plan, result: Result) -> dict[str, object]:

@@ -202,6 +202,7 @@ def _options(plan: Plan, search: SearchPlan, progress: Progress) -> Options:
         threads=request.threads,
         cached=not request.no_cache,
         hash_seed=request.hash_seed,
+        known_assertion=plan.known_assertion,
     )
 
 

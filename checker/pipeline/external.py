@@ -47,6 +47,8 @@ def check_external(plan: Plan, search: SearchPlan, options: Options, *, after_ru
         ignored=plan.ignored,
     )
     result = check_nodes(query)
+    if request.expected == "assertion" and result.violations:
+        result = replace(result, warnings=(*result.warnings, "the expected assertion stands for every panic of a node"))
     return replace(result, follow_up=(*node_arguments(protocol), *_follow_up(plan, result)))
 
 

@@ -117,9 +117,10 @@ def narrow(protocol: Protocol, phase: Phase, earlier: Sequence[PhaseResult], so_
                 return None
             searches = None if previous.phase.search is searches.main else searches
         case PhaseKind.REMAINDER:
-            if {violation.name for each in earlier for violation in each.result.violations} != {request.expected}:
+            found = [violation for each in earlier for violation in each.result.violations]
+            if {violation.name for violation in found} != {request.expected}:
                 return None
-            searches = plan_remainder(protocol, request, previous.result.properties, phase.share)
+            searches = plan_remainder(protocol, request, previous.result.properties, found[0], phase.share)
         case PhaseKind.GUARANTEES:
             rest = request_guarantees(request, so_far)
             searches = None if rest is None else plan_searches(protocol, rest)

@@ -6,15 +6,16 @@ from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from ...models.language import Fifo, ModelError, Protocol
+from ...models.language import Fifo, ModelError, Place, Protocol
 from ...models.language.external import is_external
 from ...models.language.never import NEVER_PREFIX
 from ...models.semantics.lineage import is_bundled_protocol
 from ...models.semantics.properties import declares_invariants
 from ...models.semantics.retransmissions import declared_retransmissions, takes_retransmissions, with_retransmissions
 from ...traces import open_recording
-from ..core import Limits, Scale
+from ..core import Limits, Scale, Violation, assertion_place
 from ..frontend import compile_model
+from ..ir import Assert, walk
 from ..ir.roles import network_bound_names
 from ..loading.trace_matching import takes_a_retransmission
 from ..strategies.exhaustive import Engine
@@ -57,6 +58,8 @@ class Plan:
     """A search on the unbounded network, run first if `main` has to bound messages."""
     ignored: str = ""
     """A violation at which automatic bounds do not stop."""
+    known_assertion: Place | None = None
+    """The line of the expected assertion, if the model has others."""
 
 
 def plan_searches(protocol: Protocol, request: CheckRequest, share: float = 1.0) -> Plan:
@@ -102,20 +105,33 @@ def _has_assertions(protocol: Protocol) -> bool:
     return is_external(protocol) or has_safety_properties(compile_model(protocol), ())
 
 
-def plan_remainder(protocol: Protocol, request: CheckRequest, checked: Iterable[str], share: float) -> Plan | None:
-    """Plan the check of everything else, after the search for the `checked` properties found the expected violation."""
+def plan_remainder(
+    protocol: Protocol, request: CheckRequest, checked: Iterable[str], found: Violation, share: float
+) -> Plan | None:
+    """Plan the check of the rest, after the search for the `checked` properties `found` the expected violation."""
     rest = replace(
         request,
         properties=tuple(name for name in checked if name != request.expected and not name.startswith(NEVER_PREFIX)),
         deadlock=request.deadlock and request.expected != "deadlock",
         keep_going=request.keep_going or request.expected == "assertion",  # assertions cannot be deselected
     )
-    has_assertions = request.expected != "assertion" and _has_assertions(protocol)
+    known = _known_assertion(protocol, found)
+    has_assertions = known is not None if request.expected == "assertion" else _has_assertions(protocol)
     if not (rest.properties or rest.never or rest.deadlock or has_assertions):
         return None
     planned = plan_searches(protocol, rest, share)
     safety = planned.safety and _in_subfolder(planned.safety, "remainder")
-    return replace(planned, main=_in_subfolder(planned.main, "remainder"), safety=safety, ignored=request.expected)
+    main = _in_subfolder(planned.main, "remainder")
+    return replace(planned, main=main, safety=safety, ignored=request.expected, known_assertion=known)
+
+
+def _known_assertion(protocol: Protocol, found: Violation) -> Place | None:
+    """Return the line of an expected assertion if there are others. Telling them apart slows a search down."""
+    if found.found is None or is_external(protocol):
+        return None
+    functions = compile_model(protocol).functions.values()
+    lines = {(each.place.file, each.place.line) for each in walk(*functions) if isinstance(each, Assert)}
+    return assertion_place(found.found) if len(lines) > 1 else None
 
 
 def choose_bounds(request: CheckRequest) -> BoundsMode:

@@ -42,11 +42,12 @@ def explore_with_limit(
     )
     limited, is_enough = limit_network(compiled, drops)
     run = explore(limited, options)
-    if is_enough or run.findings or run.ended:
+    if is_enough or run.ended or (run.findings and not options.known_assertion):
         return run
     plain = _with_system(compiled, _without_retransmissions(compiled.problem.system))
     rest = explore(plain, replace(options, deadlock=False))
-    return replace(rest, problem=compiled.problem) if rest.findings or rest.ended else run
+    is_new = {each.name for each in rest.findings} - {each.name for each in run.findings}
+    return replace(rest, problem=compiled.problem) if is_new or rest.ended else run
 
 
 def limit_network(compiled: CompiledProblem, drops: bool) -> tuple[CompiledProblem, bool]:

@@ -76,6 +76,8 @@ def shrink_result(result: Result, lowest: Parameters, options: Options, begin: T
     """
     if not all(violation.found for violation in result.violations) or not result.violations:
         return result
+    if options.known_assertion:  # a shorter trace might fail another assertion
+        return result
     started, is_single = time.monotonic(), len(result.violations) == 1
     violations = tuple(
         shrink(

@@ -61,11 +61,13 @@ class _RemoteQuery:
         self._protocol = query.protocol
         self._selection = query.properties, query.without, query.symmetry
         self._switches = query.options.deadlock, query.options.go_on
-        self._cached, self._begin = query.options.cached, query.begin
+        self._cached, self._begin, self._known = query.options.cached, query.begin, query.options.known_assertion
 
     @cached_property
     def _query(self) -> SearchQuery:
-        options = Options(Limits(memory=WORKER_MEMORY_BYTES), *self._switches, cached=self._cached)
+        options = Options(
+            Limits(memory=WORKER_MEMORY_BYTES), *self._switches, cached=self._cached, known_assertion=self._known
+        )
         return SearchQuery(compile_model(self._protocol), self._protocol, *self._selection, options, begin=self._begin)
 
     def __call__(self, run: Run, end: float) -> Outcome:
