@@ -14,9 +14,11 @@ from __future__ import annotations
 from enum import Enum
 from typing import Annotated
 
+from ...invariants import primary_order
 from ..language import (
     AtMost,
     Figures,
+    Invariants,
     Map,
     Size,
     Sizes,
@@ -69,6 +71,29 @@ def _something_committed(p: ZabSync) -> bool:
     return len(p.committed) > 0
 
 
+def _leader_has_history(p: ZabSync) -> bool:
+    return any(txn.zxid.epoch < epoch for leader, epoch, log in p.leader_logs() for txn in log)
+
+
+@design_rule
+@vacuous_unless(_leader_has_history)
+@explanation("a process joined epoch {epoch} without {txn}, which is in the history of its leader {leader}")
+def epoch_begun_with_history(p: ZabSync) -> bool:
+    """A server that has joined an epoch has the leader's whole initial history, unless a later epoch may replace it.
+
+    TRUNC and SNAP change the disk before the new epoch is written. So, unlike in the paper, a server that has promised
+    a later epoch may lose the initial history of an epoch that is not established.
+    """
+    return all(
+        history[index : index + 1] == (txn,)
+        for leader, leading, log in p.leader_logs()
+        for (epoch, history), promised in zip(p.histories(), p.promised_epochs(), strict=True)
+        if epoch == leading and (promised <= epoch or p.established[leader])
+        for index, txn in enumerate(log)
+        if txn.zxid.epoch < leading
+    )
+
+
 class ZabSync(ZabCoarse):
     """Zab with the synchronisation of ZooKeeper; a leader keeps the last `remembered` transactions in memory."""
 
@@ -81,6 +106,11 @@ class ZabSync(ZabCoarse):
     """Transactions received but not yet written to disk."""
     snapshot: Map[Peer, bool] = shared(every(False))
     """Whether `queued` is a snapshot that replaces the history on disk."""
+
+    invariants: Invariants = tuple(
+        epoch_begun_with_history if each is primary_order.epoch_begun_with_history else each
+        for each in ZabCoarse.invariants
+    )
 
     sizes: Sizes = (
         Size(
