@@ -37,18 +37,12 @@ class Series(NamedTuple):
     warm: Run
 
 
-def _start_seconds(runs: Series) -> float:
-    seconds: list[float] = runs.cold.result["start_seconds"]
-    return statistics.median(seconds) if seconds else float("nan")
-
-
 COSTS: dict[str, Callable[[Series], float]] = {
     "cold CPU s": lambda runs: runs.cold.process.cpu,
     "cold wall s": lambda runs: runs.cold.process.seconds,
     "warm CPU s": lambda runs: runs.warm.process.cpu,
     "warm wall s": lambda runs: runs.warm.process.seconds,
     "search s": lambda runs: runs.warm.result["elapsed_seconds"],
-    "start s": _start_seconds,
     "peak MiB": lambda runs: runs.warm.process.memory / 2**20,
     "bytes per state": lambda runs: (
         sum(runs.warm.result["memory_bytes"].values()) / runs.warm.result["distinct_states"]
@@ -87,7 +81,6 @@ CASES = (
     Case("four-terms", f"{FOUR_TERMS} 2", ("search s", "cold wall s", "peak MiB"), 1, against=f"{FOUR_TERMS} 1"),
     Case("bounded-raft", f"{RAFT} -p messages=2 --threads 1", SEARCH, warm_runs=4),
     Case("bounded-zab", "check zab --size medium --symmetry --threads 1", SEARCH, warm_runs=3),
-    Case("next-search", "search_start.py", ("start s",)),
     Case("warm", "check raft --exactly", ("warm CPU s", "warm wall s", "cold CPU s"), warm_runs=1, pairs=3),
     Case("paxos", "check paxos -p ballots=3 --symmetry", ("cold CPU s",)),
     Case("multi-paxos", "check multi_paxos -p slots=2 -p values=2 --symmetry", ("cold CPU s",)),
@@ -146,8 +139,6 @@ def run_pair(case: Case, other: Path) -> tuple[Series, Series]:
 def describe(runs: Series) -> str:
     """Summarise what a run covered, since a faster run may have covered less."""
     result = runs.warm.result
-    if "start_seconds" in result:
-        return f"{result['verdict']}, {len(result['start_seconds'])} searches"
     network = "any messages" if result.get("any_messages") else "bounded messages"
     parts = [result["verdict"], f"{result['distinct_states']:,} states", result["engine"], network]
     if result["coverage"]:

@@ -11,7 +11,7 @@ failed run.
 The rules were written with these bugs in view, so each bug is run again on a model without them, if it is known to
 break a guarantee. `guarantees.txt` has those violations for the bugs whose own record names only a rule.
 
-`--minimum` runs only the jobs that every default check runs, one at a time, stops at the first violation and does not
+`--minimum` does only the required runs, without long walks, one at a time, stops at the first violation and does not
 shrink it. It takes a fraction of the time, and finds the same bugs on every machine. It also ignores a violation whose
 steps break the unchanged protocol too.
 """
@@ -20,13 +20,12 @@ from __future__ import annotations
 
 import argparse
 import json
-import math
 import os
 import statistics
 import sys
 import tempfile
 import time
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
 from functools import partial
@@ -35,15 +34,14 @@ from pathlib import Path
 from typing import Any
 
 from quorate.checker.core import Options, Violation
+from quorate.checker.core.runs import Outcome
 from quorate.checker.frontend import compile_model
 from quorate.checker.loading.bundled import everything
 from quorate.checker.runtime.pool import map_unordered, run_forked
-from quorate.checker.strategies.auto_bounds.jobs import Job, JobResult, run_job
-from quorate.checker.strategies.auto_bounds.minimum import next_attempt, plan_ceilings, plan_minimum
-from quorate.checker.strategies.auto_bounds.search import MAX_UNBOUNDED_STATES
+from quorate.checker.strategies.auto_bounds.driver import AutomaticCheck
 from quorate.checker.strategies.bounds import Bounds
 from quorate.checker.strategies.query import SearchQuery
-from quorate.checker.strategies.unbounded_network import has_messages
+from quorate.checker.strategies.scheduler import Scheduler, Work, is_violation
 from quorate.models.language import Process, Protocol
 from quorate.models.mutants import MUTANTS
 from quorate.models.mutants.mutant import Mutant
@@ -82,7 +80,6 @@ UNSAFE_ELSEWHERE = (
 )
 """Negative controls that are safe only at their recorded parameters, which this benchmark does not pass."""
 
-AMPLE_SECONDS = 3600.0
 
 RULES = ("kept", "deleted")
 
@@ -177,24 +174,23 @@ def measure_command(case: BoundsCase, budget: Budget, folder: str) -> Row:
 
 
 def measure_minimum(case: BoundsCase, folder: str) -> Row:
-    """Run the minimum for a pass in this process, up to the first violation."""
+    """Do the required runs in this process, up to the first violation."""
     started, cpu = time.monotonic(), sum(os.times()[:4])
     os.environ["QUORATE_CACHE_DIR"] = folder
     model = load_arguments(case.arguments)
     if case.rules == "deleted":
         delete_rules(model)
     row: Row = {"verdict": "holds", "property": None, "length": None}
-    for number, outcome in enumerate(run_minimum(model()), 1):
+    for outcome in run_required(model(), ends=lambda each: own_violation(case, each) is not None):
         if violation := own_violation(case, outcome):
-            length = violation.length if violation.found else None  # the job's limit may end the search for the path
-            row = {"verdict": "violated", "property": violation.name, "length": length, "job": number}
-            row["parameters"] = dict(outcome.job.parameters)
-            break
+            length = violation.length if violation.found else None
+            row = {"verdict": "violated", "property": violation.name, "length": length, "run": outcome.run.purpose}
+            row["parameters"] = dict(outcome.run.parameters)
     return {"seconds": round(time.monotonic() - started, 2), "cpu": round(sum(os.times()[:4]) - cpu, 2)} | row
 
 
-def own_violation(case: BoundsCase, outcome: JobResult) -> Violation | None:
-    """Return a job's violation, unless the same steps break the protocol that the case changes."""
+def own_violation(case: BoundsCase, outcome: Outcome) -> Violation | None:
+    """Return a run's violation, unless the same steps break the protocol that the case changes."""
     violation = outcome.result.violation if outcome.result is not None else None
     if violation and violation.found and case.original and case.original.__name__ in UNSAFE_AS_PUBLISHED:
         original = System(case.original(**violation.trace.system.protocol.parameters))
@@ -203,24 +199,14 @@ def own_violation(case: BoundsCase, outcome: JobResult) -> Violation | None:
     return violation
 
 
-def run_minimum(protocol: Protocol, checked: tuple[str, ...] | None = None) -> Iterator[JobResult]:
-    """Run the jobs that a default check requires, with the initial bounds after the first simulation."""
+def run_required(
+    protocol: Protocol, checked: tuple[str, ...] | None = None, ends: Callable[[Outcome], bool] = is_violation
+) -> Sequence[Outcome]:
+    """Do the runs that a default check requires, apart from long walks, in turn until one `ends` them."""
     program = compile_model(protocol)
     query = SearchQuery(program, protocol, checked, (), True, Options(), any_messages=True)
-    bounds = Bounds.of(program, protocol)
-    first, *others = planned = plan_minimum(query, bounds, 0)
-    ceilings, any_messages = plan_ceilings(query, bounds, planned), has_messages(program)
-    initial = Job(protocol.parameters, math.inf, any_messages=any_messages, count=MAX_UNBOUNDED_STATES)
-    job: Job | None
-    for job in (first, initial, *others):
-        while job is not None:
-            shared = replace(query, options=replace(query.options, ceiling=ceilings[job.walks]))
-            attempt = replace(job, any_messages=job.any_messages and any_messages)
-            yield (outcome := run_job(shared, attempt, time.monotonic() + AMPLE_SECONDS))
-            if job is initial and outcome.bounded:
-                job, any_messages = replace(job), False
-            else:
-                job = next_attempt(outcome)
+    check = AutomaticCheck(query, Bounds.of(program, protocol), 0, walks_far=False)
+    return Scheduler(0).finish(Work(check.required(), check.perform, ends)).outcomes
 
 
 def parse_result(process: MeasuredProcess) -> Row:
@@ -316,7 +302,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     budgets = parser.add_mutually_exclusive_group()
     budgets.add_argument("--time", type=float, metavar="SECONDS", help="time budget, in place of the default check")
-    budgets.add_argument("--minimum", action="store_true", help="run only the minimum for a pass")
+    budgets.add_argument("--minimum", action="store_true", help="do only the required runs, without long walks")
     parser.add_argument("--only", nargs="+", default=["*"], metavar="PATTERN", help="names to run, such as 'raft-*'")
     parser.add_argument("--kind", nargs="+", default=KINDS, choices=KINDS, help="kinds of case to run")
     parser.add_argument("--rules", nargs="+", default=RULES, choices=RULES, help="models to run each bug on")

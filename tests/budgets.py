@@ -59,7 +59,9 @@ def with_recovery(given_bounds, monkeypatch):
 def stop_after(until_decided, monkeypatch):
     """Return a function that shortens automatic bounds to a number of exhaustive searches and one batch of walks."""
     monkeypatch.setattr(required, "WALKS", 4096)
-    monkeypatch.setattr(driver, "plan_required", lambda *given: required.Required(required.plan_required(*given).walks[:1], (), ()))
+    monkeypatch.setattr(
+        driver, "plan_required", lambda *given: required.Required(required.plan_required(*given).walks[:1], (), ())
+    )
     monkeypatch.setattr(driver, "random_walks", lambda *_: ())
     for name in ("explore", "pursue"):
         monkeypatch.setattr(LongWalks, name, nothing)

@@ -104,6 +104,8 @@ class _Task:
     started: float = math.inf
     end: float = math.inf
     outcome: Outcome | None = None
+    turn: float = 0.0
+    """The time of its last turn in this process."""
 
     @property
     def is_initial(self) -> bool:
@@ -240,10 +242,13 @@ class Scheduler:
         running = [each for each in tasks if each.source]
         if self._workers:
             ready = ready_workers([each.source for each in running if isinstance(each.source, ForkedWorker)])
-            running = [each for each in running if each.source in ready]
-        for task in running:
-            if task in self._tasks:  # an earlier report may have ended its plan
-                self._receive(task)
+            for task in running:
+                if task.source in ready and task in self._tasks:  # an earlier report may have ended its plan
+                    self._receive(task)
+        elif running:
+            task = min(running, key=lambda each: (each.outcome is None, each.turn))
+            task.turn = time.monotonic()
+            self._receive(task)
 
     def _receive(self, task: _Task) -> None:
         source, work = task.source, task.branch.work

@@ -55,7 +55,7 @@ def search(case, seconds):
     if seconds:
         outcomes = [benchmark.JobResult(None, check_for(protocol, seconds, properties=names))]
     else:
-        outcomes = benchmark.run_minimum(protocol, names)
+        outcomes = benchmark.run_required(protocol, names)
     for outcome in outcomes:
         found = benchmark.own_violation(case, outcome)
         if found and found.name in names:

@@ -16,6 +16,7 @@ from quorate.checker.strategies import problem, temporal_bounds
 from quorate.models.language import always_eventually, design_rule, invariant, recovery_goal
 from quorate.models.semantics import instance, shape
 
+from ..budgets import nothing
 from ..recovery import mirror
 
 PHASES = ("safety", "deadlock", "remainder", "remainder-deadlock", "guarantees", "goal", "second-goal", "temporal")
@@ -73,7 +74,7 @@ class Stage:
         monkeypatch.setattr(execute, "recovery_bounds", lambda *_: ())
         monkeypatch.setattr(execute, "StuckSearch", self._recover)
         monkeypatch.setattr(execute, "search_with_automatic_bounds", self._search)
-        monkeypatch.setattr(temporal_bounds, "check_with_increasing_bounds", self._check_temporal)
+        monkeypatch.setattr(temporal_bounds, "TemporalSearch", lambda *_: SimpleNamespace(run=self._check_temporal))
         for name in ("shrink_result", "describe_stuck", "require_progress"):
             monkeypatch.setattr(execute, name, lambda result, *_: result)
         monkeypatch.setattr(execute, "diagnose", lambda *_: None)
@@ -84,7 +85,7 @@ class Stage:
         result = execute.run_check(self.protocol, request)
         return result, ReportCase("", "", result, 0.0, request.expected).outcome.label
 
-    def _search(self, compiled, query, *_):
+    def _search(self, scheduler, compiled, query, *_, **__):
         if query.ignored:
             phase = "remainder-deadlock" if query.options.deadlock else "remainder"
         else:
@@ -93,10 +94,12 @@ class Stage:
         coverage = Coverage({}, None, (), 1 + PHASES.index(phase), {}, {}, (), ())
         return replace(self._result(phase, names), coverage=coverage, design_rules=("rule",) * ("rule" in names))
 
-    def _recover(self, protocol, goal, *_):
+    def _recover(self, problem, goal, *_):
+        return SimpleNamespace(plan=nothing, result=lambda log: self._recovered(goal))
+
+    def _recovered(self, goal):
         result = self._result("goal" if goal.name == "catches_up" else "second-goal", [goal.name])
-        result = replace(result, recovery=(RecoveryResult(goal.name, {}),), warnings=result.warnings if result else ())
-        return SimpleNamespace(run=lambda explore: result)
+        return replace(result, recovery=(RecoveryResult(goal.name, {}),), warnings=result.warnings if result else ())
 
     def _check_temporal(self, *_):
         result = self._result("temporal", ["settles"])

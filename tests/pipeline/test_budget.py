@@ -32,7 +32,7 @@ def test_shares_add_up_to_the_budget(option):
     seconds = seconds_by_phase(request)
     assert [seconds[kind] for kind in ("SAFETY", "RECOVERY", "TEMPORAL")] == pytest.approx([30.0, 10.0 / 2, 20.0])
     assert plan(Staged(), request)[0].search.seconds == pytest.approx(30.0)
-    assert budget.temporal_limit(request, budget.TEMPORAL_SHARE, lambda: 140.0).seconds == 60.0
+    assert budget.temporal_budget(request, budget.TEMPORAL_SHARE, lambda: 140.0).seconds == 60.0
 
 
 def test_default_budget_is_not_divided():
@@ -41,10 +41,10 @@ def test_default_budget_is_not_divided():
 
 def test_temporal_properties_keep_their_share_after_an_overrun():
     request = CheckRequest(seconds=60.0, since=100.0)
-    assert budget.temporal_limit(request, budget.TEMPORAL_SHARE, lambda: 170.0).seconds == 90.0
+    assert budget.temporal_budget(request, budget.TEMPORAL_SHARE, lambda: 170.0).seconds == 90.0
 
 
-def test_a_default_check_does_the_whole_minimum_for_the_guarantees():
+def test_a_default_check_does_the_required_runs_for_the_guarantees():
     request = CheckRequest(since=100.0)
     assert budget.guarantee_seconds(request, lambda: 159.0) is None
     assert budget.guarantee_seconds(replace(request, seconds=60.0), lambda: 159.0) == 1.0

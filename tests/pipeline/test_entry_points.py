@@ -18,7 +18,7 @@ from quorate.checker import Limits, check, check_for, simulate
 from quorate.checker.cli import main
 from quorate.checker.loading.model import load
 from quorate.checker.pipeline import execute
-from quorate.checker.strategies.auto_bounds import driver, search
+from quorate.checker.strategies.auto_bounds import driver
 from quorate.testing import assert_holds
 
 from .ballot import Election
@@ -37,7 +37,6 @@ def project(tmp_path, monkeypatch):
     for name in ("ballot.py", "bugs.py"):
         shutil.copy(Path(__file__).with_name(name), tmp_path)
     monkeypatch.chdir(tmp_path)
-    monkeypatch.setattr(driver, "DEFAULT_BUDGET_SECONDS", 600.0)  # each search ends by what it finds, whatever the load
 
 
 def quorate(command):
@@ -204,13 +203,8 @@ def test_configured_check_resumes_from_nothing_and_warns_despite_an_expected_vio
 
 @pytest.mark.parametrize("command", ["check", "compare"])
 def test_allow_inconclusive_does_not_excuse_a_dead_worker(monkeypatch, command):
-    def die_once(self, pool, heartbeat, advance=search.AutoBoundsSearch._advance):
-        advance(self, pool, heartbeat)
-        return False  # no time is left for the retry
-
-    monkeypatch.setattr(search, "run_job", lambda *_: os._exit(9))
-    monkeypatch.setattr(search.AutoBoundsSearch, "_advance", die_once)
-    assert quorate(f"{command} {arguments(*BUGS['crash'])} --time 1h --allow-inconclusive").exit_code == 3
+    monkeypatch.setattr(driver, "perform", lambda *_: os._exit(9))
+    assert quorate(f"{command} {arguments(*BUGS['crash'])} --allow-inconclusive").exit_code == 3
 
 
 def write_version(name, *replacements):

@@ -14,13 +14,14 @@ import pytest
 
 from quorate.checker import Limits, ModelFailed, Result, Verdict, check, check_for, simulate
 from quorate.checker.core import NotSymmetric, Statistics
-from quorate.checker.strategies.auto_bounds import search
-from quorate.checker.strategies.auto_bounds.jobs import Job, JobResult
-from quorate.checker.strategies.query import SearchQuery
+from quorate.checker.core.runs import Outcome, Walks
+from quorate.checker.strategies.auto_bounds import driver
+from quorate.checker.strategies.perform import perform
 from quorate.models.classic.peterson import Peterson
 from quorate.models.language import Protocol
 
 from .models import Climb, Counting, Dividing, Endless, Forgetful, Ladders, Shaky, Strict
+from .plans import NO_MEMORY, intercept, keep_only
 
 AMPLE_SECONDS = 600.0
 """A budget that no test uses up."""
@@ -89,28 +90,19 @@ def test_disabled_steps_stay_disabled_at_all_bounds() -> None:
 
 
 def test_asymmetric_model_is_searched_without_symmetry(monkeypatch: pytest.MonkeyPatch) -> None:
-    original = search.run_job
-
-    def reject_symmetry(query: SearchQuery, job: Job, deadline: float) -> JobResult:
+    def reject_symmetry(query, run, end):
         if query.symmetry:
             raise NotSymmetric("injected asymmetry")
-        return original(query, job, deadline)
+        return perform(query, run, end)
 
-    monkeypatch.setattr(search, "run_job", reject_symmetry)
+    monkeypatch.setattr(driver, "perform", reject_symmetry)
     result = check_for(Forgetful(), AMPLE_SECONDS)
     assert required_parameters(result) == {"crashes": 1}
     assert any(warning.endswith("injected asymmetry") for warning in result.warnings)
 
 
 def test_killed_simulations_do_not_stop_the_exhaustive_search(monkeypatch: pytest.MonkeyPatch) -> None:
-    original = search.run_job
-
-    def killed(query: SearchQuery, job: Job, deadline: float) -> JobResult:
-        if job.walks:
-            os.kill(os.getpid(), signal.SIGKILL)
-        return original(query, job, deadline)
-
-    monkeypatch.setattr(search, "run_job", killed)
+    intercept(monkeypatch, lambda run, do: os.kill(os.getpid(), signal.SIGKILL) if isinstance(run, Walks) else do())
     assert required_parameters(check_for(Climb(), AMPLE_SECONDS)) == {"height": 6}
 
 
@@ -118,44 +110,33 @@ def test_killed_simulations_do_not_stop_the_exhaustive_search(monkeypatch: pytes
 @pytest.mark.parametrize(
     ("deaths", "verdict", "reason"), [(1, "violated", "violation"), (2, "inconclusive", "worker_lost")]
 )
-def test_killed_job_is_retried_once_and_never_passes(until_decided, monkeypatch, number, deaths, verdict, reason):
-    original = search.run_job
-
-    def killed(query, job, deadline):
-        if job.walks:
-            time.sleep(AMPLE_SECONDS)
-        if job.parameters["crashes"] and job.is_retry < deaths:
+def test_killed_run_is_retried_once_and_never_passes(monkeypatch, tmp_path, number, deaths, verdict, reason):
+    def killed(run, do):
+        if run.parameters["crashes"] and len(list(tmp_path.iterdir())) < deaths:
+            (tmp_path / str(os.getpid())).touch()
             os.kill(os.getpid(), number)
             time.sleep(AMPLE_SECONDS)
-        return original(query, job, deadline)
+        return do()
 
-    monkeypatch.setattr(search, "run_job", killed)
-    retry = search.AutoBoundsSearch._retry
-
-    def end_budget_after_second_loss(self, job):
-        retry(self, job)
-        if job.is_retry:
-            until_decided.end_budget()
-
-    monkeypatch.setattr(search.AutoBoundsSearch, "_retry", end_budget_after_second_loss)
-    result = check_for(Forgetful(), AMPLE_SECONDS, threads=2)
+    keep_only(monkeypatch, lambda run: run.purpose == "next sizes" and run.parameters["crashes"] == 1)
+    intercept(monkeypatch, killed)
+    result = check_for(Forgetful(), threads=2)
     assert (result.verdict, result.stop_reason) == (verdict, reason)
 
 
-@pytest.mark.usefixtures("a_few_bounds")
 def test_violation_counts_even_if_its_trace_is_not_recovered(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    original, seen = search.run_job, tmp_path / "seen"
+    seen = tmp_path / "seen"
 
-    def drop_trace(query: SearchQuery, job: Job, deadline: float) -> JobResult:
-        if job.walks or seen.exists():
-            return JobResult(job)
+    def drop_trace(run, do):
+        if isinstance(run, Walks) or seen.exists():
+            return Outcome(run, stop=NO_MEMORY)
         seen.touch()
-        result = original(query, job, deadline).result
-        assert result is not None
-        return JobResult(job, replace(result, violations=tuple(replace(v, found=None) for v in result.violations)))
+        result = do().result
+        violations = tuple(replace(each, found=None) for each in result.violations)
+        return Outcome(run, replace(result, violations=violations), is_untraced=True)
 
-    monkeypatch.setattr(search, "run_job", drop_trace)
-    assert check_for(Climb(height=6), 3.0).verdict is Verdict.VIOLATED
+    intercept(monkeypatch, drop_trace)
+    assert check_for(Climb(height=6)).verdict is Verdict.VIOLATED
 
 
 def test_interrupt_returns_the_result_so_far() -> None:

@@ -1,19 +1,24 @@
-"""Parameter roles, bound widening and the bound schedule."""
+"""Parameter roles, bound widening and the order in which bounds are raised."""
 
 from __future__ import annotations
 
+import math
 from itertools import islice
 from random import Random
 
+import pytest
+
+from quorate.checker.core.runs import Outcome, Search, covers
 from quorate.checker.frontend import compile_model
 from quorate.checker.ir.roles import ParameterRole, classify_parameters
-from quorate.checker.strategies.auto_bounds.schedule import ITERATION_TIME_SHARE, BoundSchedule
+from quorate.checker.strategies.auto_bounds.raising import TINY_SEARCH, raise_bounds
 from quorate.checker.strategies.bounds import Bounds
 from quorate.models.language import Protocol
 from quorate.models.paxos.flexible_paxos import FlexiblePaxos
 from quorate.models.raft import Raft
 
 from .models import Climb, Forgetful, Ladders, Quorums, Replaceable, Tuned
+from .plans import ended, runs_of
 
 
 def make_bounds(protocol: Protocol) -> Bounds:
@@ -85,67 +90,43 @@ def test_even_widening_is_skipped_without_clusters() -> None:
     assert [parameters["height"] for parameters in islice(bounds.widenings(Random(0)), 2)] == [3, 4]
 
 
-def test_schedule_raises_bounds_until_none_prunes_a_step() -> None:
-    schedule = BoundSchedule(make_bounds(Climb()))
-    assert schedule.next(10) == ({"height": 2}, 10)
-    assert schedule.mark_explored({"height": 2}, {"height": 1})
-    assert schedule.next(10) == ({"height": 3}, ITERATION_TIME_SHARE * 10)
-    assert schedule.mark_explored({"height": 3}, {})
-    assert schedule.is_complete
-    assert schedule.next(10) is None
+def raised(protocol, answer, **options):
+    """Return the values of the parameters in each search that raises a bound."""
+    start = ended(Search(protocol.parameters, ""), cut=protocol.parameters)
+    runs = runs_of(raise_bounds(make_bounds(protocol), start, 0, **options), answer)
+    return [tuple(run.parameters.values()) for run in runs]
 
 
-def test_schedule_tries_named_sizes_above_the_explored_bounds() -> None:
-    schedule = BoundSchedule(make_bounds(Ladders()))
-    assert schedule.mark_explored({"height": 2, "width": 1}, {"height": 1, "width": 1})
-    assert schedule.next(10) == ({"height": 4, "width": 1}, 5)
-    assert schedule.mark_explored({"height": 4, "width": 1}, {"height": 1, "width": 1})
-    tried = schedule.next(10)
-    assert tried is not None
-    assert tried[0] == {"height": 4, "width": 2}  # the other size is lower
+def test_bounds_are_raised_until_none_prunes_a_step() -> None:
+    assert raised(Climb(), lambda run: ended(run, cut=["height"] * (run.parameters["height"] < 8))) == [(4,), (8,)]
 
 
-def test_unfinished_bounds_are_retried_last_with_all_remaining_time() -> None:
-    schedule = BoundSchedule(make_bounds(Climb()))
-    schedule.mark_explored({"height": 2}, {"height": 1})
-    schedule.next(10)
-    schedule.mark_unfinished(invalid=False)
-    assert schedule.next(10) == ({"height": 3}, 10)
-    schedule.mark_unfinished(invalid=False)
-    assert schedule.next(10) is None
-    assert not schedule.is_complete
+def test_bounds_of_a_larger_search_rise_in_turn_until_the_budget_is_spent() -> None:
+    def answer(run):
+        return ended(run, TINY_SEARCH, cut=run.parameters)
+
+    assert raised(Ladders(), answer, budget=500_000) == [(4, 1), (4, 2), (5, 2), (5, 3)]
+    assert raised(Ladders(), answer, budget=250_000, kept=["height"]) == [(2, 2), (2, 3)]
 
 
-def test_invalid_bounds_are_not_retried() -> None:
-    schedule = BoundSchedule(make_bounds(Climb()))
-    schedule.mark_explored({"height": 2}, {"height": 1})
-    schedule.next(10)
-    schedule.mark_unfinished(invalid=True)
-    assert schedule.next(10) is None
+@pytest.mark.parametrize("fails", [lambda run: ended(run, exhaustive=False), lambda run: Outcome(run, invalid="no")])
+def test_a_failed_doubling_is_followed_by_single_steps(fails) -> None:
+    def answer(run):
+        return ended(run, cut=run.parameters) if run.parameters["height"] < 4 else fails(run)
+
+    assert raised(Climb(), answer) == [(4,), (3,), (4,)]
 
 
-def test_larger_cluster_subsumes_smaller_only_with_equal_majority() -> None:
-    bounds = make_bounds(Forgetful(voters=2))
-    assert bounds.subsumes({"crashes": 1, "voters": 3}, {"crashes": 0, "voters": 2})
-    assert not bounds.subsumes({"crashes": 1, "voters": 4}, {"crashes": 0, "voters": 3})
-    assert not bounds.subsumes({"crashes": 0, "voters": 5}, {"crashes": 0, "voters": 2})
+def test_only_the_users_time_buys_an_even_cluster_and_only_once() -> None:
+    def answer(run):
+        return ended(run, exhaustive=not run.parameters["crashes"])
+
+    assert raised(Forgetful(voters=3), answer) == [(3, 1)]
+    assert raised(Forgetful(voters=3), answer, budget=math.inf) == [(3, 1), (4, 0)]
 
 
-def test_incomparable_cluster_size_is_explored_once() -> None:
-    schedule = BoundSchedule(make_bounds(Forgetful(voters=3)))
-    assert schedule.mark_explored({"crashes": 0, "voters": 3}, {})
-    tried = [schedule.next(10)]
-    schedule.mark_unfinished(invalid=False)
-    tried.append(schedule.next(10))
-    assert [each and each[0] for each in tried] == [{"crashes": 1, "voters": 3}, {"crashes": 0, "voters": 4}]
-    assert not schedule.mark_explored({"crashes": 0, "voters": 4}, {})
-    schedule.mark_incomparable()
-    assert schedule.next(10) == ({"crashes": 1, "voters": 3}, 10)
-    assert not schedule.is_complete
-
-
-def test_lower_bounds_do_not_replace_explored_bounds() -> None:
-    schedule = BoundSchedule(make_bounds(Ladders()))
-    assert schedule.mark_explored({"height": 3, "width": 1}, {})
-    assert not schedule.mark_explored({"height": 2, "width": 2}, {})
-    assert schedule.explored == {"height": 3, "width": 1}
+def test_a_larger_cluster_covers_no_smaller_one() -> None:
+    only_pruning = make_bounds(Forgetful(voters=2)).scope().only_pruning
+    assert covers({"crashes": 1, "voters": 2}, {"crashes": 0, "voters": 2}, only_pruning)
+    assert not covers({"crashes": 1, "voters": 3}, {"crashes": 0, "voters": 2}, only_pruning)
+    assert not covers({"crashes": 0, "voters": 2}, {"crashes": 1, "voters": 2}, only_pruning)

@@ -1,19 +1,13 @@
-"""The minimum for a pass finds the deepest bundled bugs by their guarantees alone."""
+"""The default check finds the deepest bundled bugs by their guarantees alone."""
 
 import pytest
 
 from quorate.checker import check_for
 from quorate.checker.core import ANY
-from quorate.checker.strategies.auto_bounds import driver
 from quorate.models.mutants import MUTANTS
 from quorate.models.raft import Raft
 from quorate.models.semantics import System
 from quorate.models.semantics.properties import properties
-
-
-@pytest.fixture(autouse=True)
-def minimum_only(monkeypatch):
-    monkeypatch.setattr(driver, "DEFAULT_BUDGET_SECONDS", 0.0)
 
 
 @pytest.mark.parametrize(

@@ -5,14 +5,11 @@ from typing import Annotated
 import pytest
 
 from quorate.checker import check, check_for
-from quorate.checker.core import Options
-from quorate.checker.frontend import compile_model
+from quorate.checker.core.claims import LEADER_CHANGE
+from quorate.checker.core.runs import Outcome, Search, Walks
 from quorate.checker.loading.bundled import everything
 from quorate.checker.reporting.coverage_text import format_coverage
-from quorate.checker.strategies.auto_bounds import driver, minimum
-from quorate.checker.strategies.auto_bounds.jobs import JobResult, Purpose
-from quorate.checker.strategies.bounds import Bounds
-from quorate.checker.strategies.query import SearchQuery
+from quorate.checker.strategies.auto_bounds import required
 from quorate.models.language import (
     AtMost,
     Cluster,
@@ -28,6 +25,8 @@ from quorate.models.language import (
 )
 from quorate.models.raft.membership import MembershipRaft
 from quorate.models.zab.election import Election
+
+from .plans import NO_MEMORY, ended, keep_only, plan, runs_of
 
 Era = Annotated[int, Range(0, "eras")]
 
@@ -83,32 +82,19 @@ class Vast(Council):
         self.noise += 1
 
 
-def plan(protocol):
-    query = SearchQuery(compile_model(protocol), protocol, None, (), True, Options(), any_messages=True)
-    return minimum.plan_minimum(query, Bounds.of(query.program, protocol), 0)
-
-
 def attempts(protocol):
     """Return the search for a change of leader, followed by its fallbacks."""
-    jobs = [job for job in plan(protocol) if job.purpose is Purpose.LEADER_CHANGE]
-    while jobs and jobs[-1].fallback:
-        jobs.append(jobs[-1].fallback)
-    return jobs
+    return plan(protocol).leader_change
 
 
 @pytest.fixture
 def searches_only(monkeypatch):
-    """Run only the minimum, and in it only the searches and their fallbacks."""
-    monkeypatch.setattr(driver, "DEFAULT_BUDGET_SECONDS", -60.0)
-    planned = minimum.plan_minimum
-    monkeypatch.setattr(
-        "quorate.checker.strategies.auto_bounds.search.plan_minimum",
-        lambda *arguments: [job for job in planned(*arguments) if job.purpose is Purpose.LEADER_CHANGE],
-    )
+    """Run only that search and its fallbacks."""
+    keep_only(monkeypatch, lambda run: run.purpose == LEADER_CHANGE)
 
 
 def test_logs_are_shortened_before_the_search_gives_way_to_walks():
-    assert [(job.walks, job.parameters) for job in attempts(Council())] == [
+    assert [(isinstance(run, Walks), run.parameters) for run in attempts(Council())] == [
         (False, {"members": 3, "eras": 2, "pages": 2}),
         (False, {"members": 3, "eras": 2, "pages": 1}),
         (True, {"members": 3, "eras": 2, "pages": 3}),
@@ -116,7 +102,7 @@ def test_logs_are_shortened_before_the_search_gives_way_to_walks():
 
 
 def test_explicit_bound_is_never_lowered():
-    assert all(job.parameters["pages"] >= 3 for job in minimum.planned_jobs(plan(Council(pages=3))))
+    assert all(run.parameters["pages"] >= 3 for run in plan(Council(pages=3)).runs)
 
 
 def test_initial_bounds_that_allow_a_change_of_leader_need_no_second_search():
@@ -124,18 +110,19 @@ def test_initial_bounds_that_allow_a_change_of_leader_need_no_second_search():
 
 
 def test_unsupported_network_first_shortens_logs_and_then_bounds_messages():
-    second = minimum.next_attempt(JobResult(attempts(MembershipRaft())[0], bounded="too many local states"))
-    assert (second.any_messages, second.parameters["entries"]) == (True, 1)
-    third = minimum.next_attempt(JobResult(second, bounded="too many local states"))
-    assert (third.any_messages, third.walks, third.parameters) == (False, False, second.parameters)
+    def answer(run):
+        return Outcome(run, bounded="too many local states") if run.any_messages else ended(run)
+
+    runs = runs_of(required.change_leader(attempts(MembershipRaft())), answer)
+    assert [(run.any_messages, run.parameters["entries"]) for run in runs] == [(True, 2), (True, 1), (False, 1)]
 
 
 def test_lost_search_is_not_replaced_by_a_weaker_one():
-    assert minimum.next_attempt(JobResult(attempts(Council())[0])) is None
+    assert len(runs_of(required.change_leader(attempts(Council())), lambda run: Outcome(run, stop=NO_MEMORY))) == 1
 
 
-def test_preset_known_to_be_too_large_skips_the_search():
-    assert [job.walks for job in attempts(Election())] == [True]
+def test_published_counts_skip_no_search():
+    assert isinstance(attempts(Election())[0], Search)
 
 
 @pytest.mark.usefixtures("searches_only")
@@ -157,7 +144,7 @@ def test_bug_in_the_second_round_is_found_without_walks_or_time():
 
 @pytest.mark.usefixtures("searches_only")
 def test_too_many_states_are_simulated_and_reported(monkeypatch):
-    monkeypatch.setattr(minimum, "MAX_GENERATED_STATES", 8)
+    monkeypatch.setattr(required, "LEADER_CHANGE_LIMIT", 8)
     result = check_for(Vast())
     assert (result.verdict, result.parameters, result.coverage.minimum_met) == ("holds", Council().parameters, True)
     assert result.coverage.simulated_only == {"members": 3, "eras": 2, "pages": 3}
@@ -171,7 +158,7 @@ CONSENSUS = [each for each in everything() if any(name in each.name for name in 
 @pytest.mark.parametrize("bundled", CONSENSUS, ids=lambda each: each.name)
 def test_bundled_protocols_get_three_servers_and_a_second_round(bundled):
     protocol = bundled.model()
-    for parameters in [job.parameters for job in attempts(protocol)] or [protocol.parameters]:
+    for parameters in [run.parameters for run in attempts(protocol)] or [protocol.parameters]:
         assert next(parameters[name] for name in ("servers", "acceptors", "replicas") if name in parameters) >= 3
         rounds = ("timeouts",) if bundled.model is Election else ("terms", "ballots", "epochs", "recoveries")
         assert next(parameters[name] for name in rounds if name in parameters) >= 2
@@ -183,7 +170,7 @@ def test_bundled_protocols_get_three_servers_and_a_second_round(bundled):
     ids=lambda each: each.name,
 )
 def test_explored_bounds_reach_a_second_leader(bundled):
-    searched = [job.parameters for job in attempts(bundled.model()) if not job.walks]
+    searched = [run.parameters for run in attempts(bundled.model()) if isinstance(run, Search)]
     # a learner needs a second entry to become a voter; that search is small, so its fallback never runs
     protocol = bundled.model(**(searched[0 if bundled.name == "raft.learners" else -1] if searched else {}))
     two_leaders = "len(frozenset(leader for _, leader in self.leaders_ever())) > 1"

@@ -1,15 +1,9 @@
 """Automatic bounds raise a Byzantine cluster only together with its faulty members."""
 
-from types import SimpleNamespace
-
 import pytest
 
-from quorate.checker.core import Options
-from quorate.checker.frontend import compile_model
-from quorate.checker.strategies.auto_bounds.jobs import Job, JobResult, Purpose
-from quorate.checker.strategies.auto_bounds.minimum import after_initial, plan_minimum, planned_jobs
-from quorate.checker.strategies.bounds import Bounds
-from quorate.checker.strategies.query import SearchQuery
+from quorate.checker.core.runs import Search, Walks
+from quorate.checker.strategies.auto_bounds.series import follow
 from quorate.models.byzantine.tendermint import Tendermint
 from quorate.models.language import (
     Byzantine,
@@ -28,6 +22,8 @@ from quorate.models.language import (
     parameter,
     require,
 )
+
+from .plans import bounds_of, ended, plan, runs_of
 
 
 @message
@@ -79,13 +75,6 @@ class Unrelated(Plain):
     faults = (Byzantine(at_most="liars", of=Voter),)
 
 
-def planned(protocol):
-    program = compile_model(protocol)
-    bounds = Bounds.of(program, protocol)
-    query = SearchQuery(program, protocol, None, (), True, Options(), any_messages=True)
-    return bounds, plan_minimum(query, bounds, 0)
-
-
 @pytest.mark.parametrize(
     ("protocol", "expected"),
     [
@@ -99,30 +88,25 @@ def planned(protocol):
         (Unrelated(), {(4, 1)}),
     ],
 )
-def test_the_minimum_has_only_sizes_that_the_thresholds_are_meant_for(protocol, expected):
-    bounds, jobs = planned(protocol)
-    tried = [job.parameters for job in planned_jobs(jobs)] + [bounds.widen(2), bounds.widen_to_even()]
+def test_required_runs_have_only_sizes_that_the_thresholds_are_meant_for(protocol, expected):
+    bounds = bounds_of(protocol)
+    tried = [run.parameters for run in plan(protocol).runs] + [bounds.widen(2), bounds.widen_to_even()]
     tried += [bounds.increase(bounds.given, name) for name in bounds.order]
     assert {(each["voters"], each["f"]) for each in tried} == expected
 
 
 def test_a_larger_cluster_does_not_cover_a_smaller_one():
-    bounds, _ = planned(Derived())
-    assert not bounds.subsumes(bounds.increase(bounds.given, "voters"), bounds.given)
+    assert "voters" not in bounds_of(Derived()).scope().only_pruning
 
 
 def test_no_search_is_planned_twice():
-    searches = [tuple(job.parameters.values()) for job in planned_jobs(planned(Tendermint())[1]) if not job.walks]
+    searches = [tuple(run.parameters.values()) for run in plan(Tendermint()).runs if isinstance(run, Search)]
     assert searches
     assert len(searches) == len(set(searches))
 
 
 @pytest.mark.parametrize(("generated", "is_searched"), [(1_000, True), (500_000, False)])
 def test_walks_replace_a_search_that_cannot_finish(generated, is_searched):
-    result = SimpleNamespace(exhaustive=True, generated_states=generated)
-    initial = JobResult(Job({"rounds": 2}, 0.0, any_messages=True), result)
-    walks = Job({"rounds": 3}, 0.0, walks=True)
-    search = Job({"rounds": 3}, 0.0, any_messages=True, max_generated=1_200_000, later=(walks,), purpose=Purpose.THIN)
-    assert after_initial(search, initial) == (search if is_searched else walks)
-    change = Job({"rounds": 3}, 0.0, any_messages=True, max_generated=1_200_000, purpose=Purpose.LEADER_CHANGE)
-    assert after_initial(change, initial) is change
+    initial = ended(Search({"rounds": 2}, "", any_messages=True), generated)
+    search, walks = Search({"rounds": 3}, "", any_messages=True, limit=1_200_000), Walks({"rounds": 3}, "")
+    assert runs_of(follow([search, walks], bounds_of(Plain()), initial), ended) == [search if is_searched else walks]

@@ -7,12 +7,8 @@ from typing import Annotated
 import pytest
 
 from quorate.checker import check, check_for
-from quorate.checker.core import Options
 from quorate.checker.frontend import compile_model
-from quorate.checker.strategies.auto_bounds import driver, minimum
-from quorate.checker.strategies.auto_bounds.jobs import Purpose
 from quorate.checker.strategies.bounds import Bounds
-from quorate.checker.strategies.query import SearchQuery
 from quorate.models.language import (
     Map,
     Protocol,
@@ -27,6 +23,8 @@ from quorate.models.language import (
     shared,
 )
 from quorate.models.raft import Raft
+
+from .plans import keep_only, plan
 
 Floor = Annotated[int, Range(0, "floors")]
 
@@ -170,13 +168,11 @@ FAULTY = [Argument, Guard, Branch, Keys, OnlyOneUp, Source, Constrained, Even, C
 
 
 def next_sizes(protocol):
-    query = SearchQuery(compile_model(protocol), protocol, None, (), True, Options())
-    jobs = minimum.plan_minimum(query, Bounds.of(query.program, protocol), 0)
-    return [job.parameters for job in jobs if job.purpose is Purpose.NEXT_SIZE]
+    return [run.parameters for run in plan(protocol).runs if run.purpose == "next sizes"]
 
 
 @pytest.mark.parametrize("model", FAULTY)
-def test_search_of_the_minimum_has_the_bug(model):
+def test_a_required_search_has_the_bug(model):
     declared = check(model(), engine="reference", exactly=True)
     assert declared.verdict == "holds"
     assert Bounds.of(compile_model(model), model()).can_be_raised("floors", declared.cut)
@@ -189,8 +185,7 @@ def test_large_model_has_no_further_searches():
 
 @pytest.mark.parametrize("model", [Argument, Source])
 def test_bug_is_found_without_time_or_random_walks(model, monkeypatch):
-    monkeypatch.setattr(driver, "DEFAULT_BUDGET_SECONDS", -60.0)
-    monkeypatch.setattr(minimum, "_simulations", lambda query, bounds: [])
+    keep_only(monkeypatch, lambda run: run.purpose == "next sizes")
     result = check_for(model())
     assert (result.verdict, result.parameters) == ("violated", model(floors=4).parameters)
 

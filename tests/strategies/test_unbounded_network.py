@@ -8,14 +8,14 @@ import pytest
 
 from quorate.checker import Limits, Result, Verdict, check, check_for, replay
 from quorate.checker.core import ANY, NotSymmetric, Symmetry
-from quorate.checker.strategies.auto_bounds import search
-from quorate.checker.strategies.auto_bounds.jobs import Job, JobResult
-from quorate.checker.strategies.query import SearchQuery
+from quorate.checker.core.runs import Outcome
+from quorate.checker.strategies.auto_bounds import driver
 from quorate.models.language import Bag, Fifo, Protocol
 from quorate.models.semantics import PropertyEvaluator, State
 from quorate.traces import Replay, needs
 
 from .models import Hearing, Listening, Once, Shelved
+from .plans import NO_MEMORY, intercept
 
 QUEUES = Listening.with_network(Fifo(capacity="room"))
 
@@ -89,17 +89,12 @@ def test_asymmetric_model_falls_back_to_bounded_messages(monkeypatch: pytest.Mon
 
 
 def test_memory_exhaustion_falls_back_to_bounded_messages(monkeypatch: pytest.MonkeyPatch) -> None:
-    original = search.run_job
-
-    def short_of_memory(query: SearchQuery, job: Job, deadline: float) -> JobResult:
-        return JobResult(job) if job.any_messages else original(query, job, deadline)
-
-    monkeypatch.setattr(search, "run_job", short_of_memory)
+    intercept(monkeypatch, lambda run, do: Outcome(run, stop=NO_MEMORY) if getattr(run, "any_messages", 0) else do())
     result = check_for(Hearing.with_network(Bag(capacity=1))(), 600.0)
     assert (result.verdict, result.any_messages) == (Verdict.HOLDS, False)
     assert result.coverage is not None
     assert result.coverage.complete
-    assert result.bounded == search.TOO_MANY_STATES
+    assert result.bounded == driver.TOO_MANY_STATES
 
 
 def test_time_limit_applies_before_the_first_state() -> None:

@@ -5,13 +5,11 @@ from dataclasses import replace
 
 from quorate.checker import check
 from quorate.checker.core import Verdict
+from quorate.checker.core.claims import merge_usage
+from quorate.checker.core.runs import Log, Outcome, Search
 from quorate.checker.core.vacuity import describe_idle, describe_vacuous
 from quorate.checker.core.warning import WarningKind, select_warnings
-from quorate.checker.frontend import compile_model
 from quorate.checker.runtime.serialisation import serialise
-from quorate.checker.strategies.auto_bounds.coverage import CoverageTracker
-from quorate.checker.strategies.auto_bounds.jobs import Job, JobResult
-from quorate.checker.strategies.bounds import Bounds
 
 from ..pipeline.test_rules import Counter
 
@@ -29,6 +27,5 @@ def test_earlier_search_withdraws_only_the_warnings_that_it_refutes():
     kept = ("at most 4 copies", describe_idle("idle", "may never be taken"), describe_vacuous("vacuous"))
     warnings = (describe_idle("taken"), *kept, describe_vacuous("exercised"))
     later = replace(result, properties=dict.fromkeys(properties, Verdict.INCONCLUSIVE), warnings=warnings)
-    coverage = CoverageTracker(Bounds.of(compile_model(Counter), Counter(most=1)))
-    coverage.record(JobResult(Job(result.parameters, 0.0), earlier))
-    assert coverage.with_usage(later).warnings == kept
+    log = Log([Outcome(Search(result.parameters, ""), earlier)])
+    assert merge_usage(later, log).warnings == kept

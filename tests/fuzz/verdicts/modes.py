@@ -17,7 +17,6 @@ from quorate.checker.strategies.problem import build_problem
 from quorate.checker.strategies.unbounded_network import check_unbounded
 from quorate.traces import Replay
 
-from ...budgets import AMPLE
 from ...native.interning import tuned
 from ..differential import MismatchError
 from .oracle.search import MAX_STATES
@@ -137,7 +136,7 @@ def recovery(case, bounds):
 
 
 def automatic(case, _):
-    result = check_for(case.model(), AMPLE, recovery=False, threads=1)
+    result = check_for(case.model(), recovery=False, threads=1)
     case.confirm(result)
     if result.verdict is Verdict.HOLDS and result.coverage.complete:
         _confirm_complete(case, result)

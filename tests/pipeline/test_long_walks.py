@@ -15,11 +15,10 @@ from quorate.checker.core.warning import WarningKind, select_warnings
 from quorate.checker.engines.native.engine import NativeWalker
 from quorate.checker.frontend import compile_model
 from quorate.checker.reporting import brief, text
-from quorate.checker.strategies import pursuit
+from quorate.checker.strategies.auto_bounds import long_walks
 from quorate.checker.strategies.changes import Change
 from quorate.checker.strategies.exhaustive import run_on_engine
 from quorate.checker.strategies.problem import compile_problem
-from quorate.checker.strategies.pursuit import Pursuit
 from quorate.models.language import (
     Cluster,
     Map,
@@ -37,14 +36,14 @@ from quorate.models.language import (
 )
 from quorate.models.raft import AppendReply, Raft, Role, Server
 
-EXTEND = Pursuit.extend
+from ..strategies.plans import keep_only
 
 
 @pytest.fixture
-def with_pursuit(given_bounds, monkeypatch):
-    """Explore only the given bounds, so that whatever lies higher is left to the pursuit."""
-    monkeypatch.setattr(Pursuit, "extend", EXTEND)
-    monkeypatch.setattr(pursuit, "DEEP_WALKS", 4096)
+def with_long_walks(monkeypatch):
+    """Explore only the given bounds, so that whatever lies higher is left to the long walks."""
+    keep_only(monkeypatch, lambda run: run.purpose == "wider bounds" and run.seed == 0, walks_far=True)
+    monkeypatch.setattr(long_walks, "LONG_WALKS", 4096)
 
 
 class Ticker(Process):
@@ -122,7 +121,7 @@ def test_walks_favour_changed_steps_and_those_that_enable_a_missing_one():
 @pytest.mark.parametrize(
     ("changed", "verdict"), [(RingsLate, "violated"), (RestsLate, "holds"), (NeverRests, "inconclusive")]
 )
-def test_a_pass_takes_each_added_action(with_pursuit, changed, verdict):
+def test_a_pass_takes_each_added_action(with_long_walks, changed, verdict):
     result = check_for(Clock.with_process(changed)())
     assert result.verdict == verdict
     assert ("tickers.rest" in result.reason) == (changed is NeverRests)
@@ -134,11 +133,11 @@ def test_fixed_bounds_only_warn_about_an_added_action():
     assert (result.verdict, idle_steps(result)) == ("holds", ["tickers.rest"])
 
 
-def test_only_an_unreachable_branch_gets_a_warning_with_its_line(with_pursuit):
+def test_only_an_unreachable_branch_gets_a_warning_with_its_line(with_long_walks):
     result = check_for(Clock.with_process(Branches)())
     [warning] = [each for each in result.warnings if "branch" in each]
     assert result.verdict == "holds"
-    assert warning.endswith(f"test_pursuit.py:{Branches.tick.__code__.co_firstlineno + 1}")
+    assert warning.endswith(f"test_long_walks.py:{Branches.tick.__code__.co_firstlineno + 1}")
 
 
 class Drifts(Protocol):
@@ -160,7 +159,7 @@ class Drifts(Protocol):
 
 
 class Harms(Drifts):
-    """The harm lies far above the bounds that the minimum for a pass reaches."""
+    """The harm lies far above the bounds that the required searches reach."""
 
     def is_safe(self) -> bool:
         return self.count < 11
@@ -181,18 +180,18 @@ def reports(result):
     return brief.report(result, str), text.report(result)
 
 
-def test_the_harm_is_reported_before_the_rule_and_no_waiver_is_suggested(with_pursuit):
+def test_the_harm_is_reported_before_the_rule_and_no_waiver_is_suggested(with_long_walks):
     result = check_for(Harms())
     assert [each.name for each in result.violations] == ["is_safe", "stays_low"]
     assert (result.parameters["most"], result.violation.length) == (11, 11)
     assert not any("--waive" in each for each in reports(result))
 
 
-def test_a_waived_rule_still_leads_to_its_harm(with_pursuit):
+def test_a_waived_rule_still_leads_to_its_harm(with_long_walks):
     assert [each.name for each in check_for(Harms(), waive=["stays_low"]).violations] == ["is_safe"]
 
 
-def test_a_waiver_is_suggested_only_after_the_minimum(with_pursuit):
+def test_a_waiver_is_suggested_only_after_the_required_runs(with_long_walks):
     result = check_for(Drifts())
     assert all("--waive stays_low" in each and "most=" in each for each in reports(result))
     short = replace(result.guarantees, coverage=replace(result.guarantees.coverage, minimum_met=False))
@@ -204,7 +203,7 @@ def test_fixed_bounds_suggest_no_waiver():
 
 
 @pytest.mark.parametrize(("model", "names"), [(Raises, ["stays_low"]), (RaisesAndHarms, ["is_safe", "stays_low"])])
-def test_an_error_after_a_broken_rule_hides_no_violation(with_pursuit, model, names):
+def test_an_error_after_a_broken_rule_hides_no_violation(with_long_walks, model, names):
     result = check_for(model())
     assert [each.name for each in result.violations] == names
     assert any("IndexError" in each for each in result.warnings)
@@ -263,5 +262,7 @@ class HeedsLateReplies(Server):
 
 def test_phased_walks_deliver_a_reply_after_two_changes_of_leader():
     protocol = Raft.with_process(HeedsLateReplies)(servers=5, terms=15, entries=3, requests=15, messages=25)
-    result = walk(protocol, ["match_sound"], Focus(phased=True), walks=3 * pursuit.DEEP_WALKS, steps=pursuit.DEEP_STEPS)
+    result = walk(
+        protocol, ["match_sound"], Focus(phased=True), walks=3 * long_walks.LONG_WALKS, steps=long_walks.LONG_STEPS
+    )
     assert result.violation.name == "match_sound"

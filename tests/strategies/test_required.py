@@ -1,22 +1,20 @@
 """A default check passes only after a fixed amount of work, which includes other cluster sizes."""
 
+import math
 from dataclasses import replace
 from typing import Annotated
 
 import pytest
 
 from quorate.checker import check, check_for
-from quorate.checker.core import Options
-from quorate.checker.frontend import compile_model
-from quorate.checker.strategies.auto_bounds import driver, search
-from quorate.checker.strategies.auto_bounds.jobs import UNLIMITED_WALKS, JobResult, run_job
-from quorate.checker.strategies.auto_bounds.minimum import plan_minimum
-from quorate.checker.strategies.bounds import Bounds
-from quorate.checker.strategies.query import SearchQuery
+from quorate.checker.core.runs import Outcome, Walks
+from quorate.checker.strategies.auto_bounds import driver
+from quorate.checker.strategies.perform import perform
 from quorate.models.language import Cluster, Process, Protocol, Range, action, cluster, durable, fits, invariant
 from quorate.models.raft.membership import MembershipRaft
 
 from .models import Endless, Forgetful, Hearing
+from .plans import NO_MEMORY, intercept, plan, query_of
 
 
 class Node(Process):
@@ -89,22 +87,10 @@ class BreaksWhenEven(AssumesOdd):
     nodes: Cluster[HalvingNode] = cluster(3)
 
 
-def plan(protocol):
-    query = SearchQuery(compile_model(protocol), protocol, None, (), True, Options())
-    return query, plan_minimum(query, Bounds.of(query.program, protocol), 0)
-
-
-@pytest.fixture
-def no_budget(monkeypatch):
-    """Act like a machine on which the default budget is over before the first job starts."""
-    monkeypatch.setattr(driver, "DEFAULT_BUDGET_SECONDS", -60.0)
-
-
-def test_minimum_has_one_to_five_servers_with_faults_and_a_second_term():
-    _, jobs = plan(MembershipRaft())
-    assert all(job.parameters["terms"] > 1 for job in jobs if job.walks)
-    assert all(job.count for job in jobs if job.walks)
-    assert {job.parameters["servers"] for job in jobs if job.walks and job.parameters["crashes"]} == {1, 2, 3, 4, 5}
+def test_walks_have_one_to_five_servers_with_faults_and_a_second_term():
+    walks = plan(MembershipRaft()).walks
+    assert all(run.count and run.parameters["terms"] > 1 for run in walks)
+    assert {run.parameters["servers"] for run in walks if run.parameters["crashes"]} == {1, 2, 3, 4, 5}
 
 
 @pytest.mark.parametrize(
@@ -113,80 +99,69 @@ def test_minimum_has_one_to_five_servers_with_faults_and_a_second_term():
     ids=["rejected", "explicit", "no majority"],
 )
 def test_cluster_sizes_respect_the_model_and_the_user(protocol, name, sizes):
-    assert {job.parameters[name] for job in plan(protocol)[1]} == sizes
+    assert {run.parameters[name] for run in plan(protocol).runs} == sizes
 
 
-@pytest.mark.usefixtures("no_budget")
-def test_single_process_bug_is_found_after_the_budget_and_reproduces():
+def test_single_process_bug_is_found_and_reproduces():
     result = check_for(Alone())
     assert (result.verdict, result.parameters, result.violation.length) == ("violated", {"nodes": 1}, 1)
     assert "nodes=1" in result.follow_up
     assert check(Alone(**result.parameters), engine="reference").verdict == "violated"
 
 
+def walk_with(model, nodes):
+    run = next(each for each in plan(model()).walks if each.parameters["nodes"] == nodes)
+    return perform(query_of(model()), run, math.inf)
+
+
 @pytest.mark.parametrize("model", [Divides, Asserts])
 def test_exception_with_one_process_skips_that_size(model):
-    query, jobs = plan(model())
-    outcome = run_job(query, next(job for job in jobs if job.parameters["nodes"] == 1), float("inf"))
-    assert outcome.is_finished
-    assert "nodes=1" in outcome.invalid.warning
+    outcome = walk_with(model, 1)
+    assert not outcome.unfinished
+    assert "nodes=1" in outcome.invalid
 
 
 def test_initial_violation_with_four_voters_does_not_hide_other_violations():
-    def run_with_four(model):
-        query, jobs = plan(model())
-        return run_job(query, next(job for job in jobs if job.parameters["nodes"] == 4), float("inf"))
-
-    assert run_with_four(BreaksWhenEven).result.violation.name == "low"
-    skipped = run_with_four(AssumesOdd)
-    assert skipped.is_finished
-    assert {"odd", "nodes=4)"} <= set(skipped.invalid.warning.split())
+    assert walk_with(BreaksWhenEven, 4).result.violation.name == "low"
+    skipped = walk_with(AssumesOdd, 4)
+    assert not skipped.unfinished
+    assert {"odd", "nodes=4)"} <= set(skipped.invalid.split())
 
 
-@pytest.mark.usefixtures("no_budget")
-def test_unfinished_minimum_is_inconclusive(monkeypatch):
-    def time_out_walks(query, job, end):
-        return run_job(query, replace(job, count=UNLIMITED_WALKS), 0.0) if job.walks else run_job(query, job, end)
-
-    monkeypatch.setattr(search, "run_job", time_out_walks)
+def test_unfinished_required_run_is_inconclusive(monkeypatch):
+    intercept(monkeypatch, lambda run, do: do(replace(run, count=10**9), 0.0) if isinstance(run, Walks) else do())
     result = check_for(Endless())
     assert (result.verdict, result.stop_reason, result.coverage.minimum_met) == ("inconclusive", "time", False)
     assert set(result.properties.values()) == {"inconclusive"}
 
 
-def test_interrupt_before_the_minimum_is_inconclusive(monkeypatch):
+def test_interrupt_before_the_required_runs_finish_is_inconclusive(monkeypatch):
     def interrupt(statistics):
         if "=" in statistics.within:  # the initial bounds are explored
             raise KeyboardInterrupt
 
-    monkeypatch.setattr(driver, "DEFAULT_BUDGET_SECONDS", 600.0)
-    monkeypatch.setattr(
-        search, "run_job", lambda query, job, end: JobResult(job) if job.walks else run_job(query, job, end)
-    )
+    intercept(monkeypatch, lambda run, do: Outcome(run, stop=NO_MEMORY) if isinstance(run, Walks) else do())
     result = check_for(Endless(), progress=interrupt)
     assert result.coverage.seen
     assert (result.verdict, result.stop_reason, result.interrupted) == ("inconclusive", "interrupted", True)
     assert set(result.properties.values()) == {"inconclusive"}
 
 
-def test_unfinished_minimum_is_a_warning_with_an_explicit_budget(monkeypatch):
-    monkeypatch.setattr(
-        search, "run_job", lambda query, job, end: JobResult(job) if job.walks else run_job(query, job, end)
-    )
+def test_unfinished_required_run_is_a_warning_with_an_explicit_budget(monkeypatch):
+    intercept(monkeypatch, lambda run, do: Outcome(run, stop=NO_MEMORY) if isinstance(run, Walks) else do())
     result = check_for(Alone(), 600.0)
     assert (result.verdict, result.coverage.minimum_met) == ("holds", False)
-    assert any("minimum" in warning for warning in result.warnings)
+    assert any("required searches" in warning for warning in result.warnings)
 
 
-@pytest.mark.usefixtures("no_budget")
+@pytest.mark.usefixtures("given_bounds")
 def test_state_limit_falls_back_to_bounded_messages(monkeypatch):
-    monkeypatch.setattr(search, "MAX_UNBOUNDED_STATES", 2)
+    monkeypatch.setattr(driver, "MAX_UNBOUNDED_STATES", 2)
     result = check_for(Hearing(room=1))
-    assert (result.verdict, result.bounded, result.coverage.minimum_met) == ("holds", search.TOO_MANY_STATES, True)
+    assert (result.verdict, result.bounded, result.coverage.minimum_met) == ("holds", driver.TOO_MANY_STATES, True)
 
 
-@pytest.mark.usefixtures("no_budget")
 def test_lack_of_time_does_not_fall_back_to_bounded_messages(monkeypatch):
-    monkeypatch.setattr(search, "run_job", lambda query, job, end: run_job(query, job, 0.0))
+    intercept(monkeypatch, lambda run, do: do(end=0.0))
     result = check_for(Hearing())
     assert (result.verdict, result.bounded) == ("inconclusive", "")

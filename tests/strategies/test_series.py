@@ -1,22 +1,18 @@
 """A default check raises each bound and each useful pair while the others stay at their least."""
 
 import signal
-from dataclasses import replace
 from functools import cache
 from itertools import islice
-from types import SimpleNamespace
 from typing import Annotated
 
 import pytest
 
 from quorate.checker import check_for
-from quorate.checker.core import Options, StopReason
-from quorate.checker.frontend import compile_model
+from quorate.checker.core.runs import Outcome, Search, Walks
 from quorate.checker.reporting.coverage_text import label_raised, summarise_others
-from quorate.checker.strategies.auto_bounds import driver, minimum, search
-from quorate.checker.strategies.auto_bounds.jobs import Job, JobResult, generated_limit, run_job
-from quorate.checker.strategies.bounds import Bounds
-from quorate.checker.strategies.query import SearchQuery
+from quorate.checker.strategies import scheduler
+from quorate.checker.strategies.auto_bounds.required import lowest_walks
+from quorate.checker.strategies.auto_bounds.series import follow
 from quorate.models.language import (
     AtMost,
     Cluster,
@@ -31,6 +27,8 @@ from quorate.models.language import (
     invariant,
     require,
 )
+
+from .plans import bounds_of, ended, intercept, keep_only, plan, runs_of
 
 Reign = Annotated[int, Range(0, "reigns")]
 
@@ -106,33 +104,22 @@ class ThirdCount(Realm):
 
 
 @cache
-def plan(**parameters):
-    protocol = Realm(**parameters)
-    query = SearchQuery(compile_model(protocol), protocol, None, (), True, Options())
-    return minimum.plan_minimum(query, Bounds.of(query.program, protocol), 0)
+def searched(**parameters):
+    return [run.parameters for run in plan(Realm(**parameters)).runs if isinstance(run, Search)]
 
 
-def searched(jobs):
-    return [job.parameters for job in minimum.planned_jobs(jobs) if not job.walks]
-
-
-def ended(job, generated, *, exhaustive):
-    reason = StopReason.COMPLETED if exhaustive else StopReason.STATES
-    return JobResult(job, SimpleNamespace(exhaustive=exhaustive, generated_states=generated, stop_reason=reason))
-
-
-def series(*reigns):
-    first, *later = (Job({"reigns": each}, 0.0, any_messages=True, max_generated=1000) for each in reigns)
-    return replace(first, later=(*later, replace(first, walks=True, parameters={"reigns": max(reigns)})))
+def followed(reigns, answer):
+    """Return the kind and the bound of each run of a series of searches that ends with walks."""
+    runs = [Search({"reigns": each}, "", any_messages=True, limit=1000, bounded_limit=50) for each in reigns]
+    done = runs_of(follow([*runs, Walks({"reigns": max(reigns)}, "")], bounds_of(Realm())), answer)
+    return [("walks" if isinstance(each, Walks) else each.limit, each.parameters["reigns"]) for each in done]
 
 
 @pytest.fixture
 def searches_only(monkeypatch):
-    """Run only the minimum, and in it only the searches that any model gets."""
-    monkeypatch.setattr(driver, "DEFAULT_BUDGET_SECONDS", -60.0)
-    monkeypatch.setattr(search, "STALLED_SECONDS", 600.0)
-    monkeypatch.setattr(minimum, "_simulations", lambda *_: ())
-    monkeypatch.setattr(minimum, "is_small", lambda _: False)
+    """Run only the searches that any model gets."""
+    keep_only(monkeypatch, lambda run: isinstance(run, Search) and run.purpose != "next sizes")
+    monkeypatch.setattr(scheduler, "STALLED_SECONDS", 600.0)
 
 
 @pytest.mark.parametrize(
@@ -147,43 +134,29 @@ def searches_only(monkeypatch):
     ids=["rounds", "length", "voters", "pair", "counter"],
 )
 def test_budgets_grow_only_with_the_bound_that_needs_them(wanted):
-    assert wanted in searched(plan())
+    assert wanted in searched()
 
 
 def test_explicit_values_are_never_lowered():
-    for parameters in searched(plan(barons=2, reigns=3, decrees=4)):
+    for parameters in searched(barons=2, reigns=3, decrees=4):
         assert parameters["reigns"] >= 3
         assert parameters["decrees"] >= 4
 
 
 def test_a_cheap_search_leads_to_higher_bounds_and_a_complete_series_needs_no_walks():
-    second = minimum.next_attempt(ended(series(3, 4), 1, exhaustive=True))
-    assert (second.walks, second.parameters) == (False, {"reigns": 4})
-    assert minimum.next_attempt(ended(second, 1, exhaustive=True)) is None
+    assert followed([3, 4], ended) == [(1000, 3), (1000, 4)]
 
 
-@pytest.mark.parametrize("exhaustive", [True, False])
-def test_an_expensive_search_skips_higher_bounds_but_not_lower_ones_or_walks(exhaustive):
-    first = series(3, 4, 2)
-    second = minimum.next_attempt(ended(first, generated_limit(first), exhaustive=exhaustive))
-    assert [(job.walks, job.parameters["reigns"]) for job in (second, *second.later)] == (
-        [(True, 4)] if exhaustive else [(False, 2), (True, 4)]
-    )
+@pytest.mark.parametrize(("exhaustive", "rest"), [(True, []), (False, [(1000, 2)])])
+def test_an_expensive_search_skips_higher_bounds_but_not_lower_ones_or_walks(exhaustive, rest):
+    assert followed([3, 4, 2], lambda run: ended(run, 1000, exhaustive=exhaustive)) == [(1000, 3), *rest, ("walks", 4)]
 
 
-@pytest.mark.parametrize(("must_finish", "is_tried"), [(False, True), (True, False)])
-def test_only_new_code_gets_a_search_beyond_one_that_was_too_large(must_finish, is_tried):
-    first = series(2, 3, 4)
-    skipped, far, walks = first.later
-    far = replace(far, max_generated=10_000, must_finish=must_finish)
-    second = minimum.next_attempt(ended(replace(first, later=(skipped, far, walks)), 100, exhaustive=True))
-    assert (second.walks, second.parameters) == (not is_tried, {"reigns": 4})
-    assert not any(job.must_finish for job in minimum.planned_jobs(plan()))
+def test_a_search_that_loses_the_unbounded_network_is_repeated_on_the_bounded_one():
+    def answer(run):
+        return Outcome(run, bounded="too many local states") if run.any_messages else ended(run)
 
-
-def test_a_search_that_ran_out_of_time_is_not_replaced():
-    stopped = SimpleNamespace(exhaustive=False, generated_states=1, stop_reason=StopReason.TIME)
-    assert minimum.next_attempt(JobResult(series(3, 2), stopped)) is None
+    assert followed([3, 4], answer) == [(1000, 3), (50, 3), (50, 4)]
 
 
 @pytest.mark.usefixtures("searches_only")
@@ -197,7 +170,7 @@ def test_deep_bug_is_found_without_walks_or_time(model, name, value):
 
 
 @pytest.mark.usefixtures("searches_only")
-def test_a_pass_names_the_thin_bounds_that_it_covered():
+def test_a_pass_names_the_other_bounds_that_it_covered():
     result = check_for(Realm())
     assert (result.verdict, result.parameters["reigns"], result.parameters["lines"]) == ("holds", 3, 2)
     assert {"reigns=4", "lines=3", "barons=4"} <= set(summarise_others(result.coverage).replace(";", "").split())
@@ -205,10 +178,9 @@ def test_a_pass_names_the_thin_bounds_that_it_covered():
 
 
 def test_walks_for_an_exploding_model_start_at_the_lowest_bounds():
-    protocol = Realm()
-    jobs = list(islice(minimum.lowest_walks(Bounds.of(compile_model(protocol), protocol), 0), 4))
-    assert [job.parameters["reigns"] for job in jobs] == [0, 1, 0, 1]
-    assert len({job.seed for job in jobs}) == 4
+    runs = list(islice(lowest_walks(bounds_of(Realm()), 0), 4))
+    assert [run.parameters["reigns"] for run in runs] == [0, 1, 0, 1]
+    assert len({run.seed for run in runs}) == 4
 
 
 class Stalls(Realm):
@@ -216,20 +188,14 @@ class Stalls(Realm):
         return baron.crowned == 1
 
 
-def run_without_end(query, job, end):
-    """Stand in for a model whose searches and required walks are too slow to find its bug."""
-    if job.is_required or not job.walks:
-        signal.pause()
-    return run_job(query, job, end)
-
-
 def test_a_spare_worker_walks_while_the_initial_search_stalls(monkeypatch):
-    monkeypatch.setattr(search, "STALLED_SECONDS", 0.1)
-    monkeypatch.setattr(search, "run_job", run_without_end)
+    monkeypatch.setattr(scheduler, "STALLED_SECONDS", 0.1)
+    monkeypatch.setattr(scheduler, "INITIAL_WAIT_SECONDS", 0.0)
+    intercept(monkeypatch, lambda run, do: signal.pause() if run.is_required else do())
     result = check_for(Stalls(), threads=2)
     assert (result.verdict, label_raised(result.coverage)) == ("violated", "found with")
 
 
 def test_a_cluster_below_three_voters_is_searched_with_more_rounds_and_its_own_lengths():
     declared = Realm(lines=3).parameters
-    assert [declared | {"reigns": rounds} in searched(plan(lines=3)) for rounds in (2, 3, 4)] == [True] * 3
+    assert [declared | {"reigns": rounds} in searched(lines=3) for rounds in (2, 3, 4)] == [True] * 3

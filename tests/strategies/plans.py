@@ -1,0 +1,74 @@
+"""Helpers that run a plan on prepared outcomes, or change what its workers do."""
+
+from types import SimpleNamespace
+
+from quorate.checker.core import Options, Stop, StopReason
+from quorate.checker.core.runs import Outcome
+from quorate.checker.frontend import compile_model
+from quorate.checker.strategies.auto_bounds import driver, required
+from quorate.checker.strategies.auto_bounds.long_walks import LongWalks
+from quorate.checker.strategies.bounds import Bounds
+from quorate.checker.strategies.perform import perform
+from quorate.checker.strategies.query import SearchQuery
+from quorate.checker.strategies.scheduler import Scheduler, Work
+
+from ..budgets import nothing
+
+NO_MEMORY = Stop("memory ran out", StopReason.MEMORY)
+
+
+def query_of(protocol, any_messages=True):
+    return SearchQuery(compile_model(protocol), protocol, None, (), True, Options(), any_messages=any_messages)
+
+
+def bounds_of(protocol):
+    return Bounds.of(compile_model(protocol), protocol)
+
+
+def plan(protocol):
+    """Return the required runs."""
+    return required.plan_required(query_of(protocol), bounds_of(protocol), 0)
+
+
+def ended(run, generated=1, *, exhaustive=True, cut=()):
+    """Return the outcome of a run that found nothing."""
+    reason = StopReason.COMPLETED if exhaustive else StopReason.STATES
+    facts = {"parameters": run.parameters, "cut": dict.fromkeys(cut, 1), "any_messages": False, "stop_reason": reason}
+    return Outcome(
+        run, SimpleNamespace(exhaustive=exhaustive, generated_states=generated, violations=(), doubts=(), **facts)
+    )
+
+
+def runs_of(series, answer):
+    """Return the runs that a plan asks for, if `answer` gives their outcomes."""
+    log = Scheduler(0).finish(Work(series, lambda run, end: [answer(run)]))
+    return [each.run for each in log.outcomes]
+
+
+def intercept(monkeypatch, change):
+    """Let `change(run, do)` give the outcome of each run of automatic bounds. `do` takes another run or end."""
+
+    def intercepted(query, run, end):
+        return change(run, lambda run=run, end=end: perform(query, run, end))
+
+    monkeypatch.setattr(driver, "perform", intercepted)
+
+
+def keep_only(monkeypatch, keep, *, walks_far=False):
+    """Restrict automatic bounds to the initial search and the required runs that `keep` accepts."""
+
+    def kept(*given):
+        walks, change, series = required.plan_required(*given)
+        return required.Required(
+            [*filter(keep, walks)], [*filter(keep, change)], [[*filter(keep, each)] for each in series]
+        )
+
+    def stay(bounds, start, *_, **__):
+        yield []
+        return start
+
+    monkeypatch.setattr(driver, "plan_required", kept)
+    monkeypatch.setattr(driver, "raise_bounds", stay)
+    if not walks_far:
+        monkeypatch.setattr(LongWalks, "explore", nothing)
+        monkeypatch.setattr(LongWalks, "pursue", nothing)
