@@ -9,6 +9,7 @@ from ..ir import Program
 
 _RELEASED = {
     "quorate.models.zab.zab": "quorate.models.zab._deprecated",
+    "quorate.models.zab.election": "quorate.models.zab._released_election",
     "quorate.models.zab.sync": "quorate.models.zab._released_sync",
     "quorate.models.raft.lease": "quorate.models.raft._released_lease",
 }

@@ -13,7 +13,6 @@ from __future__ import annotations
 from enum import Enum
 from typing import Annotated
 
-from ...invariants.elections import single_leader_per_epoch_ever
 from ..language import (
     Cluster,
     Fifo,
@@ -235,6 +234,31 @@ def _somebody_left(p: Election) -> bool:
 
 def _somebody_adopted(p: Election) -> bool:
     return any(server.vote is not None and server.vote.leader != server.id for server in p.servers)
+
+
+def _binding_leaders(p: Election) -> frozenset[tuple[int, Ref[Server]]]:
+    """Return the recorded leaders of the rounds that cannot have been held again."""
+    # No server gets past round n, and so none returns to it, before n timeouts. None looks in round 1 a second time.
+    return frozenset((epoch, leader) for epoch, leader in p.leaders_ever() if epoch == 1 or p.lost_patience < epoch)
+
+
+def _some_leader_binds(p: Election) -> bool:
+    return len(_binding_leaders(p)) > 0
+
+
+@vacuous_unless(_some_leader_binds, required=True)
+@explanation("{one} and {other} have both led epoch {epoch}")
+def single_leader_per_epoch_ever(p: Election) -> bool:
+    """Round 1 has at most one leader ever, and a later round n has at most one until there have been n timeouts.
+
+    As in ZooKeeper, `consult` takes the sender's round even if it is earlier, so servers can hold a round again.
+    """
+    return all(
+        one == other
+        for epoch, one in _binding_leaders(p)
+        for another_epoch, other in p.leaders_ever()
+        if epoch == another_epoch
+    )
 
 
 class Election(Protocol):

@@ -1,11 +1,17 @@
-"""State counts and action coverage of fast leader election."""
+"""State counts, action coverage and repeated rounds of fast leader election."""
 
 from __future__ import annotations
 
+import pytest
+
 from quorate.checker import Verdict, check
-from quorate.models.zab.election import Election
+from quorate.invariants import single_leader_per_epoch_ever
+from quorate.models.language import action
+from quorate.models.semantics import Kind, Step
+from quorate.models.zab.election import Election, Round
 
 from .explored import check_size
+from .scripts import Script
 
 
 def test_every_action_is_covered() -> None:
@@ -32,3 +38,59 @@ def test_single_server_needs_no_notifications() -> None:
     result = check(Election(servers=1))
     assert result.verdict is Verdict.HOLDS
     assert not result.actions["servers.on_notification"]
+
+
+class Run(Script):
+    def read(self, receiver: int, sender: int, count: int = 1) -> None:
+        """Let a server handle the next notifications of another."""
+        link = self.refs[sender], self.refs[receiver]
+        for _ in range(count):
+            steps = [step for step, _ in self.system.attempts(self.state) if step.envelope]
+            self._take(next(step for step in steps if (step.envelope.source, step.envelope.target) == link))
+
+
+def test_servers_that_go_back_may_elect_a_second_leader_of_a_round() -> None:
+    run = Run(Election(servers=3, timeouts=5))
+    run.act([0], "start", 1, 0)
+    run.act([1, 2], "start", 0, 0)
+    run.read(1, 0)
+    run.read(2, 0)
+    run.act([1, 2], "decide")
+    run.act([1], "time_out")
+    run.read(0, 1, 3)
+    run.read(1, 0)
+    run.read(0, 1)
+    run.read(1, 2, 2)
+    run.read(2, 1, 6)  # The replies of round 1 stay in the queue.
+    run.act([0, 1], "decide")
+    run.act([1, 2], "time_out")
+    run.read(0, 1)
+    run.read(1, 0)
+    run.read(1, 2, 7)
+    run.read(0, 2)
+    run.read(2, 1)
+    run.read(2, 0, 2)
+    run.read(2, 1)
+    assert [server.round for server in run.view().servers] == [2, 1, 1]
+    run.read(1, 2)
+    run.act([1, 2], "time_out")
+    run.read(1, 2)
+    run.read(2, 1, 3)
+    run.act([1, 2], "decide")
+    assert run.view().leaders_ever() == {(2, run.refs[0]), (2, run.refs[2])}
+    assert not single_leader_per_epoch_ever(run.view())
+    assert run.broken() == []
+
+
+class TwoLeaders(Election):
+    @action
+    def elect_all(self, number: Round, timeouts: Round) -> None:
+        self.led = frozenset((number, server.id) for server in self.servers)
+        self.lost_patience = timeouts
+
+
+@pytest.mark.parametrize(("number", "timeouts", "allowed"), [(1, 5, False), (2, 1, False), (2, 2, True), (3, 2, False)])
+def test_second_leader_needs_enough_timeouts_to_repeat_the_round(number: int, timeouts: int, allowed: bool) -> None:
+    run = Run(TwoLeaders(timeouts=5))
+    run._take(Step(Kind.ACTION, "elect_all", None, (number, timeouts)))
+    assert run.broken() == ([] if allowed else ["single_leader_per_epoch_ever"])
