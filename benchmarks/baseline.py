@@ -116,8 +116,6 @@ def default_checks(other: Path) -> list[Case]:
 def run_case(python: Path, case: Case) -> Series:
     """Run a case in an empty folder. Raises: `SystemExit` if it gives no result."""
     command = [str(python), "-m", "quorate.checker", *case.command.split(), "--format", "json", "--progress", "off"]
-    if case.command.endswith(".py"):
-        command = [str(python), "-P", str(Path(__file__).with_name(case.command))]
     runs = []
     with tempfile.TemporaryDirectory() as folder:
         environment = {**os.environ, "QUORATE_CACHE_DIR": f"{folder}/cache"}

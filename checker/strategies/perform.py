@@ -28,6 +28,7 @@ from ..runtime.deadline import Deadline
 from .exhaustive import make_reference_explorer, run_on_engine
 from .problem import CompiledProblem
 from .query import InvalidBounds, SearchQuery
+from .step_cost import affordable_share
 from .unbounded_network import SpuriousTrace, UnconfirmedTrace, check_unbounded, with_room
 
 REFERENCE_SLOWDOWN = 100
@@ -112,9 +113,10 @@ def _search(run: Search, problem: CompiledProblem, options: Options) -> Result:
 
 def _walk(run: Run, problem: CompiledProblem, options: Options) -> Result:
     assert isinstance(run, Walks)
-    few = math.ceil(run.count * min(1.0, WALK_STEPS / run.steps) / REFERENCE_WALK_SLOWDOWN)
+    count = run.count if run.focus is None else math.ceil(run.count * affordable_share(problem.problem))
+    few = math.ceil(count * min(1.0, WALK_STEPS / run.steps) / REFERENCE_WALK_SLOWDOWN)
     reference = partial(Walker, walks=WalkOptions(few, run.steps, run.seed))
-    native = partial(NativeWalker, walks=WalkOptions(run.count, run.steps, run.seed))
+    native = partial(NativeWalker, walks=WalkOptions(count, run.steps, run.seed))
     return run_on_engine("auto", problem, options, reference, native, walks=True).result()
 
 

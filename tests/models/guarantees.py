@@ -53,7 +53,7 @@ def search(case, seconds):
     protocol = benchmark.load_arguments(case.arguments)()
     names = tuple(each.name for each in properties(System(protocol).shape) if not (each.is_rule or each.lemma))
     if seconds:
-        outcomes = [benchmark.JobResult(None, check_for(protocol, seconds, properties=names))]
+        outcomes = [benchmark.Outcome(None, check_for(protocol, seconds, properties=names))]
     else:
         outcomes = benchmark.run_required(protocol, names)
     for outcome in outcomes:
