@@ -13,9 +13,7 @@ AFFORDABLE_CALLS = 1_000_000
 """The cost up to which a model gets all its long walks. Paxos on five acceptors is just below, and Raft at 700."""
 
 MAX_CALLS = 8 * AFFORDABLE_CALLS
-
-CALLS_PER_CHOICE = 1_000
-"""The cost of each action and argument that a step chooses among. Machine code has to try most of them."""
+"""The count at which measuring stops, since it takes seconds itself."""
 
 
 class _TooCostly(BaseException):
@@ -48,5 +46,6 @@ def affordable_share(problem: Problem) -> float:
             list(evaluator.of_state(state))
         finally:
             sys.setprofile(profiler)
-    cost = calls + CALLS_PER_CHOICE * sum(1 for _ in candidate_steps(system, state, ()))
+    # A step of Voting on five acceptors has 6,000 choices, and takes as long as 50 million calls.
+    cost = calls + sum(1 for _ in candidate_steps(system, state, ())) ** 2
     return 1 / (1 << (cost // AFFORDABLE_CALLS).bit_length())

@@ -15,6 +15,7 @@ from pathlib import Path
 from ..reducer import reduce_protocol
 from ..running import Timeout, cpu_limit, save, summarise
 from .case import Case
+from .claims import generator as claims
 from .comparison import Comparison, Failure, choose_modes, compare
 from .disks import generator as disks
 from .disks.system import SplitCase
@@ -27,6 +28,7 @@ from .variants import VARIANTS
 CPU_SECONDS_PER_MODEL = 10
 FAMILIES = {
     "general": (generate, Case, VARIANTS),
+    "claims": (claims.generate, Case, {}),
     "disks": (disks.generate, SplitCase, {}),
     "quorums": (quorums.generate, InboxCase, {}),
 }

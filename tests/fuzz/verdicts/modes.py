@@ -19,6 +19,7 @@ from quorate.traces import Replay
 
 from ...native.interning import tuned
 from ..differential import MismatchError
+from .claims import modes as claims
 from .oracle.search import MAX_STATES
 from .oracle.system import marked
 
@@ -138,6 +139,7 @@ def recovery(case, bounds):
 def automatic(case, _):
     result = check_for(case.model(), recovery=False, threads=1)
     case.confirm(result)
+    claims.confirm_claim(case, result)
     if result.verdict is Verdict.HOLDS and result.coverage.complete:
         _confirm_complete(case, result)
         return "holds, complete"
@@ -202,6 +204,10 @@ MODES = {
     "recovery": (recovery, lambda case: bool(case.goals)),
     "shrink": (shrink, lambda case: "is_faulty(" in case.source or "heard(" in case.source),
     "automatic": (automatic, _stays_small),
+    "subclass": (claims.subclass, _always),
+    "patched": (claims.patched, _always),
+    "waive": (claims.waive, claims.rules_of),
+    "expect": (claims.expect, _always),
     "prove": (proof, _is_provable),
     "prove-any": (partial(proof, any_size=True), lambda case: _has_groups(case) and _is_provable(case)),
     "native": (partial(exactly, engine="native"), _always),

@@ -3,7 +3,7 @@
 from dataclasses import dataclass, field
 
 from .language import marks
-from .system import ERROR, PRUNED, State, attempt, marked
+from .system import ERROR, PRUNED, FailedAssertion, State, attempt, marked
 
 MAX_STATES, MAX_STEPS = 600, 10_000
 
@@ -16,6 +16,8 @@ class Truth:
     """The states that satisfy every constraint."""
     findings: set = field(default_factory=set)
     """The names of the violated properties, `ASSERTION` and `ERROR`."""
+    assertions: set = field(default_factory=set)
+    """The lines of the assertions that fail."""
     vacuous: dict = field(default_factory=dict)
     """For each property whose witness is false in every state, whether that witness is required."""
     exhaustive: bool = False
@@ -54,6 +56,8 @@ def search(system):
             steps += 1
             if not isinstance(step.result, State):
                 truth.findings |= {step.result} - {PRUNED}
+                if isinstance(step.result, FailedAssertion):
+                    truth.assertions.add(step.result.line)
                 continue
             if step.result not in views:
                 visit(step.result)

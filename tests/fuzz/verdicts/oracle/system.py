@@ -2,6 +2,7 @@
 
 from functools import cache, lru_cache, partial
 from itertools import combinations, product
+from traceback import walk_tb
 from typing import NamedTuple, get_args
 
 from .language import Cluster, Declared, Disabled, Fifo, LostDisk, MessageSet, Partition, identity, marks
@@ -9,6 +10,10 @@ from .values import Domains, Pruned, freeze, thaw
 
 STORAGE = ("durable", "volatile", "ghost", "shared")
 ASSERTION, ERROR, PRUNED = "an assertion", "an error", "pruned"
+
+
+class FailedAssertion(str):
+    """`ASSERTION`, with the `line` that failed."""
 
 
 class State(NamedTuple):
@@ -56,8 +61,10 @@ def attempt(function, *arguments):
         return None
     except Pruned:
         return PRUNED
-    except AssertionError:
-        return ASSERTION
+    except AssertionError as error:
+        failure = FailedAssertion(ASSERTION)
+        *_, (_, failure.line) = walk_tb(error.__traceback__)
+        return failure
     except (ArithmeticError, AttributeError, LookupError, TypeError, ValueError):
         return ERROR
 

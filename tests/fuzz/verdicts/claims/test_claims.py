@@ -1,0 +1,88 @@
+"""A seeded run on models with traps for the claim of a pass, and tests that it notices each fix being undone."""
+
+from dataclasses import replace
+
+import pytest
+
+from quorate.checker.core import dead_candidates
+from quorate.checker.ir.parameter_uses import ParameterUses
+from quorate.checker.pipeline import execute, plan
+from quorate.checker.reduction import crashes
+from quorate.checker.reduction.monotonicity import MonotonicityScope
+from quorate.checker.strategies import unbounded_network
+from quorate.checker.strategies.auto_bounds import driver, long_walks
+from quorate.models.semantics import lineage
+
+from ..comparison import compare
+from ..test_verdicts import assert_mostly_decided
+from .generator import TRAPS, generate
+
+MODES = ["automatic", "subclass", "patched", "waive", "expect"]
+
+
+def seeds_of(trap, count):
+    first = [each.__name__ for each in TRAPS].index(trap)
+    return range(first, first + count * len(TRAPS), len(TRAPS))
+
+
+@pytest.mark.parametrize("trap", [each.__name__ for each in TRAPS])
+def test_every_claim_matches_the_oracle(trap, tmp_path):
+    comparisons = [compare(generate(seed), seed, MODES, tmp_path) for seed in seeds_of(trap, 3)]
+    assert not [failure for each in comparisons for failure in each.failures]
+    counts = sum((each.counts for each in comparisons[1:]), comparisons[0].counts)
+    assert_mostly_decided(counts, "subclass", 0.3)
+
+
+def every_bound_only_prunes(patch):
+    patch.setattr(ParameterUses, "only_pruning", lambda self, **_: {each.parameter for each in self.all})
+    patch.setattr(driver, "keep_declared", lambda *_: ())
+    patch.setattr(long_walks, "keep_declared", lambda *_: ())
+
+
+def any_crashes_as_requested(patch):
+    def check(compiled, *arguments, any_crashes=False, **options):
+        result = unbounded_network.check_unbounded(compiled, *arguments, any_crashes=any_crashes, **options)
+        names = crashes.unlimited_crash_bounds(compiled.program) if any_crashes and not result.violations else ()
+        return replace(result, parameters=unbounded_network.with_any(result.parameters, names))
+
+    patch.setattr("quorate.checker.strategies.perform.check_unbounded", check)
+
+
+def assertions_are_alike(patch):
+    patch.setattr(plan, "assertion_place", lambda trace: None)
+
+
+def progress_needs_a_selected_witness(patch):
+    def require_progress(result, protocol, search, expected):
+        return dead_candidates.require_progress(result, protocol, lambda *_: result, expected) if result else result
+
+    patch.setattr(execute, "require_progress", require_progress)
+
+
+def patches_are_ignored(patch):
+    patch.setattr(lineage, "patched_methods", lambda model: [])
+
+
+def errors_are_monotonic(patch):
+    patch.setattr(MonotonicityScope, "hidden_failure", lambda *_, **__: None)
+
+
+@pytest.mark.parametrize(
+    ("undo", "trap", "mode", "kind"),
+    [
+        (every_bound_only_prunes, "window", "automatic", "untrue bounds"),
+        (any_crashes_as_requested, "lone_restarts", "automatic", "untrue"),
+        (assertions_are_alike, "assertions", "expect", "wrong pass with an expected violation"),
+        (progress_needs_a_selected_witness, "dead_rule", "expect", "wrong pass with an expected violation, vacuous"),
+        (progress_needs_a_selected_witness, "dead_rule", "waive", "wrong pass with a waiver, vacuous"),
+        (patches_are_ignored, "resends", "patched", "wrong pass"),
+        (errors_are_monotonic, "early_error", "unbounded", "wrong pass, misses an error"),
+    ],
+    ids=lambda each: getattr(each, "__name__", each),
+)
+def test_undone_fix_is_noticed(undo, trap, mode, kind, monkeypatch, tmp_path):
+    undo(monkeypatch)
+    failures = (
+        each for seed in seeds_of(trap, 20) for each in compare(generate(seed), seed, [mode], tmp_path).failures
+    )
+    assert next(failures).what.startswith(kind)
