@@ -68,8 +68,8 @@ def command(spec: ModelSpec, request: CheckRequest, curves: Path | None, **repor
     """Check the properties of MODEL.
 
     By default the bounds are automatic: quorate explores the state space at the model's default bounds, then raises
-    them, and samples larger ones with random walks. This takes 10 seconds, or up to 4 minutes for a fixed minimum of
-    work. With -p, --size, --exactly, --checkpoint or --disk it explores fixed bounds exhaustively.
+    them, and samples larger ones with random walks. It does a fixed amount of work, and --time buys
+    more. With -p, --size, --exactly, --checkpoint or --disk it explores fixed bounds exhaustively.
 
     Where possible the network is unbounded: any message may be lost or delivered repeatedly. Message bounds apply if
     you set one with -p, and with --size or --exactly.

@@ -63,4 +63,4 @@ def _values(entry: ConfiguredCheck) -> dict[str, str]:
 
 
 def _time(seconds: float | None) -> str:
-    return "10 s, up to 4 minutes for the minimum search" if seconds is None else f"{seconds:g} s"
+    return "until the required searches finish" if seconds is None else f"{seconds:g} s"

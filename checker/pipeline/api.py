@@ -103,7 +103,7 @@ def check_for(
 ) -> Result:
     """Check a protocol with increasing bounds, as `quorate check` does: `check_for(Raft(), 60)`.
 
-    The default is ten `seconds`, or up to four minutes for a fixed minimum of work. The check explores the given
+    By default it does a fixed amount of work; `seconds` replaces that with a time budget. The check explores the given
     bounds exhaustively, then raises one at a time, while simulating at much wider bounds. It ends early if no higher
     bound can add states. *Holds* covers the state space at the result's `parameters`; `coverage` lists what else was
     tried. A counterexample is shrunk to the lowest parameters found, which takes a few more seconds.

@@ -230,7 +230,8 @@ def _adds_retransmissions(protocol: Protocol, request: CheckRequest) -> bool:
     model = type(protocol)
     if takes_retransmissions(model):
         return False
-    if not (is_exact(protocol, request) or storage_options(request)):
+    has_counts = is_exact(protocol, request) or choose_network(protocol, request) is NetworkMode.BOTH
+    if not (has_counts or storage_options(request)):
         return True
     return request.begin is not None and takes_a_retransmission(open_recording(request.begin), model)
 

@@ -78,7 +78,7 @@ def describe_guarantees(guarantees: Result | None) -> str:
 
 
 def advise_on_rule(result: Result, name: str) -> str:
-    """Return the advice for a broken design rule. It suggests a waiver only if the guarantees passed the minimum."""
+    """Return the advice for a broken design rule. It suggests a waiver only if the guarantees passed a whole check."""
     guarantees = result.guarantees
     if harmed := [
         each.name for each in result.violations if each.kind != "stuck" and each.name not in result.design_rules

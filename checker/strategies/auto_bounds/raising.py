@@ -11,6 +11,7 @@ from random import Random
 from ...core import Parameters
 from ...core.claims import main_search
 from ...core.runs import Outcome, Search, Walks
+from ...ir.roles import ParameterRole
 from ..bounds import Bounds
 from ..scheduler import Series
 from .series import GROWTH, on_network_of, search
@@ -23,6 +24,9 @@ STATES_PER_NODE, LEAST_CHARGE = 400, 125_000
 
 TINY_SEARCH = 5_000
 """The generated states up to which a bound that only prunes is doubled. A step of one would be mostly compilation."""
+
+MAX_DOUBLED, MAX_ADDED_SYMBOLS = 32, 2
+"""The limits of a default check. Beyond them, layouts and permutations cost time that no count of states shows."""
 
 TIME_SHARE = 0.35
 """The part of the remaining time for one search, so that one bound that is too large leaves time for the others."""
@@ -50,10 +54,12 @@ def raise_bounds(
             continue
         current = bounds.of_search(result)
         parameters = step = bounds.increase(current, name)
-        if name in only_pruning and name not in careful and result.generated_states < TINY_SEARCH:
-            parameters = bounds.raise_to(step, {name: 2 * current[name]})
+        is_symbol = bounds.roles[name] is ParameterRole.SYMBOLS
+        if name in only_pruning and name not in careful and result.generated_states < TINY_SEARCH and not is_symbol:
+            parameters = bounds.raise_to(step, {name: min(2 * current[name], MAX_DOUBLED)})
         is_main = keeps_majorities(bounds, current, parameters)
-        if not (is_main or is_timed):  # the required searches have the next even size
+        is_costly = current[name] >= (bounds.given[name] + MAX_ADDED_SYMBOLS if is_symbol else MAX_DOUBLED)
+        if (is_costly or not is_main) and not is_timed:  # the required searches have the next even cluster
             dropped.add(name)
             continue
         run = Search(parameters, "higher bounds", not is_timed, is_trial=not is_main, raises=name)

@@ -1,0 +1,97 @@
+"""One function gives every verdict and all coverage, from a log of runs."""
+
+import ast
+from dataclasses import replace
+from functools import cache
+from pathlib import Path
+
+import pytest
+
+import quorate.checker
+from quorate.checker import check
+from quorate.checker.core import Doubt, Stop, StopReason, decide
+from quorate.checker.core.runs import Log, Outcome, Search, Walks
+
+from .models import Climb, Endless
+from .plans import NO_MEMORY, bounds_of
+
+CHECKER = Path(quorate.checker.__file__).parent
+
+
+def calls():
+    for path in CHECKER.rglob("*.py"):
+        for node in ast.walk(ast.parse(path.read_text("utf-8"))):
+            if isinstance(node, ast.Call):
+                yield path.relative_to(CHECKER).as_posix(), ast.unparse(node.func), node
+
+
+def test_no_other_file_sets_a_verdict_or_builds_coverage():
+    verdicts, results, coverage = set(), set(), set()
+    for file, name, call in calls():
+        given = {each.arg: ast.unparse(each.value) for each in call.keywords}
+        if given.get("verdict", "UNDECIDED") != "UNDECIDED":
+            verdicts.add(file)
+        if name == "Result":
+            results.add(file)
+        if name == "Coverage":
+            coverage.add(file)
+    assert (verdicts, results, coverage) == ({"core/verdict.py"}, {"core/report.py"}, {"core/claims.py"})
+
+
+@cache
+def explored(height):
+    return check(Endless(height=height), engine="reference", exactly=True)
+
+
+def decided(*others, is_timed=False):
+    first = Outcome(Search({"height": 2}, "initial", is_initial=True), explored(2))
+    return decide(explored(2), (), Log([first, *others], is_timed=is_timed), bounds_of(Endless()).scope())
+
+
+def test_coverage_comes_from_the_result_and_not_from_the_request():
+    result = decided(Outcome(Search({"height": 9}, "higher"), explored(3)))
+    assert [each.changed for each in result.coverage.also_explored] == [{"height": 3}]
+
+
+@pytest.mark.parametrize(("is_timed", "verdict"), [(False, "inconclusive"), (True, "holds")])
+def test_a_required_run_that_did_not_finish_is_reported(is_timed, verdict):
+    result = decided(Outcome(Walks({"height": 3}, "walks"), stop=NO_MEMORY), is_timed=is_timed)
+    assert (result.verdict, result.coverage.minimum_met) == (verdict, False)
+    assert "memory ran out" in (result.warnings[0] if is_timed else result.reason)
+
+
+def test_an_optional_run_may_run_out_of_time_but_not_lose_its_worker():
+    run = Walks({"height": 3}, "walks", is_required=False)
+    stops = Stop("late", StopReason.TIME), Stop("lost", StopReason.WORKER_LOST)
+    assert [decided(Outcome(run, stop=each), is_timed=True).verdict for each in stops] == ["holds", "inconclusive"]
+
+
+def test_skipped_and_weakened_runs_are_warnings():
+    skipped = Outcome(Search({"height": 3}, "higher"), invalid="skipped")
+    assert decided(skipped, Outcome(Walks({"height": 3}, "walks", shortfall="fewer"))).warnings == ("skipped", "fewer")
+
+
+@pytest.mark.parametrize(
+    ("capacity", "height", "verdict"), [(5, 3, "holds"), (4, 3, "inconclusive"), (5, 4, "inconclusive")]
+)
+def test_only_a_search_at_its_bounds_with_enough_room_refutes_a_counterexample(capacity, height, verdict):
+    trace = check(Climb(height=6), engine="reference").violation.trace
+    spurious = Outcome(Search({"height": 3}, "", any_messages=True), bounded="spurious", unconfirmed=trace, needs=5)
+    result = decided(spurious, Outcome(Search({"height": height}, "", capacity=capacity), explored(height)))
+    assert (result.verdict, result.unconfirmed is trace) == (verdict, verdict != "holds")
+
+
+def test_a_doubt_withdraws_every_property_and_stays():
+    doubted = decide(explored(2), [Doubt("no progress")])
+    for each in (doubted, decide(doubted)):
+        assert (each.verdict, each.reason, set(each.properties.values())) == (
+            "inconclusive",
+            "no progress",
+            {"inconclusive"},
+        )
+
+
+def test_a_violation_outranks_a_doubt_unless_it_is_expected():
+    found = check(Climb(height=6), engine="reference")
+    verdicts = [decide(replace(found), [Doubt("open")], expected=each).verdict for each in ("", found.violation.name)]
+    assert verdicts == ["violated", "inconclusive"]
