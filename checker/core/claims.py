@@ -62,7 +62,9 @@ def build_coverage(log: Log, scope: Scope) -> Coverage:
         unraised=frontier.unraised,
         unlimited=tuple(name for name, value in base.items() if value is ANY and name not in scope.on_messages),
         reached=reached_by(log.outcomes),
-        up_to=tuple(name for name in base if main is not None and name in scope.only_pruning and base[name] is not ANY),
+        up_to=tuple(
+            name for name in base if main is not None and name in scope.only_pruning and type(base[name]) is int
+        ),
         runs=tuple(map(_summarise, log.outcomes)),
     )
 

@@ -141,6 +141,8 @@ class Log:
     stop: Stop = COMPLETED
     is_timed: bool = False
     """Whether the user set the time, and so accepts less than the required runs."""
+    is_partial: bool = False
+    """Whether `stop` came before the plan had asked for all its required runs."""
 
     @property
     def results(self) -> list[Result]:
@@ -153,7 +155,7 @@ class Log:
         # a search that gets only a share of the time is followed by another if it needs more
         whole = (each for each in self.outcomes if not (isinstance(each.run, Search) and each.run.share < 1))
         stops = [each.unfinished for each in whole if each.run.is_required and each.unfinished]
-        return (self.stop or stops[0]) if stops else COMPLETED
+        return (self.stop or stops[0]) if stops or self.is_partial else COMPLETED
 
 
 def covers(higher: Parameters, lower: Parameters, only_pruning: Collection[str]) -> bool:

@@ -90,10 +90,11 @@ def doubt_unconfirmed(outcome: Outcome) -> Doubt:
     """Return the doubt that a counterexample on the unbounded network leaves until a search refutes it."""
     trace = outcome.unconfirmed
     assert trace is not None
+    room = f" with {pluralise(outcome.needs, 'message')} in flight" if outcome.needs else ""
     reason = (
         f"{trace.violated or 'a step'} fails with {format_bounds(outcome.run.parameters)} if the network can repeat "
-        f"messages, and no search of the protocol's own network with {pluralise(outcome.needs, 'message')} in flight "
-        "finished; check those bounds with -p, or add --time and a message bound to check that network alone"
+        f"messages, and no search of the protocol's own network{room} finished; "
+        "check those bounds with -p, or add --time and a message bound to check that network alone"
     )
     return Doubt(reason, StopReason.STATES, trace=trace)
 
@@ -110,7 +111,12 @@ def _fallbacks(log: Log) -> Iterator[str]:
 
 def _gaps(log: Log) -> Iterator[str]:
     """Yield a warning for each part of the required work that did not run."""
-    for outcome in log.outcomes:
-        yield from filter(None, [outcome.invalid, outcome.run.shortfall])
+    skipped: dict[object, str] = {}
+    for number, outcome in enumerate(log.outcomes):
+        raised = outcome.run.raises if isinstance(outcome.run, Search) else ""
+        if outcome.invalid:  # of the values that were tried for one bound, the last is the lowest
+            skipped[raised or number] = outcome.invalid
+    yield from skipped.values()
+    yield from (each.run.shortfall for each in log.outcomes if each.run.shortfall)
     if log.is_timed and (stop := log.shortfall):
         yield f"{stop} before the required searches finished, so this result covers less than a default check"

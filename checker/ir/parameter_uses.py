@@ -97,12 +97,12 @@ class ParameterUses:
 
     def __init__(self, program: Program) -> None:
         self._names = {each.name for each in program.parameters} | {each.name for each in program.clusters}
-        rules = {p.name: names_in(p.default.rule) for p in program.parameters if isinstance(p.default, Derived)}
+        rules = {p.name: p.default.rule for p in program.parameters if isinstance(p.default, Derived)}
         # code that could not be compiled may read any parameter
         unknown = [ParameterUse(each.name, Use.GUARD, "") for each in program.parameters if program.uncompiled]
         uses = {*_declared_uses(program), *_CodeUses(program).find(), *_derivations(rules), *unknown}
         new = set(uses)
-        while new := {each._replace(parameter=name) for each in new for name in rules.get(each.parameter, ())} - uses:
+        while new := {source for each in new for source in _of_sources(each, rules.get(each.parameter, ""))} - uses:
             uses |= new
         self.all = frozenset(uses)
 
@@ -140,8 +140,14 @@ class ParameterUses:
         return self.used_as(SILENT) | self.behind(pruned)
 
 
-def _derivations(rules: dict[str, list[str]]) -> Iterator[ParameterUse]:
-    return (ParameterUse(source, Use.DERIVED, name) for name, sources in rules.items() for source in sources)
+def _derivations(rules: dict[str, str]) -> Iterator[ParameterUse]:
+    return (ParameterUse(source, Use.DERIVED, name) for name, rule in rules.items() for source in names_in(rule))
+
+
+def _of_sources(use: ParameterUse, rule: str) -> Iterator[ParameterUse]:
+    """Yield a use of a derived parameter as one of each parameter in its rule."""
+    for name in names_in(rule) if rule else ():
+        yield use._replace(parameter=name, widens=use.widens and rises_with(rule, name))
 
 
 def _declared_uses(program: Program) -> Iterator[ParameterUse]:
@@ -151,13 +157,15 @@ def _declared_uses(program: Program) -> Iterator[ParameterUse]:
         yield from _in_type(field.type, Use.FIELD, field.name)
     if isinstance(program.network, Bag | Fifo):
         yield from _in_bound(program.network.capacity, Use.CAPACITY, "network")
-    counts: list[Bound] = [each.at_most if isinstance(each, Byzantine) else each.times for each in program.faults]
+    for fault in program.faults:
+        if isinstance(fault, Byzantine):  # properties exempt the faulty processes, so more of them can hide a violation
+            yield from _in_bound(fault.at_most, Use.FAULTS, "faults", is_upper=False)
+        else:
+            yield from _in_bound(fault.times, Use.FAULTS, "faults")
     if isinstance(program.network, Bag):
-        counts.append(program.network.duplicates)
+        yield from _in_bound(program.network.duplicates, Use.FAULTS, "faults")
         # a copy too many is dropped, so a lower limit has states that a higher one lacks
         yield from _in_bound(program.network.copies, Use.FAULTS, "faults", is_upper=False)
-    for count in counts:
-        yield from _in_bound(count, Use.FAULTS, "faults")
 
 
 def _in_bound(bound: Bound, use: Use, subject: str, *, is_upper: bool = True) -> Iterator[ParameterUse]:

@@ -9,7 +9,6 @@ from pathlib import Path
 from ...models.language import Fifo, ModelError, Place, Protocol
 from ...models.language.external import is_external
 from ...models.language.never import NEVER_PREFIX
-from ...models.semantics.lineage import is_bundled_protocol
 from ...models.semantics.properties import declares_invariants
 from ...models.semantics.retransmissions import declared_retransmissions, takes_retransmissions, with_retransmissions
 from ...traces import open_recording
@@ -239,7 +238,7 @@ def _adds_retransmissions(protocol: Protocol, request: CheckRequest) -> bool:
 def _has_uncompiled_steps(protocol: Protocol) -> bool:
     model = type(protocol)
     try:
-        may_have = not is_bundled_protocol(model) and declared_retransmissions(model)
+        may_have = declared_retransmissions(model)
     except ModelError:
         compile_model(protocol)  # the front end reports a wrong annotation at its line
         raise

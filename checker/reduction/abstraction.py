@@ -113,9 +113,9 @@ def _shorter_variants(trace: Trace) -> Iterator[Trace]:
 
 
 def count_in_flight(trace: Trace, protocol: Protocol) -> int:
-    """Return the most messages that an abstract trace has in flight on the protocol's `Bag`."""
+    """Return the most messages that an abstract trace has in flight on a `Bag` with a capacity, or else 0."""
     network = type(protocol).network
-    if not isinstance(network, Bag):
+    if not isinstance(network, Bag) or network.capacity is None:
         return 0
     system = System(protocol)
     unbounded = replace(network, duplicates=trace.length, capacity=None)

@@ -152,14 +152,16 @@ class Scheduler:
                 self._collect(self._tasks)
                 self._expire()
 
+        is_partial = False
         try:
             if stop := run_until_stopped(run_all):
+                is_partial = work.budget is None or any(each.run.is_required for each in self._of(work))
                 self._interrupt(work, stop)
         finally:
             self._cancel(work, work.stop)
         if work.error:
             raise work.error
-        return Log(work.logged(), work.stop, is_timed=work.budget is not None)
+        return Log(work.logged(), work.stop, work.budget is not None, is_partial)
 
     def _of(self, work: Work) -> list[_Task]:
         return [each for each in self._tasks if each.branch.work is work]

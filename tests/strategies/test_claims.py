@@ -24,6 +24,7 @@ from quorate.models.language import (
     action,
     cluster,
     constraint,
+    derived,
     durable,
     every,
     invariant,
@@ -104,6 +105,11 @@ class Shrinks(Guarded):
     left: Annotated[int, Range(0, "20 - room")] = shared(0)
 
 
+class Derived(Guarded):
+    slack: int = derived("20 - room")
+    left: Annotated[int, Range(0, "slack")] = shared(0)
+
+
 class Keyed(Guarded):
     used: Map[Annotated[int, Range(0, "room")], bool] = shared(every(False))
 
@@ -116,7 +122,7 @@ class Keyed(Guarded):
     [
         (Guarded, True),
         (Constrained, True),
-        *((each, False) for each in (Wraps, Saturates, InProperty, GuardedBelow, Shrinks, Keyed)),
+        *((each, False) for each in (Wraps, Saturates, InProperty, GuardedBelow, Shrinks, Derived, Keyed)),
     ],
 )
 def test_a_higher_value_covers_a_lower_one_only_if_it_only_prunes(model, only_prunes):

@@ -128,8 +128,10 @@ def search_bounded(first: Outcome) -> Series:
     if first.unconfirmed is None:
         return (yield run)
     outcome: Outcome = yield replace(run, limit=limit and CONFIRMING_LIMIT)
-    if outcome.is_exhaustive:  # a longer counterexample may have more messages in flight
-        yield replace(run, limit=limit or CONFIRMING_LIMIT, capacity=3 * first.needs, is_initial=False, leads=False)
+    if outcome.is_exhaustive and first.needs:  # a longer counterexample may have more messages in flight
+        yield replace(
+            run, limit=limit or CONFIRMING_LIMIT // 10, capacity=3 * first.needs, is_initial=False, leads=False
+        )
     return outcome
 
 
