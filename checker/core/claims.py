@@ -123,7 +123,9 @@ def _numbers(changed: Parameters, base: Parameters) -> Parameters:
 
 def _summarise(outcome: Outcome) -> RunSummary:
     run, result = outcome.run, outcome.result
-    if result is None:
+    if outcome.lacks_native:
+        ending = "the native engine has no code for these bounds"
+    elif result is None:
         ending = str(outcome.stop or outcome.invalid or f"needs a bounded network: {outcome.bounded}")
     elif result.violations:
         ending = f"{result.violations[0].name} is violated"

@@ -69,6 +69,8 @@ class Walks(Run):
     steps: int = WALK_STEPS
     focus: Focus | None = None
     """Set for long walks, which have weights and machine code of their own."""
+    needs_native: bool = False
+    """Whether they end without a result if the native engine cannot take them."""
     follows_lead: bool = False
     """Whether they start where a design rule was broken."""
     replaces: Parameters | None = None
@@ -90,6 +92,8 @@ class Outcome:
     """The warning that the model does not support these bounds."""
     bounded: str = ""
     """The reason that the search needs a bounded network."""
+    lacks_native: bool = False
+    """Whether it needed the native engine, which has no code for these bounds."""
     unconfirmed: Trace | None = None
     """A counterexample on the unbounded network that the protocol's own network does not allow."""
     needs: int = 0

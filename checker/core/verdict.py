@@ -117,6 +117,6 @@ def _gaps(log: Log) -> Iterator[str]:
         if outcome.invalid:  # of the values that were tried for one bound, the last is the lowest
             skipped[raised or number] = outcome.invalid
     yield from skipped.values()
-    yield from (each.run.shortfall for each in log.outcomes if each.run.shortfall)
+    yield from (each.run.shortfall for each in log.outcomes if each.run.shortfall and not each.lacks_native)
     if log.is_timed and (stop := log.shortfall):
         yield f"{stop} before the required searches finished, so this result covers less than a default check"

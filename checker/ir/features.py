@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 from ...models.language.memo import once_per_check
 from .callgraph import direct_callees, walk_reachable
-from .expressions import Heard, HeardWhere
+from .expressions import Heard, HeardWhere, IsDown, IsFaulty, ReadField, Sent, UnderWay
 from .frozen import Node
 from .program import Function, Program
 from .statements import Sync
@@ -39,6 +39,12 @@ def hearing_functions(program: Program) -> frozenset[str]:
 def syncing_functions(program: Program) -> frozenset[str]:
     """Return the functions that may reach a sync point, directly or through calls."""
     return functions_with(program, Sync)
+
+
+def constant_invariants(program: Program) -> frozenset[str]:
+    """Return the invariants that depend only on parameters and identities."""
+    reading = functions_with(program, ReadField, Sent, UnderWay, IsDown, IsFaulty, *HEARD)
+    return frozenset(each.name for each in program.invariants if each.function not in reading)
 
 
 def functions_with(program: Program, *kinds: type[Node]) -> frozenset[str]:

@@ -7,12 +7,16 @@ from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 
+from ...models.semantics import Outcome as Taken
+from ...models.semantics import System
+from ...models.semantics.walks import candidate_steps
 from ..core import (
     Doubt,
     LimitExceeded,
     ModelFailed,
     NotReducible,
     Options,
+    Problem,
     Result,
     Runner,
     Statistics,
@@ -28,7 +32,6 @@ from ..runtime.deadline import Deadline
 from .exhaustive import make_reference_explorer, run_on_engine
 from .problem import CompiledProblem
 from .query import InvalidBounds, SearchQuery
-from .step_cost import affordable_share
 from .unbounded_network import SpuriousTrace, UnconfirmedTrace, check_unbounded, with_room
 
 REFERENCE_SLOWDOWN = 100
@@ -37,8 +40,15 @@ REFERENCE_SLOWDOWN = 100
 REFERENCE_WALK_SLOWDOWN = 512
 """The divisor of the steps of walks on the reference engine, where a walk computes every successor of each state."""
 
+AFFORDABLE_CHOICES = 750
+"""The steps to choose from up to which a model gets all long walks. With 6,000, a step of Voting takes 5 ms."""
+
 MOVES_PER_STATE = 8
 """The local moves that the analysis before a search may try for each state of its limit, at about the same cost."""
+
+
+class _NeedsReference(Exception):
+    pass
 
 
 def perform(query: SearchQuery, run: Run, end: float) -> Outcome:
@@ -51,6 +61,8 @@ def perform(query: SearchQuery, run: Run, end: float) -> Outcome:
         return Outcome(run, stopped.result, is_untraced=True)
     except NotReducible as reason:
         return Outcome(run, bounded=str(reason))
+    except _NeedsReference:
+        return Outcome(run, lacks_native=True)
     except ModelFailed as error:
         if not run.is_trial:
             raise
@@ -113,11 +125,23 @@ def _search(run: Search, problem: CompiledProblem, options: Options) -> Result:
 
 def _walk(run: Run, problem: CompiledProblem, options: Options) -> Result:
     assert isinstance(run, Walks)
-    count = run.count if run.focus is None else math.ceil(run.count * affordable_share(problem.problem))
+    count = run.count if run.focus is None else math.ceil(run.count * _affordable_share(problem.problem.system))
     few = math.ceil(count * min(1.0, WALK_STEPS / run.steps) / REFERENCE_WALK_SLOWDOWN)
-    reference = partial(Walker, walks=WalkOptions(few, run.steps, run.seed))
+
+    def reference(given: Problem, options: Options) -> Runner:
+        if run.needs_native:
+            raise _NeedsReference
+        return Walker(given, options, WalkOptions(few, run.steps, run.seed))
+
     native = partial(NativeWalker, walks=WalkOptions(count, run.steps, run.seed))
     return run_on_engine("auto", problem, options, reference, native, walks=True).result()
+
+
+def _affordable_share(system: System) -> float:
+    """Return the part of the usual long walks that fits the usual time, if actions take many arguments."""
+    first = next((each.state for _, each in system.attempts(None) if isinstance(each, Taken)), None)
+    choices = 1 if first is None else sum(1 for _ in candidate_steps(system, first, ()))
+    return min(1.0, (AFFORDABLE_CHOICES / max(1, choices)) ** 2)
 
 
 def _stop_after(generated: int, statistics: Statistics) -> None:

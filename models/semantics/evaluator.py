@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Container, Iterable, Iterator
 
 from .properties import Property, evaluate_predicate, properties, witnesses
 from .state import State
@@ -26,6 +26,11 @@ class PropertyEvaluator:
         self._on_states = [(p, (p.argument(after),)) for p in self.properties if not p.on_step]
         self._on_steps = [(p, (p.argument(before), p.argument(after))) for p in self.properties if p.on_step]
         self._unseen = [w for w in witnesses(system.shape) if any(p.name == w.property for p in self.properties)]
+        self._constant: Container[str] = ()
+
+    def assume_constant(self, names: Container[str]) -> None:
+        """Evaluate these invariants only until they are true once, because they read nothing of a state."""
+        self._constant = names
 
     def broken(self, state: State) -> Iterator[Property]:
         """Yield the invariants and lemmas that a state violates. Raise `PropertyFailed` if one raises."""
@@ -33,6 +38,8 @@ class PropertyEvaluator:
         for p, arguments in self._on_states:
             if not evaluate_predicate(p.name, p.function, *arguments):
                 yield p
+            elif p.name in self._constant:
+                self._on_states = [each for each in self._on_states if each[0] is not p]
 
     def of_state(self, state: State) -> Iterator[Property]:
         """Yield the same as `broken`, and record the vacuity witnesses that the state satisfies."""

@@ -11,8 +11,8 @@ from quorate.checker import check, check_for, replay
 from quorate.checker.core import ANY
 from quorate.checker.core.runs import Search
 from quorate.checker.frontend import compile_model
+from quorate.checker.ir.features import constant_invariants
 from quorate.checker.reporting import brief, result_json, text
-from quorate.checker.strategies.auto_bounds.high_bounds import ROUNDS, deep_bounds
 from quorate.models.language import (
     Bag,
     Cluster,
@@ -33,6 +33,7 @@ from quorate.models.language import (
     require,
     shared,
 )
+from quorate.models.paxos import Paxos
 from quorate.models.paxos.multi_paxos import MultiPaxos, Replica
 from quorate.models.raft import Raft
 from quorate.models.semantics.retransmissions import takes_retransmissions
@@ -260,12 +261,21 @@ class Certified(Protocol):
     rounds: int = 1
     network = Bag(copies=1, capacity=4)
 
+    @invariant
+    def is_counted(self) -> bool:
+        return all(each.round >= 0 for each in self.voters)
 
-def test_long_walks_take_fewer_rounds_if_a_message_is_too_wide_and_say_so():
-    bounds = bounds_of(Certified())
-    deep = deep_bounds(compile_model(Certified), bounds, bounds.given, is_varied=False)
-    assert 1 < deep.parameters["rounds"] < ROUNDS
-    assert f"rounds={deep.parameters['rounds']}" in deep.shortfall
+
+def test_long_walks_take_fewer_rounds_if_a_message_is_too_wide_and_say_so(monkeypatch):
+    keep_only(monkeypatch, lambda run: False, walks_far=True)
+    monkeypatch.setattr("quorate.checker.strategies.auto_bounds.long_walks.LONG_WALKS", 64)
+    result = check_for(Certified())
+    assert (result.verdict, result.coverage.widest["rounds"], result.fallbacks) == ("holds", 6, ())
+    assert "the long walks reached only voters=3 rounds=6" in " ".join(result.warnings)
+
+
+def test_only_an_invariant_that_reads_no_state_counts_as_constant():
+    assert constant_invariants(compile_model(Paxos)) == {"quorums_intersect"}
 
 
 class SameRaft(Raft):

@@ -14,6 +14,7 @@ from ....models.language.garbage import gc_disabled
 from ....models.semantics import State, System
 from ... import ir
 from ...core import Options, Problem, Runner
+from ...ir.features import constant_invariants
 from ...runtime.stop import Stop
 from .contract import FAILURE, KIND, FallbackRequired
 from .dialect import MachineCode
@@ -59,6 +60,8 @@ def run_natively(
         with optimiser:
             return runner, runner.run(), log.warnings
 
+    # A rule about quorums may loop over all subsets and rounds, which would dominate the checks in Python.
+    problem.evaluator.assume_constant(constant_invariants(program))
     try:
         return with_enough_room(options, run)
     except FallbackRequired as unsure:

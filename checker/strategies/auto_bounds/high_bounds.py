@@ -11,7 +11,6 @@ from typing import NamedTuple
 
 from ....models.language import Fifo, ModelError
 from ....models.semantics import System
-from ....traces.show import format_bounds
 from ...core import Parameters
 from ...engines.native.layout.pack import Packing
 from ...engines.native.layout.state import StateLayout
@@ -37,11 +36,10 @@ MESSAGES_PER_PROCESS = 5
 
 
 class DeepBounds(NamedTuple):
-    """Bounds, the part of the usual number of walks that they can afford, and a warning if they have fewer rounds."""
+    """Bounds, and the part of the usual number of walks that they can afford."""
 
     parameters: Parameters
     share: float
-    shortfall: str = ""
 
 
 def deep_bounds(program: Program, bounds: Bounds, base: Parameters, *, is_varied: bool) -> DeepBounds:
@@ -51,28 +49,21 @@ def deep_bounds(program: Program, bounds: Bounds, base: Parameters, *, is_varied
     """
     totals = history_only_bounds(program)
 
-    def at(rounds: int, length: int) -> Parameters:
+    def at_length(length: int) -> Parameters:
         def least(name: str) -> int:
             if name == bounds.rounds:
-                return rounds
+                return ROUNDS
             return length if name in bounds.lengths else EVENTS if name in totals else bounds.given[name] + is_varied
 
         return _raise_all(program, bounds, base, {name: least(name) for name in _ranges(bounds)}, 2 * is_varied)
 
     found = None
     for length in LENGTHS:
-        if (words := _count_words(program, bounds, parameters := at(ROUNDS, length))) is not None:
+        if (words := _count_words(program, bounds, parameters := at_length(length))) is not None:
             found = DeepBounds(parameters, min(1.0, USUAL_WORDS / words))
             if words <= USUAL_WORDS or length <= 2:
                 break
-    if found:
-        return found
-    for rounds in range(ROUNDS - 1, bounds.given[bounds.rounds], -1) if bounds.rounds else ():
-        if (words := _count_words(program, bounds, parameters := at(rounds, 1))) is not None:
-            reached = f"{bounds.rounds}={rounds} with {format_bounds({name: base[name] for name in bounds.clusters})}"
-            shortfall = f"the long walks reached only {reached}, since the native engine has no layout for more"
-            return DeepBounds(parameters, min(1.0, USUAL_WORDS / words), shortfall)
-    return DeepBounds(at(ROUNDS, LENGTHS[1]), 1.0)  # the reference engine takes them, and reports that
+    return found or DeepBounds(at_length(1), 1.0)
 
 
 def far_bounds(program: Program, bounds: Bounds, base: Parameters, by: int) -> Parameters:

@@ -16,10 +16,11 @@ from ....models.semantics import System
 from ....models.semantics.properties import properties
 from ....traces import Trace
 from ....traces.branches import Arm
-from ....traces.show import format_source_path
+from ....traces.show import format_bounds, format_source_path
 from ...core import Doubt, Parameters
 from ...core.focus import Focus
 from ...core.runs import Outcome, Walks, reached_by
+from ...ir.roles import ParameterRole
 from ..bounds import Bounds
 from ..changes import Change
 from ..query import SearchQuery
@@ -38,6 +39,9 @@ LARGE_RUNS, HARM_RUNS = 2, 14
 
 LONG_STEPS = 250
 """The length of a walk: enough for several elections on five servers."""
+
+LOWER_PARTS = (2 / 3, 1 / 3, 1 / 6)
+"""The parts of the raise to try if a set of values is too wide for the native engine. Each try costs a compilation."""
 
 RAISES = (6, 16)
 """The least and the greatest amount by which bounds are raised for code that no search has reached."""
@@ -77,7 +81,8 @@ class LongWalks:
             others = {tuple(each.values()): each for each in sizes if each != large}
             runs += (self._deep(each, LONG_WALKS // 4, focus) for each in others.values())
         for kept in keep_declared(bounds, bounds.computed):
-            runs.append(replace(self._far(bounds.given, self.focus(), kept), purpose=f"declared {', '.join(kept)}"))
+            if (run := self._far(bounds.given, self.focus(), kept)).parameters != bounds.given:
+                runs.append(replace(run, purpose=f"declared {', '.join(kept)}"))
         yield self._together(runs)
 
     def pursue(self, earlier: Sequence[Outcome]) -> Series:
@@ -112,7 +117,30 @@ class LongWalks:
                 yield f"a branch of the change was never taken: {what}, at {place}"
 
     def _together(self, runs: Iterable[Walks]) -> list[Series]:
-        return [_walk(replace(each, seed=next(self._seeds))) for each in runs]
+        return [self._walk(replace(each, seed=next(self._seeds))) for each in runs]
+
+    def _walk(self, wanted: Walks) -> Series:
+        """Take the walks in machine code, at lower bounds if need be, or else on the reference engine."""
+        for run in (*self._with_lower_ranges(replace(wanted, needs_native=True)), wanted):
+            outcome: Outcome = yield run
+            if not outcome.lacks_native:
+                break
+        # An error at bounds that the model may not support must not hide a violation there.
+        if outcome.invalid and run.focus and not run.focus.skips_errors:
+            yield replace(run, focus=replace(run.focus, skips_errors=True))
+
+    def _with_lower_ranges(self, run: Walks) -> Iterator[Walks]:
+        """Yield the run, and then the same with its ranges ever closer to the initial ones."""
+        yield run
+        bounds, given = self._bounds, self._bounds.given
+        raised = (name for name in bounds.order if run.parameters[name] > given[name])
+        ranges = [name for name in raised if bounds.roles[name] is ParameterRole.BOUND]
+        for part in () if run.follows_lead else LOWER_PARTS:
+            values = {name: given[name] + math.ceil(part * (run.parameters[name] - given[name])) for name in ranges}
+            if (lower := bounds.update(run.parameters, values)) != run.parameters:
+                reached = format_bounds({name: lower[name] for name in (*bounds.clusters, *ranges)})
+                gap = f"the long walks reached only {reached}, because the native engine cannot run higher bounds"
+                yield replace(run, parameters=lower, shortfall=gap)
 
     def _phased(self, reached: Mapping[object, Parameters]) -> Focus:
         return replace(self.focus(self._missing(reached)), phased=True)
@@ -143,8 +171,7 @@ class LongWalks:
     def _deep(self, base: Parameters, walks: int, focus: Focus) -> Walks:
         is_small = all(base[name] < LARGE_CLUSTER for name in self._bounds.clusters)
         deep = deep_bounds(self._query.program, self._bounds, base, is_varied=is_small)
-        run = self._run(deep.parameters, math.ceil(deep.share * walks), LONG_STEPS, focus)
-        return replace(run, shortfall=deep.shortfall)
+        return self._run(deep.parameters, math.ceil(deep.share * walks), LONG_STEPS, focus)
 
     def _far(self, base: Parameters, focus: Focus, kept: Sequence[str] = ()) -> Walks:
         bounds = self._bounds
@@ -157,10 +184,3 @@ class LongWalks:
         added = [parameters[name] - self._bounds.given[name] for name in self._bounds.clusters]
         run = Walks(parameters, "long walks", count=walks, steps=steps, focus=focus)
         return replace(run, is_trial=any(not 0 <= each <= 1 for each in added), tests_quorums=any(added))
-
-
-def _walk(run: Walks) -> Series:
-    outcome: Outcome = yield run
-    # An error at bounds that the model may not support must not hide a violation there.
-    if outcome.invalid and run.focus and not run.focus.skips_errors:
-        yield replace(run, focus=replace(run.focus, skips_errors=True))
