@@ -160,8 +160,9 @@ def test_search_survives_losing_the_driver_and_a_worker(
 
 WITHOUT_LOCAL_WORKERS = """
 from quorate.checker import __main__
-from quorate.checker.runtime.pool import WorkerPool
-WorkerPool.idle = []
+from quorate.checker.strategies.auto_bounds import driver
+import signal
+driver.perform = lambda *_: signal.pause()
 __main__.main()
 """
 

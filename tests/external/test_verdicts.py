@@ -45,7 +45,7 @@ def test_a_pass_has_a_finished_search_walks_at_larger_bounds_and_assumptions():
     result = full_check(election())
     assert (result.verdict, result.exhaustive, result.engine) == (Verdict.HOLDS, True, "external")
     assert result.parameters == result.coverage.seen == {"voters": 2, "tries": 1, "crashes": 0}
-    assert [each.changed for each in result.coverage.also_explored] == [{"tries": 2}, {"crashes": 1}]
+    assert [each.changed for each in result.coverage.also_explored] == [{"crashes": 1}, {"tries": 2}]
     assert result.coverage.widest == {"voters": 2, "tries": 5, "crashes": 4}
     assert result.coverage.walked >= amounts.WALK_STEPS
     assert len(result.assumptions) == 5

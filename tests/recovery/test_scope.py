@@ -355,11 +355,9 @@ def test_small_model_is_sampled_well_above_its_bounds():
     assert check_for(Jams(), properties=["sells"]).parameters == {"tickets": 5}
 
 
-@pytest.mark.parametrize(
-    ("model", "goal", "warnings"), [(Mirroring, "catches_up", 1), (TwoPhaseSites, "all_decide", 0)]
-)
-def test_partial_check_of_the_initial_bounds_warns_unless_they_are_bundled(model, goal, warnings, monkeypatch):
+@pytest.mark.parametrize(("model", "goal"), [(Mirroring, "catches_up"), (TwoPhaseSites, "all_decide")])
+def test_partial_check_of_the_initial_bounds_warns_also_if_they_are_bundled(model, goal, monkeypatch):
     monkeypatch.setattr(search, "EXHAUSTIVE_WORK", 1)
     monkeypatch.setattr(search, "SAMPLING_WORK", 1)
     result = check_for(model(), properties=[goal])
-    assert (result.verdict, result.recovery[0].exhaustive, len(result.warnings)) == ("holds", False, warnings)
+    assert (result.verdict, result.recovery[0].exhaustive, len(result.warnings)) == ("holds", False, 1)

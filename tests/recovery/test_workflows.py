@@ -121,6 +121,7 @@ def test_stuck_mutant_is_safe_and_gets_stuck(name):
 )
 def test_bundled_protocol_recovers(bundled, monkeypatch):
     monkeypatch.setattr(search, "SAMPLING_WORK", 1)
+    monkeypatch.setattr(search, "GUARDED_SAMPLING_WORK", 1)
     result = check_for(bundled.model(), properties=[goal.name for goal in recovery_goals(bundled.model)])
     assert result, result
 

@@ -34,9 +34,9 @@ from quorate.checker.pipeline import execute
 
 search = execute.search_with_automatic_bounds
 
-def record(compiled, query, seconds, seed):
-    Path("budget.txt").write_text(f"{seconds:g}")
-    return search(compiled, query, seconds, seed)
+def record(scheduler, compiled, query, budget, *others, **options):
+    Path("budget.txt").write_text(f"{budget.seconds:g}")
+    return search(scheduler, compiled, query, budget, *others, **options)
 
 execute.search_with_automatic_bounds = record
 """

@@ -132,14 +132,14 @@ class AutomaticCheck:
         earlier = initial if has_costly_steps(program) else None
         series = [follow(needed(each), bounds, earlier) for each in self._required.series]
         outcomes = yield [change_leader(needed(self._required.leader_change)), *series]
-        nodes = count_nodes(program)
-        highest = yield from raise_bounds(bounds, highest_outcome([initial, *outcomes]), nodes)
+        highest, nodes = highest_outcome([initial, *outcomes]), count_nodes(program)
         # A higher value of these covers no lower one. The series and the walks keep the clusters of a large model.
-        names = [name for name in bounds.order if name not in bounds.scope().only_pruning]
-        names = [name for name in names if is_small(program) or name not in bounds.clusters]
-        changed = [name for name in names if highest.run.parameters[name] != bounds.given[name]]
-        groups = keep_declared(bounds, changed)
-        yield [raise_bounds(bounds, initial, nodes, budget=STATE_BUDGET / 2, kept=each) for each in groups]
+        names = [name for name in bounds.order if name not in (*bounds.scope().only_pruning, *bounds.clusters)]
+        if is_small(program):
+            names += [name for name in bounds.clusters if highest.run.parameters[name] != bounds.given[name]]
+        kept = keep_declared(bounds, names)
+        raising = [raise_bounds(bounds, initial, nodes, budget=STATE_BUDGET / 2, kept=each) for each in kept]
+        yield raising if self._budget else [raise_bounds(bounds, highest, nodes), *raising]
 
     def _initial(self) -> Series:
         is_unbounded = self._query.any_messages and has_messages(self._query.program)
