@@ -14,7 +14,7 @@ from quorate.checker.pipeline import execute, plan
 from quorate.checker.reporting.formats import ReportCase
 from quorate.checker.strategies import problem, temporal_bounds
 from quorate.models.language import always_eventually, design_rule, invariant, recovery_goal
-from quorate.models.semantics import instance, shape
+from quorate.models.semantics import instance
 
 from ..budgets import nothing
 from ..recovery import mirror
@@ -66,9 +66,9 @@ class Stage:
     def __init__(self, monkeypatch):
         self.protocol, self.outcomes, self.ran = Staged(), {}, []
         # Reading the model again for each of several hundred checks would take a minute.
-        for module, name in ((translations, "fingerprint_of"), (shape, "_mark"), (instance, "Shape")):
+        for module, name in ((translations, "fingerprint_of"), (instance, "Shape")):
             monkeypatch.setattr(module, name, cache(getattr(module, name)))
-        monkeypatch.setattr(plan, "_has_uncompiled_steps", lambda protocol: False)
+        monkeypatch.setattr(plan, "declared_retransmissions", lambda model: [])
         monkeypatch.setattr(problem, "check_unused", lambda program: ())
         monkeypatch.setattr(execute, "plan_budget", lambda *_: None)
         monkeypatch.setattr(execute, "recovery_bounds", lambda *_: ())

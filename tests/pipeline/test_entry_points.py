@@ -185,10 +185,10 @@ def test_assertions_and_deadlocks_can_be_expected(change, keys, status):
 
 
 def test_expected_assertion_does_not_excuse_an_unfinished_deadlock_search(monkeypatch):
-    def explore(plan, compiled, options, real=execute._explore):
-        return real(plan, compiled, replace(options, limits=Limits(depth=1)) if plan.deadlock else options)
+    def explore(engine, compiled, options, real=execute.explore):
+        return real(engine, compiled, replace(options, limits=Limits(depth=1)) if options.deadlock else options)
 
-    monkeypatch.setattr(execute, "_explore", explore)
+    monkeypatch.setattr(execute, "explore", explore)
     configure("ballot.py:Election", "bugs.py:Asserts", {"voters": 1}, 'expect = "violated: assertion"\ndeadlock = true')
     assert quorate("ci").exit_code == 3
 

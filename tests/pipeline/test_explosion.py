@@ -185,7 +185,7 @@ ENTRY_POINTS = {
 
 @pytest.mark.parametrize("entry_point", ENTRY_POINTS)
 def test_every_entry_point_shows_the_diagnosis(project, monkeypatch, entry_point):
-    monkeypatch.setattr(plan, "_limits", lambda request: Limits(states=50))  # some entry points can only limit time
+    monkeypatch.setattr(plan, "Limits", lambda *_: Limits(states=50))  # some entry points can only limit time
     output = ENTRY_POINTS[entry_point]()
     lines = Path("large.py").read_text().splitlines()
     assert {"Report", "Ranked"} <= {lines[int(n) - 1].partition("# ")[2] for n in re.findall(r"large.py:(\d+)", output)}

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
 from typing import Annotated, Any
 
 import pytest
@@ -197,7 +198,10 @@ def test_the_users_bounds_hold_for_the_proof_and_the_search() -> None:
 
 
 def test_the_native_search_raises_only_the_lifted_bounds(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(proof_search.ViolationSearch, "_surveys", (None, False))
+    def survey(problem, *budget, real=proof_search.survey, **options):
+        return real(problem, *budget, **options) if budget else SimpleNamespace(finding=None, exhaustive=False)
+
+    monkeypatch.setattr(proof_search, "survey", survey)
     model = Declared.with_process(Forgetful)
     assert proof(model()).violation.takes == {"crashes": 1}
     assert proof(model(leases=1, crashes=1)).violation.length == 4

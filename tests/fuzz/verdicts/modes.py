@@ -11,6 +11,7 @@ from quorate.checker import check, check_for, prove, replay
 from quorate.checker.core import Ceiling, Limits, NotReducible, Options, Verdict
 from quorate.checker.core.proof import Answer
 from quorate.checker.frontend import compile_model
+from quorate.checker.pipeline import execute
 from quorate.checker.strategies import shrinking
 from quorate.checker.strategies.exhaustive import explore
 from quorate.checker.strategies.problem import build_problem
@@ -116,9 +117,9 @@ def interned(case, bounds):
     return result.verdict.value
 
 
-def shrink(case, bounds, run=shrinking._Shrinker.run):
+def shrink(case, bounds):
     """Shrink a counterexample, which other modes do not. It must still be one, also after it is saved and replayed."""
-    with patch.object(shrinking._Shrinker, "run", run):
+    with patch.object(execute, "shrink_result", shrinking.shrink_result):
         result = _check(case, bounds, any_messages=len(case.source) % 2 == 0)
     for violation in result.violations:
         trace = violation.trace

@@ -11,7 +11,7 @@ from quorate.checker.core.runs import Walks
 from quorate.checker.pipeline import budget, execute
 from quorate.checker.pipeline.proving import goal as proof_goal
 from quorate.checker.pipeline.proving import search as proof_search
-from quorate.checker.strategies import exhaustive, perform, problem, shrinking
+from quorate.checker.strategies import exhaustive, perform, probes, problem
 from quorate.checker.strategies.auto_bounds import driver
 from quorate.models.semantics import shape
 
@@ -51,9 +51,12 @@ def counted_work():
         patch.setattr(execute, "count_workers", lambda options: 0)
         patch.setattr(proof_search, "count_workers", lambda options: 0)
         patch.setattr(driver, "perform", _perform_briefly)
-        patch.setattr(exhaustive, "_run_with_fallback", partial(_prefer_reference, exhaustive._run_with_fallback))
+        on_reference = partial(_prefer_reference, exhaustive.run_on_engine)
+        for module in (exhaustive, perform, probes):
+            patch.setattr(module, "run_on_engine", on_reference)
         # Shrinking changes no verdict. For a stuck state it would also change the bounds at which the oracle looks.
-        patch.setattr(shrinking._Shrinker, "run", lambda self: None)
+        for module in (execute, proof_search):
+            patch.setattr(module, "shrink_result", lambda result, *_: result)
         patch.setattr(execute, "diagnose", lambda *_: None)
         patch.setattr(budget, "RECOVERY_SECONDS", AMPLE)
         # For a tiny model, reading its classes again in each mode would take most of the time.
