@@ -230,7 +230,7 @@ def _adds_retransmissions(protocol: Protocol, request: CheckRequest) -> bool:
     if takes_retransmissions(model):
         return False
     has_counts = is_exact(protocol, request) or choose_network(protocol, request) is NetworkMode.BOTH
-    if not (has_counts or storage_options(request)):
+    if not (has_counts or request.checkpoint):
         return True
     return request.begin is not None and takes_a_retransmission(open_recording(request.begin), model)
 

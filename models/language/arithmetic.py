@@ -39,6 +39,7 @@ def names_in(bound: Bound) -> list[str]:
         return []  # reported when the bound is evaluated
 
 
+@lru_cache(1024)
 def rises_with(bound: str, name: str) -> bool:
     """Return whether a well-formed bound cannot fall when a parameter rises, if no parameter is negative."""
 

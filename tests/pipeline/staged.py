@@ -10,7 +10,7 @@ from quorate.checker.core import Coverage, Result, StopReason, Verdict, Violatio
 from quorate.checker.core.recovery import RecoveryResult
 from quorate.checker.core.temporal import TemporalCoverage
 from quorate.checker.frontend import translations
-from quorate.checker.pipeline import execute, plan
+from quorate.checker.pipeline import execute, plan, temporal
 from quorate.checker.reporting.formats import ReportCase
 from quorate.checker.strategies import problem, temporal_bounds
 from quorate.models.language import always_eventually, design_rule, invariant, recovery_goal
@@ -70,6 +70,7 @@ class Stage:
             monkeypatch.setattr(module, name, cache(getattr(module, name)))
         monkeypatch.setattr(plan, "declared_retransmissions", lambda model: [])
         monkeypatch.setattr(problem, "check_unused", lambda program: ())
+        monkeypatch.setattr(temporal, "Bounds", SimpleNamespace(of=lambda *_, **__: None))
         monkeypatch.setattr(execute, "plan_budget", lambda *_: None)
         monkeypatch.setattr(execute, "recovery_bounds", lambda *_: ())
         monkeypatch.setattr(execute, "StuckSearch", self._recover)
