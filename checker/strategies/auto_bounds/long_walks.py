@@ -46,6 +46,9 @@ LOWER_PARTS = (2 / 3, 1 / 3, 1 / 6)
 RAISES = (6, 16)
 """The least and the greatest amount by which bounds are raised for code that no search has reached."""
 
+MAX_OVERTAKEN = 64
+"""The highest declared value that the other bounds are raised above. A walk would need thousands of steps for more."""
+
 STEPS_PER_RAISE = 25
 """The steps that a walk needs to use up one more round or entry."""
 
@@ -176,9 +179,9 @@ class LongWalks:
     def _far(self, base: Parameters, focus: Focus, kept: Sequence[str] = ()) -> Walks:
         bounds = self._bounds
         declared = max((bounds.given[name] for name in kept), default=0)  # another bound may have to overtake it
-        by = min(max(RAISES[0], self._change.largest_number + 2), RAISES[1]) + declared
+        by = min(max(RAISES[0], self._change.largest_number + 2), RAISES[1]) + min(declared, MAX_OVERTAKEN)
         parameters = far_bounds(self._query.program, bounds.keeping(kept), base, by)
-        return self._run(parameters, LONG_WALKS // 8, STEPS_PER_RAISE * by, focus)
+        return self._run(parameters, LONG_WALKS // 8 * RAISES[1] // max(by, RAISES[1]), STEPS_PER_RAISE * by, focus)
 
     def _run(self, parameters: Parameters, walks: int, steps: int, focus: Focus) -> Walks:
         added = [parameters[name] - self._bounds.given[name] for name in self._bounds.clusters]

@@ -62,7 +62,7 @@ def raise_bounds(
         if (is_costly or not is_main) and not is_timed:  # the required searches have the next even cluster
             dropped.add(name)
             continue
-        run = Search(parameters, "higher bounds", not is_timed, is_trial=not is_main, raises=name)
+        run = Search(parameters, "higher bounds", not is_timed, raises=name)
         run = replace(run, any_messages=True, any_crashes=True, leads=is_main and not kept)
         if is_timed:
             run = replace(run, share=TIME_SHARE)
