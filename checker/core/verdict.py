@@ -58,6 +58,8 @@ def _with_log(result: Result, log: Log, scope: Scope, *, has_failed: bool) -> Re
     if not has_failed:
         result = merge_usage(result, log)
         warnings += _gaps(log)
+        if log.is_timed and (stop := log.shortfall) and not result.doubts:
+            warnings.append(f"{stop} before the required searches finished, so this covers less than a default check")
     if log.stop.reason is StopReason.INTERRUPTED:
         result = replace(result, interrupted=True, stop_reason=StopReason.INTERRUPTED)
     elif log.stop and result.exhaustive and not result.violations and not (coverage.is_final and coverage.minimum_met):
@@ -118,5 +120,3 @@ def _gaps(log: Log) -> Iterator[str]:
             skipped[raised or number] = outcome.invalid
     yield from skipped.values()
     yield from (each.run.shortfall for each in log.outcomes if each.run.shortfall and not each.lacks_native)
-    if log.is_timed and (stop := log.shortfall):
-        yield f"{stop} before the required searches finished, so this result covers less than a default check"
