@@ -36,7 +36,7 @@ def no_watchdog(monkeypatch):
     monkeypatch.setattr(watchdog, "STARTUP_SECONDS", AMPLE)
 
 
-def nothing(*_):
+def nothing(*_, **__):
     """Return a plan without runs."""
     yield []
 
@@ -70,9 +70,8 @@ def stop_after(until_decided, monkeypatch):
 
     def set_limit(searches):
         def raise_bounds(bounds, start, nodes, budget=0, kept=()):
-            if kept or math.isinf(budget) or searches == 1:
-                return start
-            return (yield from raising.raise_bounds(bounds, start, 0, budget=(searches - 1) * raising.LEAST_CHARGE))
+            if not (kept or math.isinf(budget)):
+                yield from raising.raise_bounds(bounds, start, 0, budget=(searches - 1) * raising.LEAST_CHARGE)
 
         monkeypatch.setattr(driver, "raise_bounds", raise_bounds)
 

@@ -1,4 +1,4 @@
-"""The parts of `decide` that say what the runs of a log covered. They read what engines report, never the request."""
+"""The coverage of a log of runs, computed for `decide` from the engines' results and never from the request."""
 
 from __future__ import annotations
 

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from contextlib import suppress
+from dataclasses import replace
 
 from ...models.language import ModelError, Protocol
 from ...models.semantics import System
 from ...models.semantics.lineage import baselines, is_bundled_protocol
 from ...models.semantics.properties import properties
+from .failures import ModelFailed
 from .result import Doubt, Result, Verdict
 from .verdict import decide
 
@@ -31,7 +33,10 @@ def require_progress(result: Result, protocol: Protocol, search: BoundedSearch, 
     required = _required(protocol, is_candidate=baseline is not None)
     vacuous = _vacuous(result, required)
     if not vacuous and (unselected := [name for name in required if name not in result.properties]):
-        vacuous = _vacuous(search(_at_explored_bounds(protocol, result), unselected, MAX_STATES), unselected)
+        vacuous, unknown = _probe(_at_explored_bounds(protocol, result), unselected, search)
+        if unknown:
+            warning = f"progress is not confirmed: the search for a state that exercises {', '.join(unknown)} gave up"
+            result = replace(result, warnings=(*result.warnings, warning))
     if baseline is None:
         # Bounds below the model's defaults may be meant to isolate one phase, such as elections.
         if vacuous != required and _is_scaled_down(protocol):
@@ -47,6 +52,15 @@ def require_progress(result: Result, protocol: Protocol, search: BoundedSearch, 
         "look for a guard that is never true, or raise the bounds"
     )
     return decide(result, [Doubt(reason)], expected=expected)
+
+
+def _probe(protocol: Protocol, names: Sequence[str], search: BoundedSearch) -> tuple[list[str], list[str]]:
+    """Return the unselected properties that are vacuous, and those for which a search could not decide that."""
+    try:
+        probe = search(protocol, names, MAX_STATES)
+    except ModelFailed:  # a property that the user left out must not fail the check
+        return [], list(names)
+    return _vacuous(probe, names), [name for name in names if name in probe.unexercised and not probe.exhaustive]
 
 
 def _baseline(protocol: Protocol) -> Protocol | None:

@@ -1,4 +1,4 @@
-"""The searches and walks that a plan asks for, and the log of what became of them."""
+"""The searches and walks that a plan asks for, and the log of their outcomes."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ class Run:
     tests_quorums: bool = False
     """Whether it adds voters, so that a property that fails initially may show a bug and not invalid bounds."""
     shortfall: str = ""
-    """What it lacks of the run that a pass should have had."""
+    """The warning to report if it uses lower bounds than the plan wanted."""
 
 
 @dataclass(frozen=True)
@@ -82,12 +82,12 @@ class Walks(Run):
 
 @dataclass(frozen=True)
 class Outcome:
-    """What became of a run. Without a `result`, one of the other fields gives the reason."""
+    """The outcome of a run: its `result`, or else the reason that it has none."""
 
     run: Run
     result: Result | None = None
     stop: Stop = COMPLETED
-    """The lack of time, memory or a worker that left it without a result."""
+    """The stop reason of a run that has no result, such as a lost worker."""
     invalid: str = ""
     """The warning that the model does not support these bounds."""
     bounded: str = ""
@@ -97,7 +97,7 @@ class Outcome:
     unconfirmed: Trace | None = None
     """A counterexample on the unbounded network that the protocol's own network does not allow."""
     needs: int = 0
-    """The number of messages that it has in flight."""
+    """The network capacity that `unconfirmed` requires."""
     is_untraced: bool = False
     """Whether a limit ended the run after a violation, but before its trace was built."""
     detail: Any = None
@@ -130,7 +130,7 @@ class Scope:
     given: Parameters
     fixed: tuple[str, ...]
     frontier: Callable[[Result, Collection[str]], Frontier]
-    """Look beyond an exhaustive search, given the bounds whose next value the model rejects."""
+    """Return the frontier of an exhaustive search, given the bounds whose next value the model rejects."""
     only_pruning: Collection[str] = ()
     """The parameters of which a higher value covers a lower one."""
     clusters: Collection[str] = ()
@@ -139,7 +139,7 @@ class Scope:
 
 @dataclass(frozen=True)
 class Log:
-    """The outcomes of a plan, in its own order, which no timing affects. `stop` is what ended it early."""
+    """The outcomes of a plan, in its own order, which no timing affects. `stop` is set if it ended early."""
 
     outcomes: Sequence[Outcome] = ()
     stop: Stop = COMPLETED

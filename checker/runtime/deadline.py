@@ -49,10 +49,6 @@ class Deadline:
         """The `time.monotonic` value at which the budget runs out, for a worker that does not share the clock."""
         return time.monotonic() + self.remaining
 
-    def share(self, fraction: float) -> Deadline:
-        """Return the first part of this budget."""
-        return replace(self, seconds=fraction * self.seconds)
-
     def extended(self, seconds: float) -> Deadline:
         """Return this budget with more time."""
         return replace(self, seconds=self.seconds + seconds)

@@ -9,8 +9,8 @@ from ..ir import Program
 
 _RELEASED = {
     "quorate.models.zab.zab": "quorate.models.zab._deprecated",
-    "quorate.models.zab.election": "quorate.models.zab._released_election",
-    "quorate.models.zab.sync": "quorate.models.zab._released_sync",
+    "quorate.models.zab.election": "quorate.models.zab._released_rules",
+    "quorate.models.zab.sync": "quorate.models.zab._released_rules",
     "quorate.models.raft.lease": "quorate.models.raft._released_lease",
 }
 """The module with the released code for each bundled one, by name, since the checker depends on no protocol."""

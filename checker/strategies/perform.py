@@ -44,7 +44,7 @@ AFFORDABLE_CHOICES = 750
 """The steps to choose from up to which a model gets all long walks. With 6,000, a step of Voting takes 5 ms."""
 
 MOVES_PER_STATE = 8
-"""The local moves that the analysis before a search may try for each state of its limit, at about the same cost."""
+"""The local moves that the analysis before a search may try for each state of its limit."""
 
 
 class _NeedsReference(Exception):

@@ -25,6 +25,7 @@ from .recovery.bounds import recovery_bounds
 NO_PARAMETERS: Mapping[str, object] = MappingProxyType({})
 
 ANY_CAPACITY = 10**6
+"""A capacity that no trace exceeds."""
 
 MAX_BOUND_INCREASES = 8
 """Maximum number of times that a replay raises a bound which prunes a recorded step."""

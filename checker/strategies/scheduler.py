@@ -24,7 +24,7 @@ Perform = Callable[[Run, float], Iterable[Any]]
 """Do a run by a `time.monotonic` value. Yield its outcome last, after any reports of its progress."""
 
 RUN_SECONDS = 240.0
-"""The time for one run if the user gave no budget. Counted runs take seconds, so only the initial search gets here."""
+"""The time for one run if the user gave no budget. It ends a search whose state space explodes."""
 
 GRACE_SECONDS = 3.0
 """Time after its end in which a run can still report, so that no violation is lost."""
@@ -33,7 +33,7 @@ TRACE_SECONDS = 8.0
 """Time to rebuild the trace of a violation that was found just before a limit. It may extend the budget."""
 
 STALLED_SECONDS = 12.0
-"""Time after which an unfinished initial search lets spare walks begin. That of a bundled protocol takes less."""
+"""Time after which an unfinished initial search lets spare walks begin."""
 
 INITIAL_WAIT_SECONDS = 8.0
 """Time for which a violation waits for the initial search, whose counterexample would need no raised bounds."""

@@ -15,7 +15,7 @@ from .query import evaluate_at
 from .scheduler import Scheduler, Series, Work
 
 FIRST_ROUND_STATES = 500_000
-"""State limit while each bound is raised for the first time. The graph of that many states takes a few seconds."""
+"""State limit while each bound is raised for the first time. It keeps the default check counted in work."""
 
 LATER_STATES, LEAST_CHARGE = 100_000, 10_000
 """The budget of states for raising bounds further in a default check, and the charge for compiling each search."""

@@ -48,6 +48,12 @@ from .idle_handlers import count_idle_handlers
 from .problem import CompiledProblem
 from .witnesses import confirm_witnesses
 
+CAPACITY_FACTOR = 3
+"""The most by which the search that follows a spurious trace multiplies the capacity that the trace needs."""
+
+CHEAP_SEARCH = 100_000
+"""The generated states up to which that search is repeated with a higher capacity, at fixed bounds."""
+
 
 class UnconfirmedTrace(NotReducible):
     """The search stopped before building a violation's trace, so the violation may be spurious.
@@ -121,9 +127,18 @@ def _search_own_network(
     else:
         result = run(roomy, reason)
     result = replace(result, bounded=reason)
-    if result.exhaustive:
-        return result
-    return decide(result, [doubt_unconfirmed(spurious.outcome(Search({}, "fixed bounds")))])
+    if not result.exhaustive:
+        return decide(result, [doubt_unconfirmed(spurious.outcome(Search({}, "fixed bounds")))])
+    # A longer counterexample may have more messages in flight. This search has no limit, so its capacity grows slowly.
+    last = result
+    for capacity in range(spurious.needs + 1, CAPACITY_FACTOR * spurious.needs + 1):
+        if options.sharded or result.violations or not last.exhaustive or last.generated_states > CHEAP_SEARCH:
+            break
+        if (larger := with_room(compiled, capacity)) is not compiled:
+            last = run(larger, reason)
+        if last.violations or last.interrupted:
+            return replace(last, bounded=reason)
+    return result
 
 
 def with_room(compiled: CompiledProblem, messages: int) -> CompiledProblem:

@@ -21,9 +21,9 @@ def test_deadline_follows_its_clock():
     now = [100.0]
     deadline = Deadline.after(60.0, clock=lambda: now[0])
     now[0] = 130.0
-    assert (deadline.remaining, deadline.share(0.75).remaining, deadline.extended(5).remaining) == (30, 15, 35)
+    assert (deadline.remaining, deadline.extended(5).remaining) == (30, 35)
     assert (deadline.with_at_least(10).remaining, deadline.with_at_least(40).remaining) == (30, 40)
-    assert (deadline.is_over, deadline.share(0.5).is_over) == (False, True)
+    assert (deadline.is_over, deadline.extended(-30).is_over) == (False, True)
 
 
 @pytest.mark.parametrize("option", ["seconds", "time_limit"])

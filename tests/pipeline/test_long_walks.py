@@ -9,8 +9,9 @@ from typing import Annotated
 import pytest
 
 from quorate.checker import check, check_for
-from quorate.checker.core import Limits, ModelFailed, Options, WalkOptions
+from quorate.checker.core import Limits, ModelFailed, Options, Stop, StopReason, WalkOptions
 from quorate.checker.core.focus import Focus
+from quorate.checker.core.runs import Outcome
 from quorate.checker.core.warning import WarningKind, select_warnings
 from quorate.checker.engines.native.engine import NativeWalker
 from quorate.checker.frontend import compile_model
@@ -33,10 +34,11 @@ from quorate.models.language import (
     invariant,
     require,
     shared,
+    vacuous_unless,
 )
 from quorate.models.raft import AppendReply, Raft, Role, Server
 
-from ..strategies.plans import keep_only
+from ..strategies.plans import intercept, keep_only
 
 
 @pytest.fixture
@@ -126,6 +128,50 @@ def test_a_pass_takes_each_added_action(with_long_walks, changed, verdict):
     assert result.verdict == verdict
     assert ("tickers.rest" in result.reason) == (changed is NeverRests)
     assert changed is NeverRests or not idle_steps(result)
+
+
+def test_a_budget_that_cuts_the_walks_short_does_not_excuse_an_untaken_action(with_long_walks, monkeypatch):
+    late = Stop("the time budget ran out", StopReason.TIME)
+    intercept(monkeypatch, lambda run, do: do() if getattr(run, "is_initial", False) else Outcome(run, stop=late))
+    result = check_for(Clock.with_process(NeverRests)(), 5.0)
+    assert (result.verdict, "tickers.rest" in result.reason) == ("inconclusive", True)
+
+
+class Stalled(Protocol):
+    count: Annotated[int, Range(0, 9)] = shared(0)
+
+    @action
+    def add(self) -> None:
+        self.count = (self.count + 1) % 10
+
+    @invariant
+    def is_safe(self) -> bool:
+        return self.count >= 0
+
+    def is_done(self) -> bool:
+        return self.count > 9
+
+    @invariant
+    @design_rule
+    @vacuous_unless(is_done, required=True)
+    def ends_well(self) -> bool:
+        return True
+
+
+class StalledAndFailing(Stalled):
+    @invariant
+    @design_rule
+    @vacuous_unless(Stalled.is_done, required=True)
+    def ends_well(self) -> bool:
+        return (True, True)[self.count]
+
+
+@pytest.mark.parametrize(("model", "states"), [(Stalled, 3), (StalledAndFailing, 100)])
+def test_a_waived_rule_whose_witness_stays_undecided_gives_a_warning(model, states, monkeypatch):
+    monkeypatch.setattr("quorate.checker.core.dead_candidates.MAX_STATES", states)
+    result = check(model(), waive=["ends_well"], engine="reference", exactly=True)
+    [warning] = [each for each in result.warnings if "progress" in each]
+    assert (result.verdict, "ends_well" in warning) == ("holds", True)
 
 
 def test_fixed_bounds_only_warn_about_an_added_action():

@@ -63,12 +63,8 @@ def keep_only(monkeypatch, keep, *, walks_far=False):
             [*filter(keep, walks)], [*filter(keep, change)], [[*filter(keep, each)] for each in series]
         )
 
-    def stay(bounds, start, *_, **__):
-        yield []
-        return start
-
     monkeypatch.setattr(driver, "plan_required", kept)
-    monkeypatch.setattr(driver, "raise_bounds", stay)
+    monkeypatch.setattr(driver, "raise_bounds", nothing)
     if not walks_far:
         monkeypatch.setattr(LongWalks, "explore", nothing)
         monkeypatch.setattr(LongWalks, "pursue", nothing)

@@ -219,6 +219,7 @@ def test_a_literal_capacity_is_raised_for_a_counterexample_and_its_replay():
 def test_a_spurious_counterexample_is_followed_by_a_search_with_enough_room(model, verdict, monkeypatch):
     keep_only(monkeypatch, lambda run: False)
     assert check_for(model()).verdict == verdict
+    assert check(model(), any_messages=True, engine="reference").verdict == verdict
 
 
 def test_a_counterexample_that_stays_unconfirmed_is_shown(monkeypatch):

@@ -202,12 +202,9 @@ class AutomaticCheck:
             return None
         best = max(found, key=_rank)
         assert best.result is not None
-        # a trace that continues the lead includes its prefix
-        return (
-            replace(best.result, beginning=None)
-            if isinstance(best.run, Walks) and best.run.follows_lead
-            else best.result
-        )
+        if isinstance(best.run, Walks) and best.run.follows_lead:  # its trace includes the prefix
+            return replace(best.result, beginning=None)
+        return best.result
 
     def result(self, compiled: CompiledProblem, log: Log) -> Result:
         """Return the result of the plan's runs."""
@@ -216,11 +213,11 @@ class AutomaticCheck:
         if result is None:
             stop = log.shortfall or log.stop or Stop("the initial search did not finish", StopReason.MEMORY)
             result = FinishedRun("native", compiled.problem, Statistics(), (), stop).result()
-        is_finished = self._walks_far and result.exhaustive and not (result.doubts or log.shortfall)
-        doubts = list(self._long.doubts(log.outcomes)) if is_finished else []
+        may_pass = self._walks_far and result.exhaustive and not result.doubts
+        doubts = list(self._long.doubts(log.outcomes)) if may_pass else []
         result = decide(result, doubts, log, bounds.scope(deadlock=query.options.deadlock), query.ignored)
         warnings = list(self._warnings(result))
-        if result and is_finished and result.engine == "native":
+        if result and may_pass and result.engine == "native":
             warnings += self._long.warnings(log.outcomes)
         initial = [each for each in log.outcomes if isinstance(each.run, Search) and each.run.is_initial]
         bounded = (initial[0].bounded or TOO_MANY_STATES) if len(initial) > 1 else ""

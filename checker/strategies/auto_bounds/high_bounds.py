@@ -20,7 +20,7 @@ from ...ir.roles import ParameterRole, history_only_bounds
 from ..bounds import Bounds
 
 ROUNDS = 15
-"""The highest round. It is the most that fits four bits, and far more than any bundled bug needs."""
+"""The highest round. It is the most that fits four bits."""
 
 LENGTHS = (5, 3, 2, 1)
 """The lengths of sequences to try. Long ones may make states too large, or a message too wide for the native engine."""

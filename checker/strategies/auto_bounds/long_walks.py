@@ -32,7 +32,7 @@ LARGE_CLUSTER = 5
 """The least number of voters with which an entry can be on two of them and still be lost."""
 
 LONG_WALKS = 32_768
-"""The number of walks of a run on a large cluster, which takes about two seconds. Other runs get a fraction of it."""
+"""The walks of a run on a large cluster, which takes Raft about three seconds. Other runs get a fraction of it."""
 
 LARGE_RUNS, HARM_RUNS = 2, 14
 """The runs on a large cluster, and those added once a rule has broken. About one in eight finds a late reply's harm."""

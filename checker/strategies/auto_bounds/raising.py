@@ -17,10 +17,10 @@ from ..scheduler import Series
 from .series import GROWTH, on_network_of, search
 
 STATE_BUDGET = 2_000_000
-"""The generated states for raising the bounds of a default check: about two seconds, with the charge below."""
+"""The generated states for raising the bounds of a default check. It allows 16 searches at most."""
 
 STATES_PER_NODE, LEAST_CHARGE = 400, 125_000
-"""The charge for starting a search, in states: for each IR node, and at least. Compiling takes about that long."""
+"""The charge in states for compiling a search: for each IR node, and at least."""
 
 TINY_SEARCH = 5_000
 """The generated states up to which a bound that only prunes is doubled. A step of one would be mostly compilation."""
@@ -38,7 +38,7 @@ EXTRA_WALKS = 32_768
 def raise_bounds(
     bounds: Bounds, start: Outcome, nodes: int, *, budget: float = STATE_BUDGET, kept: Collection[str] = ()
 ) -> Series:
-    """Raise each bound of an exhaustive search in turn, except those `kept`. Return the outcome of the highest.
+    """Raise each bound of an exhaustive search in turn, except those `kept`.
 
     `nodes` is the size of the program. With an infinite `budget`, the searches are optional and limited by time.
     """
@@ -77,7 +77,6 @@ def raise_bounds(
             careful.add(name)
         else:
             dropped.add(name)
-    return start
 
 
 def keeps_majorities(bounds: Bounds, lower: Parameters, higher: Parameters) -> bool:

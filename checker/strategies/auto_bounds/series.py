@@ -15,6 +15,7 @@ from ...core.runs import Outcome, Run, Search, Walks, covers, is_within
 from ...ir.roles import ParameterRole
 from ..bounds import Bounds
 from ..scheduler import Series
+from ..unbounded_network import CAPACITY_FACTOR
 
 R = TypeVar("R", bound=Run)
 
@@ -129,9 +130,8 @@ def search_bounded(first: Outcome) -> Series:
         return (yield run)
     outcome: Outcome = yield replace(run, limit=limit and CONFIRMING_LIMIT)
     if outcome.is_exhaustive and first.needs:  # a longer counterexample may have more messages in flight
-        yield replace(
-            run, limit=limit or CONFIRMING_LIMIT // 10, capacity=3 * first.needs, is_initial=False, leads=False
-        )
+        roomier = replace(run, capacity=CAPACITY_FACTOR * first.needs, is_initial=False, leads=False)
+        yield replace(roomier, limit=limit or CONFIRMING_LIMIT // 10)
     return outcome
 
 

@@ -65,7 +65,7 @@ class RecoveryBudget:
 
 
 class _Enumerated(NamedTuple):
-    """What the enumeration found besides its result. `answer` makes the sampling needless."""
+    """The statistics of the enumeration. `answer` is its stuck state or stop reason, which cancels the sampling."""
 
     answer: Sample | None
     checked: Sample = Sample()

@@ -79,8 +79,15 @@ class Case:
             raise MismatchError("false alarm", details)
 
     def confirm_violation(self, violation, bounds):
-        bounds = violation.found.system.protocol.parameters if violation.found else bounds
-        self.confirm_finding(ASSERTION if violation.kind == "assertion" else violation.name, bounds)
+        self.confirm_trace(ASSERTION if violation.kind == "assertion" else violation.name, violation.found, bounds)
+
+    def confirm_trace(self, name, trace, bounds):
+        """Confirm a finding at the bounds of its trace, if it has one. The trace may have raised a literal capacity."""
+        case, own = self, self.plain.Model.network.capacity
+        used = getattr(type(trace.system.protocol).network, "capacity", None) if trace else own
+        if type(own) is int and used != own:
+            case = type(self)(self.source.replace(f"capacity={own}", f"capacity={used}"), self.folder)
+        case.confirm_finding(name, trace.system.protocol.parameters if trace else bounds)
 
     def confirm(self, result):
         """Compare the safety verdict of a check with the oracle's, at the bounds that the result names."""

@@ -87,7 +87,7 @@ def _outcome(case, mode, bounds):
     try:
         return MODES[mode][0](case, bounds)
     except ModelFailed as failed:
-        case.confirm_finding(ERROR, failed.found.system.protocol.parameters if failed.found else bounds)
+        case.confirm_trace(ERROR, failed.found, bounds)
         return "error"
     except ModelError as error:
         return f"rejected ({error.code})"

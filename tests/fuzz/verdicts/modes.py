@@ -123,7 +123,7 @@ def shrink(case, bounds):
         result = _check(case, bounds, any_messages=len(case.source) % 2 == 0)
     for violation in result.violations:
         trace = violation.trace
-        case.confirm_finding(violation.name, trace.system.protocol.parameters)
+        case.confirm_trace(violation.name, trace, bounds)
         replayed = replay(trace.export("json"), case.model)
         if replayed.outcome is not Replay.REPRODUCED or trace.length > violation.found.length:
             raise MismatchError("the shrunk trace does not replay", str(replayed))

@@ -2,7 +2,7 @@
 
 from ..models import behaviours, properties
 from ..models.draft import Draft, Step, function
-from ..models.skeleton import add_handler, add_message, add_skeleton
+from ..models.skeleton import add_handler, add_message, add_skeleton, broadcast
 
 
 def window(draft):
@@ -80,7 +80,24 @@ def counts_replies(draft):
     draft.add_invariant(draft.origin.every(f"not ({draft.origin.tests[-1]} and {draft.choice(draft.origin.gates)})"))
 
 
+def tight_capacity(draft):
+    """A violation needs more messages in flight than a literal capacity allows."""
+    if not draft.copies:
+        return
+    draft.protocol.members[:] = [each for each in draft.protocol.members if not each.startswith("network")]
+    draft.protocol.members.append("network = Bag(copies=1, capacity=1)")
+    draft.origin.steps.append(Step("announce", ["action"], body=[broadcast(draft, "0", draft.copies[0])]))
+    draft.add_invariant(f"len(self.under_way({draft.messages[0]})) < 2")
+
+
+def constant_rule(draft):
+    """An invariant reads only a parameter, so that the checks beside the native engine evaluate it once."""
+    draft.add_invariant(f"self.top != {draft.choice([1, 2, 9])}")
+    properties.state_invariant(draft)
+
+
 TRAPS = [window, lone_restarts, lost_disks, assertions, dead_rule, early_error, resends, counts_replies]
+TRAPS += [tight_capacity, constant_rule]
 
 
 def generate(seed):

@@ -27,7 +27,8 @@ def seeds_of(trap, count):
 
 @pytest.mark.parametrize("trap", [each.__name__ for each in TRAPS])
 def test_every_claim_matches_the_oracle(trap, tmp_path):
-    comparisons = [compare(generate(seed), seed, MODES, tmp_path) for seed in seeds_of(trap, 3)]
+    modes = [*MODES, *{"constant_rule": ["native"], "tight_capacity": ["unbounded"]}.get(trap, [])]
+    comparisons = [compare(generate(seed), seed, modes, tmp_path) for seed in seeds_of(trap, 3)]
     assert not [failure for each in comparisons for failure in each.failures]
     counts = sum((each.counts for each in comparisons[1:]), comparisons[0].counts)
     assert_mostly_decided(counts, "subclass", 0.3)

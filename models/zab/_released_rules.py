@@ -1,0 +1,30 @@
+"""Earlier properties of the election and synchronisation models, by which stored checkpoints identify them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+from ... import invariants
+from ..language import Process, Protocol
+from ..language.protocol import Extension, with_extension
+from . import election, sync
+
+_RELEASED: dict[object, object] = {
+    election.single_leader_per_epoch_ever: invariants.single_leader_per_epoch_ever,
+    sync.epoch_begun_with_history: invariants.epoch_begun_with_history,
+}
+
+
+@dataclass(frozen=True)
+class _ReleasedRules(Extension):
+    def members(self, cls: type[Protocol]) -> dict[str, object]:
+        return {"invariants": tuple(_RELEASED.get(each, each) for each in cls.invariants)}
+
+
+def released_equivalent(model: type[Protocol], servers: Iterable[type[Process]]) -> type[Protocol] | None:
+    """Return the model with the released properties, or None if it has none of the current ones.
+
+    Each released property implies the current one, so the states that passed it need no second check.
+    """
+    return with_extension(model, _ReleasedRules()) if any(each in _RELEASED for each in model.invariants) else None
