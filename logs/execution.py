@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 import sys
+from collections.abc import Iterator
 from functools import partial
 from itertools import compress, count
 from operator import is_not
 from typing import Any
 
-from ..models.language import Crash, Map, Process, Ref
+from ..models.language import Crash, Fifo, Map, Process, Ref
 from ..models.language.decorators import Disabled
 from ..models.semantics import OutOfDomainError
+from ..models.semantics.interruptions import unsent_choices
 from ..models.semantics.shape import Shape
 from ..models.semantics.state import Locals, freeze_value
 from .domain_checks import UpdateCheck, update_check
@@ -97,11 +99,26 @@ class ProcessExecutor:
     def _list_sync_points(self, before: Locals, sent: tuple[Packet, ...]) -> tuple[SyncPoint, ...]:
         """Return the sync points of the call that has just ended, the last of which is its end."""
         self._note_sync()
-        points, shape = [], self._shape.shapes[self._who.cluster]
+        points, shape = list[SyncPoint](), self._shape.shapes[self._who.cluster]
         for number, (written, sends, disconnected) in enumerate(self._reached, 1):
-            points.append(SyncPoint(number, shape.rolled_back(written, before), sent[:sends], disconnected))
+            recent = list(range(len(points[-1].sent) if points else 0, sends))
+            recent.sort(key=lambda index: self._shape.refs.index(sent[index].target))
+            saved = shape.rolled_back(written, before)
+            points.append(SyncPoint(number, saved, sent[:sends], disconnected, tuple(recent)))
             before = written
         return tuple(points)
+
+    def with_unsent(self, point: SyncPoint) -> Iterator[SyncPoint]:
+        """Yield a sync point, and then its variants in which some messages have not left."""
+        yield point
+        # In a log, only a queue shows the difference between a message that is unsent and one that never arrives.
+        if not isinstance(type(self._shape.protocol).network, Fifo):
+            return
+        for unsent in unsent_choices(self._shape, [point.sent[index].target for index in point.recent])[1:]:
+            missing = {point.recent[number - 1] for number in unsent}
+            if missing.isdisjoint(point.logged):
+                sent = tuple(packet for index, packet in enumerate(point.sent) if index not in missing)
+                yield point._replace(sent=sent, unsent=unsent)
 
     def _run(self, call: StepCall, record_coverage: bool, is_sent: IsSent = may_be_sent) -> _Effects:
         context, attributes, questions = self.process._seat, self._attributes, self._hearing.questions

@@ -154,7 +154,7 @@ class ProcessValidator:
         for fault in self.faults_of(event):
             points = state.points[::-1] if fault.title == Crash.title else ()
             losses: list[tuple[Locals, Timestamp | None, SyncPoint | None]] = [(state.fields, None, None)]
-            losses += [(point.saved, time, point) for time, point in points]
+            losses += [(point.saved, time, each) for time, point in points for each in self.executor.with_unsent(point)]
             losses += [(fields, time, None) for time, fields in reversed(unsaved)]
             # Among losses with the same result, the smallest one retracts the fewest messages.
             results: dict[object, tuple[Locals, Timestamp | None, SyncPoint | None]] = {}
@@ -193,7 +193,11 @@ def _narrow_points(prefix: LocalTransition, event: Looks | Sent) -> LocalTransit
     state = prefix.after
     if not state.points:
         return prefix
-    points = tuple(each for each in state.points if isinstance(event, Sent) and _has_sent(each[1].sent, event))
+    points: tuple[tuple[Timestamp, SyncPoint], ...] = ()
+    for time, point in state.points:
+        matching = [i for i, sent in enumerate(point.sent) if isinstance(event, Sent) and _has_sent([sent], event)]
+        if matching:
+            points += ((time, point._replace(logged=point.logged | {matching[0]})),)
     has_synced = state.unsaved is not None and all(point.sync > 1 for _, point in points)
     after = replace(state, points=points, unsaved=() if has_synced else state.unsaved)
     return LocalTransition(prefix.before, prefix.moves, after)

@@ -174,7 +174,8 @@ def _to_step(system: System, move: LocalMove, later: Sequence[LocalMove]) -> Ste
         return _to_whole_step(system, move, later)
     if call.interrupts is None:
         return move.to_fault_step()
-    crash = Interruption(call.interrupts.sync, type(system.protocol).faults.index(call.fault), call.restart)
+    fault = type(system.protocol).faults.index(call.fault)
+    crash = Interruption(call.interrupts.sync, fault, call.restart, call.interrupts.unsent)
     return _to_whole_step(system, move, later)._replace(crash=crash)
 
 

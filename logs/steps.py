@@ -24,12 +24,19 @@ class Position(NamedTuple):
 
 
 class SyncPoint(NamedTuple):
-    """The effects of a move if a crash cuts it short at its sync point number `sync`."""
+    """The effects of a move if a crash cuts it short at its sync point number `sync`.
+
+    `recent` has the indexes in `sent` of the messages since the previous sync point, in the order of their receivers,
+    and `logged` those that are known to have left. `unsent` is as in an `Interruption`, and `sent` lacks those.
+    """
 
     sync: int
     saved: Locals
     sent: tuple[Packet, ...]
     disconnected: tuple[Ref[Any], ...]
+    recent: tuple[int, ...] = ()
+    logged: frozenset[int] = frozenset()
+    unsent: tuple[int, ...] = ()
 
 
 class StepCall(NamedTuple):

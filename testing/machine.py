@@ -62,7 +62,11 @@ class ModelMachine(RuleBasedStateMachine, Generic[P]):
     def take_a_step(self, data: st.DataObject) -> None:
         """Take an enabled step, if there is one."""
         can_interrupt = type(self).follow_interrupted is not ModelMachine.follow_interrupted
-        steps = (each for each in self._system.successors(self._state) if can_interrupt or each[0].crash is None)
+        steps = [
+            (step, tried)
+            for step, tried in self._system.successors(self._state)
+            if step.crash is None or (can_interrupt and not step.crash.unsent)
+        ]
         step = self._choose(data, self._state, steps)
         if step is not None:
             (self.follow_interrupted if step.crash else self.follow)(step)

@@ -10,6 +10,7 @@ from ..models.language import LostDisk, RestoredDisk
 from ..models.language.decorators import Disabled
 from ..models.semantics import Envelope, Kind, State, Step, StepFailed, System
 from ..models.semantics.faults import FaultEffect
+from ..models.semantics.interruptions import unsent_choices
 from ..models.semantics.state import Locals
 from .formatting import format_envelope
 from .matching import StaleStep, StepDisabled
@@ -80,7 +81,7 @@ def _find_failed_guard(system: System, state: State, step: Step) -> StepDisabled
 def _explain_interruption(system: System, state: State, step: Step) -> StepDisabled:
     assert step.crash is not None
     assert step.process is not None
-    whole, (sync, fault, arguments) = step._replace(crash=None), step.crash
+    whole, (sync, fault, arguments, unsent) = step._replace(crash=None), step.crash
     with suppress(StepFailed):  # It may fail after the sync point.
         if system.take(state, whole) is None and not any(system.ruled_out(state, whole)):
             return explain_disabled(system, state, whole)
@@ -88,6 +89,8 @@ def _explain_interruption(system: System, state: State, step: Step) -> StepDisab
     if sync > len(points):
         has = f"only {pluralise(len(points), 'sync point')}" if points else "no sync point, so it is atomic"
         return StepDisabled(f"{step.name} reaches {has}")
+    if unsent not in unsent_choices(system.shape, [to for to, _ in points[sync - 1].recent]):
+        return StepDisabled(f"{step.name} sends other messages before sync {sync}")
     change = system.fault_semantics[fault].interruption(state.faults[fault], step.process)
     if change is None:
         return StaleStep("the crash budget for this process is exhausted")

@@ -6,7 +6,7 @@ from ..models.semantics import Kind, State, Step, System
 from .changes import diff_fields
 from .errors import Json
 from .moments import NO_EVIDENCE, Evidence
-from .show import format_source_path
+from .show import format_source_path, show
 from .states import encode_envelope, get_process_fields
 from .steps import encode_step
 from .values import encode_fields
@@ -33,7 +33,7 @@ def encode_step_in(system: System, before: State | None, step: Step, evidence: E
 
 
 def _describe_interruption(system: System, before: State, step: Step) -> dict[str, Json]:
-    """Return the place of the sync point and the lost writes, or nothing if the model has lost that point."""
+    """Return the place of the sync point and what is lost there, or nothing if the model has no such point."""
     assert step.crash is not None
     assert step.process is not None
     points = system.sync_points(before, step._replace(crash=None))
@@ -44,9 +44,13 @@ def _describe_interruption(system: System, before: State, step: Step) -> dict[st
     place = point.place or points[step.crash.sync - 2].place
     assert place is not None
     lost = diff_fields("", encode_fields(fields, point.saved), encode_fields(fields, point.written))
-    return {
+    described: dict[str, Json] = {
         "at_end": point.place is None,
         "file": format_source_path(place.file),
         "line": place.line,
         "lost": [{"field": change.path, "kept": change.old, "written": change.new} for change in lost],
     }
+    # As text, because a message that is never sent need not be within the bounds.
+    if unsent := [f"{show(m)} to {to!r}" for n, (to, m) in enumerate(point.recent, 1) if n in step.crash.unsent]:
+        described["unsent_messages"] = list(unsent)
+    return described

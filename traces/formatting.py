@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from .errors import Json
-from .show import printable
+from .show import pluralise, printable
 
 
 def format_encoded(value: Json) -> str:
@@ -67,7 +67,10 @@ def list_fault_entries(faults: Sequence[Mapping[str, Json]]) -> dict[str, Json]:
 def format_interruption(crash: Mapping[str, Any]) -> str:
     """Describe the crash that cuts a step short: `crashes before sync 1 completes`."""
     verb = "crashes for good" if crash["stays_down"] else "crashes"
-    return f"{verb} before sync {crash['sync']} completes{_format_restart(crash['arguments'])}"
+    unsent = f", with {pluralise(len(crash['unsent']), 'message')} not yet sent" if crash.get("unsent") else ""
+    if unsent and crash.get("at_end"):
+        return f"{verb} after sync {crash['sync'] - 1}{unsent}{_format_restart(crash['arguments'])}"
+    return f"{verb} before sync {crash['sync']} completes{unsent}{_format_restart(crash['arguments'])}"
 
 
 def _format_restart(arguments: Mapping[str, Json], verb: str = " and restarts") -> str:

@@ -69,18 +69,24 @@ def _match_whole_step(system: System, state: State, recorded: dict[str, Any]) ->
 
 def _match_interruption(system: System, state: State, process: Ref[Any], recorded: dict[str, Any]) -> Interruption:
     """Attribute an interruption to a crash fault of the recorded kind, preferably the one at the recorded position."""
-    faults = zip(type(system.protocol).faults, system.fault_semantics, state.faults, strict=True)
-    possible = [
-        number
-        for number, (fault, semantics, kept) in enumerate(faults)
-        if isinstance(fault, Crash) and fault.stays_down == recorded["stays_down"]
-        if semantics.interruption(kept, process)
-    ]
+    possible = list_interrupting_faults(system, state, process, recorded["stays_down"])
     if not possible:
         raise StaleStep("the crash budget for this process is exhausted")
     parameters = get_restart_parameters(system, process, recorded["stays_down"])
     fault = min(possible, key=lambda number: number != recorded["fault"])
-    return Interruption(int(recorded["sync"]), fault, _decode_arguments(parameters, recorded["arguments"]))
+    arguments, unsent = _decode_arguments(parameters, recorded["arguments"]), recorded.get("unsent", ())
+    return Interruption(int(recorded["sync"]), fault, arguments, tuple(map(int, unsent)))
+
+
+def list_interrupting_faults(system: System, state: State, process: Ref[Any], stays_down: bool) -> list[int]:
+    """Return the positions of the crashes of one kind that have budget left for a process."""
+    faults = zip(type(system.protocol).faults, system.fault_semantics, state.faults, strict=True)
+    return [
+        number
+        for number, (fault, semantics, kept) in enumerate(faults)
+        if isinstance(fault, Crash) and fault.stays_down == stays_down
+        if semantics.interruption(kept, process)
+    ]
 
 
 def decode_assumed_state(system: System, recorded: dict[str, Any]) -> State:

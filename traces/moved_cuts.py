@@ -1,15 +1,16 @@
 """Other places for a recorded crash, in a model whose sync points have been moved, added or removed.
 
-A sync point is recorded by its number, which an edit can change. A trace is fixed only if no place for its crash
-leads to the violation.
+Sync points, faults and unsent messages are recorded by their numbers, which an edit can change. A trace is fixed only
+if no place for its crash leads to the violation.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from typing import NamedTuple
 
+from ..models.semantics.steps import Interruption
 from .format import Recording
 
 MAX_PLACEMENTS = 200
@@ -23,13 +24,13 @@ class Placement(NamedTuple):
     decided: int = 0
 
 
-def list_placements(recording: Recording, number: int, points: int) -> Iterator[Placement]:
-    """Yield the recording with the crash of a step at each other one of its sync `points`, then after and before it."""
+def list_placements(recording: Recording, number: int, others: Iterable[Interruption]) -> Iterator[Placement]:
+    """Yield the recording with each of the `others` as the crash of a step, then with a crash after and before it."""
     step = recording.steps[number]
     whole = {name: value for name, value in step.items() if name != "crash"}
     crash = whole | {"kind": "crash", "action": "crash", "arguments": step["crash"]["arguments"], "message": None}
-    others = (sync for sync in range(1, points + 1) if sync != step["crash"]["sync"])
-    moved = [[step | {"crash": step["crash"] | {"sync": sync}}] for sync in others]
+    places = ({"sync": each.sync, "fault": each.fault, "unsent": list(each.unsent)} for each in others)
+    moved = [[step | {"crash": step["crash"] | place}] for place in places]
     for steps in (*moved, [whole, crash], [crash]):
         header, added = recording.header, len(steps) - 1
         loop = header.loop if header.loop is None or header.loop < number else header.loop + added

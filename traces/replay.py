@@ -20,7 +20,15 @@ from .export.text import format_reason_lines
 from .format import Recording, Source, open_recording
 from .formatting import format_encoded_step
 from .lasso import Lasso
-from .matching import StaleStep, StepDisabled, StepPruned, decode_assumed_state, describe_ambiguity, match_step
+from .matching import (
+    StaleStep,
+    StepDisabled,
+    StepPruned,
+    decode_assumed_state,
+    describe_ambiguity,
+    list_interrupting_faults,
+    match_step,
+)
 from .moments import ASSUMED, Moment, Reason
 from .moved_cuts import MAX_PLACEMENTS, Placement, list_placements
 from .show import pluralise
@@ -325,9 +333,15 @@ class _Replayer:
     def _place_crash(self, before: State, step: Step, recorded: dict[str, Any]) -> Step:
         """Return the interruption that has the recorded result. If none has, keep the step and note the others."""
         assert step.crash is not None
-        points, number = len(self._system.sync_points(before, step._replace(crash=None))), len(self._moments)
-        for sync in (step.crash.sync, *range(1, points + 1)):
-            moved = step._replace(crash=step.crash._replace(sync=sync))
+        assert step.process is not None
+        faults = list_interrupting_faults(self._system, before, step.process, recorded["crash"]["stays_down"])
+        variants = (
+            variant.crash for _, _, (variant, _) in self._system.interruptions(before, step._replace(crash=None))
+        )
+        others = [each for each in variants if each and each.fault in faults and each.arguments == step.crash.arguments]
+        others = [each for each in others if each != step.crash]
+        for crash in (step.crash, *others):
+            moved = step._replace(crash=crash)
             try:
                 tried = self._system.take(before, moved)
             except StepFailed:
@@ -337,8 +351,9 @@ class _Replayer:
                 if isinstance(tried, Outcome) and recorded["state"] and self._agrees(recorded, tried.state):
                     return moved
         # A plain run has no violation by which to choose among them.
+        number = len(self._moments)
         if self._decided < number <= self._recording.header.length and self._expected.kind != "run":
-            self.placements += list_placements(self._recording, number, points)
+            self.placements += list_placements(self._recording, number, others)
         return step
 
     def _require_assumed(self, where: str) -> None:

@@ -28,7 +28,8 @@ def is_fault(step: Mapping[str, Any]) -> bool:
 
 def identify_faults(step: Mapping[str, Any]) -> list[Any]:
     """Return the faulty processes and the interruption that an encoded step chooses. Most steps choose neither."""
-    crash = [[step["crash"][part] for part in ("sync", "stays_down", "arguments")]] if "crash" in step else []
+    parts = "sync", "stays_down", "arguments", "unsent"
+    crash = [[step["crash"][part] for part in parts if part in step["crash"]]] if "crash" in step else []
     return [step["faulty"], *crash] if step.get("faulty") else crash
 
 
@@ -56,7 +57,11 @@ def _encode_interruption(system: System, process: Ref[Any], crash: Interruption)
     fault = type(system.protocol).faults[crash.fault]
     assert isinstance(fault, Crash)
     arguments = encode_fields(get_restart_parameters(system, process, fault.stays_down), crash.arguments)
-    return {"sync": crash.sync, "fault": crash.fault, "stays_down": fault.stays_down, "arguments": arguments}
+    encoded: dict[str, Json] = {"sync": crash.sync, "fault": crash.fault, "stays_down": fault.stays_down}
+    encoded["arguments"] = arguments
+    if crash.unsent:
+        encoded["unsent"] = list(crash.unsent)
+    return encoded
 
 
 def decode_step(system: System, data: Json, at: str) -> Step:
@@ -78,7 +83,7 @@ def _decode_interruption(system: System, process: Ref[Any], data: Any, at: str) 
         raise make_mismatch_error(join_pointer(at, "fault"), "the position of such a crash in faults", data["fault"])
     parameters = get_restart_parameters(system, process, fault.stays_down)
     arguments = decode_fields(parameters, data["arguments"], join_pointer(at, "arguments"))
-    return Interruption(int(data["sync"]), int(data["fault"]), arguments)
+    return Interruption(int(data["sync"]), int(data["fault"]), arguments, tuple(map(int, data.get("unsent", ()))))
 
 
 def _decode_whole_step(system: System, members: dict[str, Json], at: str) -> Step:

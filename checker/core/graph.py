@@ -62,7 +62,11 @@ def _step_label(step: Step, is_forged: bool = False) -> str:
     """Format a step as `servers[0].timeout` or `claim(1)`, and say if it is forged or interrupted."""
     owner = f"{step.process!r}." if step.process else ""
     label = f"{owner}{step.name}" + (f"({', '.join(map(show, step.arguments))})" if step.arguments else "")
-    return label + " (forged)" * is_forged + (f" (interrupted at sync {step.crash.sync})" if step.crash else "")
+    label += " (forged)" * is_forged
+    if step.crash:
+        unsent = f", without message {', '.join(map(str, step.crash.unsent))}" if step.crash.unsent else ""
+        label += f" (interrupted at sync {step.crash.sync}{unsent})"
+    return label
 
 
 class _GraphBuilder:

@@ -109,11 +109,11 @@ class IsolatedProcess:
         move = self._system.moves.crash(crash.step, self._number, fields, crash.change)
         return None if move is None else move[1]
 
-    def cuts(self, step: Step, fields: Locals, crash: FaultMove) -> dict[int, Done]:
-        """Return the results of interrupting an enabled step with a crash, by sync point."""
+    def cuts(self, step: Step, fields: Locals, crash: FaultMove) -> dict[tuple[int, tuple[int, ...]], Done]:
+        """Return the results of interrupting an enabled step with a crash, by sync point and unsent messages."""
         given = step, self._number, fields, self._inbox, crash.change.restarts
         variants = self._system._interruptions._find_variants(*given)
-        return {point: done for point, arguments, done in variants if arguments == crash.step.arguments}
+        return {(point, unsent): done for point, chosen, unsent, done in variants if chosen == crash.step.arguments}
 
     def is_covered(self, step: Step, fields: Locals, crash: FaultMove, cut: Done) -> bool:
         """Return whether an interrupted step adds nothing to the crash alone, after the whole step if it only sends."""

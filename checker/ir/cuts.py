@@ -2,7 +2,7 @@
 
 Every function that can reach a sync point gets a twin. The twin takes the number of points that are left before the
 cut and the durable fields as they are on the disk, and returns both with its result. It returns at once when no
-point is left.
+point is left, and otherwise keeps the `Sync`, after which no earlier message can be lost.
 """
 
 from __future__ import annotations
@@ -96,6 +96,7 @@ class _CutBuilder:
             ir.Require(place, ir.Order(place, ir.Bool(), ir.OrderOp.GREATER, _read(point), _number(place, 0))),
             run,
             ir.Require(place, ir.Logic(place, ir.Bool(), ir.LogicOp.OR, reached)),
+            ir.Interrupt(place),
             *map(_store, self._durable, on_disk),
             *(_store(each, each.default) for each in volatile),
         ]
@@ -223,7 +224,7 @@ class _CutBuilder:
             case ir.Sync():
                 left, *on_disk = self._carried
                 fewer = ir.Arithmetic(place, ir.Int(), ir.ArithmeticOp.SUBTRACT, _read(left), _number(place, 1))
-                yield from (_assign(left, fewer), self._leave_if_cut(place, twin))
+                yield from (_assign(left, fewer), self._leave_if_cut(place, twin), stmt)
                 yield from map(_assign, on_disk, map(self._field, self._durable))
             case ir.Perform(call=call) if not isinstance(call, ir.Call):
                 pass

@@ -126,6 +126,7 @@ STATEMENTS: MappingProxyType[type[ir.Stmt], Callable[[Any], Iterator[str]]] = Ma
         ir.Broadcast: _line(lambda s: f"send {show_expr(s.message)} to each of {show_expr(s.to)}"),
         ir.Disconnect: _line(lambda s: f"disconnect from {show_expr(s.peer)}"),
         ir.Sync: _line(lambda s: "sync"),
+        ir.Interrupt: _line(lambda s: "interrupt"),
         ir.Perform: _line(lambda s: f"do {show_expr(s.call)}"),
         ir.Return: _line(lambda s: "return" if s.value is None else f"return {show_expr(s.value)}"),
         ir.Break: _line(lambda s: "break"),

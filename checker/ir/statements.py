@@ -72,6 +72,10 @@ class Sync(Stmt):
     """`sync(self)`: a point at which durable writes reach the disk. It does nothing in a step that runs to its end."""
 
 
+class Interrupt(Stmt):
+    """The crash in an interrupted step. The engine chooses which messages since the last `Sync` have not left."""
+
+
 class Perform(Stmt):
     """A call evaluated only for its side effects."""
 

@@ -110,11 +110,14 @@ def _to_violation(trace: Trace) -> Violation:
 
 
 def _list_weaker_faults(steps: Sequence[Step]) -> Iterator[list[Step]]:
-    """Yield the steps with one faulty process less, or with a whole step or a plain crash for an interrupted one."""
+    """Yield the steps with a faulty process or unsent message less, or with one half of an interrupted step."""
     for number, step in enumerate(steps):
         weaker = [step._replace(faulty=step.faulty - {ref}) for ref in sorted(step.faulty, key=repr, reverse=True)]
         if step.crash:
             weaker += [step._replace(crash=None), Step(Kind.CRASH, Crash.title, step.process, step.crash.arguments)]
+            for kept in step.crash.unsent:
+                unsent = tuple(each for each in step.crash.unsent if each != kept)
+                weaker.append(step._replace(crash=step.crash._replace(unsent=unsent)))
         yield from ([*steps[:number], each, *steps[number + 1 :]] for each in weaker)
 
 

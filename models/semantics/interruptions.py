@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from itertools import chain, groupby, product
 from typing import Any, NamedTuple
 
-from ..language import Place, Ref
+from ..language import Fifo, Place, Ref
 from .inbox import Inbox
 from .local_transitions import Effect, LocalTransition, LocalTransitions, Posted
 from .shape import Shape
@@ -19,7 +20,8 @@ class SyncPoint(NamedTuple):
     """A sync point that a step reaches. `place` is None for the one at the end of the step.
 
     `written` has the process's fields at that point, and `saved` the same with the durable fields of the previous sync
-    point. `posted` and `cut` are the sends and disconnects so far.
+    point. `posted` has the sends before the previous sync point, and `recent` those since, in the order of their
+    receivers. `cut` has the disconnects so far.
     """
 
     place: Place | None
@@ -27,10 +29,23 @@ class SyncPoint(NamedTuple):
     saved: Locals
     posted: Posted
     cut: frozenset[Ref[Any]]
+    recent: Posted = ()
 
 
-_Variant = tuple[int, tuple[Any, ...], Effect | Cut | StepFailed]
-"""The number of a sync point, the arguments of the restart, and the result."""
+_Variant = tuple[int, tuple[Any, ...], tuple[int, ...], Effect | Cut | StepFailed]
+"""The number of a sync point, the arguments of the restart, the unsent messages, and the result."""
+
+
+def unsent_choices(shape: Shape, receivers: Sequence[Ref[Any]]) -> list[tuple[int, ...]]:
+    """Return each set of messages that a crash can keep from leaving, given their receivers in order.
+
+    Connections are independent, and only a `Fifo` keeps the order within one. The sets are ordered like binary numbers
+    with a bit for each message.
+    """
+    numbers, is_fifo = range(1, len(receivers) + 1), isinstance(type(shape.protocol).network, Fifo)
+    queues = [tuple(own) for _, own in groupby(numbers, key=lambda n: receivers[n - 1] if is_fifo else n)]
+    suffixes = ([queue[start:] for start in range(len(queue) + 1)] for queue in queues)
+    return sorted((tuple(chain(*chosen)) for chosen in product(*suffixes)), key=lambda unsent: unsent[::-1])
 
 
 class Interruptions:
@@ -50,8 +65,10 @@ class Interruptions:
         def reach(place: Place | None) -> None:
             written = snapshot_value(self._view.locals(number))
             saved = shape.rolled_back(written, points[-1].written if points else fields)
-            posted = tuple((to, snapshot_value(freeze(message))) for to, message in seat.outbox)
-            points.append(SyncPoint(place, written, saved, posted, frozenset(seat.cut)))
+            posted = (*points[-1].posted, *points[-1].recent) if points else ()
+            recent = [(to, snapshot_value(freeze(message))) for to, message in seat.outbox[len(posted) :]]
+            recent.sort(key=lambda each: self._shape.refs.index(each[0]))
+            points.append(SyncPoint(place, written, saved, posted, frozenset(seat.cut), tuple(recent)))
 
         def on_sync() -> None:
             caller = sys._getframe(2)
@@ -70,15 +87,15 @@ class Interruptions:
     def of(
         self, step: Step, number: int, fields: Locals, inbox: Inbox | None, fault: int, restarts: bool
     ) -> Iterator[LocalTransition]:
-        """Yield the variants of a step for one fault, by sync point and then by the restart's arguments."""
+        """Yield the variants of a step for one fault, by sync point, the restart's arguments and unsent messages."""
         key = step._replace(kind=Kind.RECEIVE) if step.kind is Kind.DUPLICATE else step, fields, restarts
         variants = self._variants.get(key)
         if variants is None:
             if self._shape.hears and self._moves.execute(step, number, fields, inbox=inbox) is None:
                 return  # another inbox may enable it
             variants = self._variants[key] = tuple(self._find_variants(step, number, fields, inbox, restarts))
-        for point, arguments, done in variants:
-            variant = step._replace(crash=Interruption(point, fault, arguments))
+        for point, arguments, unsent, done in variants:
+            variant = step._replace(crash=Interruption(point, fault, arguments, unsent))
             yield variant, StepFailed(variant, done.cause) if isinstance(done, StepFailed) else done
 
     def _find_variants(
@@ -87,8 +104,10 @@ class Interruptions:
         shape = self._shape.shapes[self._shape.refs[number].cluster]
         for count, point in enumerate(self.points(step, number, fields, inbox), 1):
             left = shape.crashed(point.saved, loses_disk=False)
-            for arguments in shape.restart_choices if restarts else [()]:
+            choices = unsent_choices(self._shape, [to for to, _ in point.recent])
+            for arguments, unsent in product(shape.restart_choices if restarts else [()], choices):
                 given = arguments if restarts else None
-                done = self._moves.resume(step, number, fields, left, given, point.posted, point.cut)
+                posted = (*point.posted, *(each for n, each in enumerate(point.recent, 1) if n not in unsent))
+                done = self._moves.resume(step, number, fields, left, given, posted, point.cut)
                 if done is not None:
-                    yield count, arguments, done
+                    yield count, arguments, unsent, done

@@ -38,12 +38,14 @@ INTERRUPTED = " (interrupted)"
 class Interruption(NamedTuple):
     """A crash just before a step's sync point number `sync`, counted from 1, completes.
 
-    `fault` is the index in `Protocol.faults`, and `arguments` are those of the restart method.
+    `fault` is the index in `Protocol.faults`, and `arguments` are those of the restart method. `unsent` has the numbers
+    of the messages that had not left yet. They count from 1 at the previous sync point, in the order of the receivers.
     """
 
     sync: int
     fault: int
     arguments: tuple[Any, ...] = ()
+    unsent: tuple[int, ...] = ()
 
 
 class Step(NamedTuple):

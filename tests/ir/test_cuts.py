@@ -131,9 +131,8 @@ class Store(Protocol):
 def test_cut_steps_are_ordinary_functions():
     program, cuts = with_cut_steps(compile_once(Store))
     verify(program)
-    assert not any(
-        isinstance(n, ir.Sync) for cut in cuts for n in walk_reachable(program, program.functions[cut.function])
-    )
+    for cut in cuts:
+        assert sum(isinstance(n, ir.Interrupt) for n in walk_reachable(program, program.functions[cut.function])) == 1
     assert Counter(cut.restarts for cut in cuts) == {True: 5, False: 5}
     points = {cut.step: cut.points for cut in cuts}
     assert (points["Node.write"], points["Node.operands"], points["Node.append"]) == (3, 5, None)

@@ -107,7 +107,7 @@ def format_circumstances(step: dict[str, Any]) -> list[str]:
 
 
 def format_cut(step: dict[str, Any]) -> Iterator[str]:
-    """Yield the place at which a crash cuts a step, and the lost writes. Yield nothing for a whole step."""
+    """Yield the place at which a crash cuts a step, and what is lost. Yield nothing for a whole step."""
     crash = step.get("crash", {})
     if "lost" not in crash:
         return
@@ -116,6 +116,8 @@ def format_cut(step: dict[str, Any]) -> Iterator[str]:
         yield f"lost write: {write['field']}  {FieldChange('', '', write['kept'], write['written']).describe()}"
     if not crash["lost"]:
         yield "no write is lost"
+    for message in crash.get("unsent_messages", ()):
+        yield f"not sent: {message}"
 
 
 def _format_changes(before: dict[str, Any], step: dict[str, Any], lost: list[dict[str, Any]]) -> Iterator[str]:

@@ -27,6 +27,8 @@ DUPLICATION = -2
 
 VARIANT_AT = 6
 """Bit offset, above a process, of the number of a variant that a crash interrupts. Zero stands for the whole step."""
+UNSENT_AT = 32
+"""Bit offset, above both, of a bit for each message that such a variant does not send."""
 
 # Kinds of event.
 PLAIN = 0
@@ -41,7 +43,7 @@ def isolated_step(s: Words, m: Words, out: Words, me: Word, move: Word, code: Wo
 
     After success, `out` has the packed successor, whose network holds the messages sent. Two cells follow: a mask of
     the channels that were closed, and whether the delivered message stays in flight. If steps have `variants`, `me`
-    also selects one, and a third cell has the number of sync points of a whole step, whatever its outcome.
+    also selects one, and a third cell has the `step_notes.POINTS` of a whole step, whatever its outcome.
     """
     raise NotImplementedError
 

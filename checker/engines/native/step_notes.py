@@ -14,6 +14,10 @@ from .contract import CellLayout
 POINTS, ASKED = 0, 1
 """Outputs: the number of sync points that a whole step reached, its end included, and of the queries that it made."""
 
+SENDS_AT = 16
+"""The bit offset of the most messages between two sync points in POINTS, and of the unsent ones' bits in POINT."""
+POINT_MASK = (1 << SENDS_AT) - 1
+
 POINT, CRASH = 2, 3
 """Inputs: if POINT is not zero, the crash with the move number CRASH cuts the step short at that sync point."""
 
@@ -38,6 +42,12 @@ HEARING_CELLS = CANDIDATES + 1 + MAX_COLUMNS
 
 AFTER_DISK_FAULT = 3
 """The kind of step for `after_step` that loses or restores a disk. It is also a crash."""
+
+
+def decode_point(point: int) -> tuple[int, tuple[int, ...]]:
+    """Return the sync point and the numbers of the unsent messages in a note POINT."""
+    unsent = point >> SENDS_AT
+    return point & POINT_MASK, tuple(bit + 1 for bit in range(unsent.bit_length()) if unsent >> bit & 1)
 
 
 def routes_of(layout: CellLayout) -> Iterator[tuple[Ref[Any], Ref[Any], type]]:

@@ -86,4 +86,7 @@ def survey(
 def _kind(system: System, state: State, step: Step) -> str:
     """Return a step's title, with the details for which an engine has separate code."""
     is_forged = bool(step.faulty) or (step.envelope is not None and system.is_forged(state, step.envelope))
-    return step.title + " (Byzantine)" * is_forged + (f" at {step.crash.sync}" if step.crash else "")
+    kind = step.title + " (Byzantine)" * is_forged
+    if step.crash:
+        kind += f" at {step.crash.sync}" + " with unsent messages" * bool(step.crash.unsent)
+    return kind

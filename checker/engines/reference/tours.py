@@ -73,6 +73,8 @@ class TourGenerator:
         """Choose a step that extends the walk, or return None if there is none."""
         tries = self._problem.system.attempts(before)
         choices = [Moment.of(step, tried) for step, tried in tries if isinstance(tried, Outcome)]
+        # A driver can kill a process at a sync point, but has no hold on its send buffers.
+        choices = [each for each in choices if not (each.step.crash and each.step.crash.unsent)]
         while choices:
             new = [moment for moment in choices if self.parts.covered_by(before, moment.step) & wanted] or choices
             moment = self._random.choices(new, [weights[each.step.title] for each in new])[0]

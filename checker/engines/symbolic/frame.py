@@ -53,6 +53,8 @@ class Effects:
     failed: Formula = False
     """Condition under which the step raises or fails an assertion."""
     sends: list[GuardedSend] = field(default_factory=list)
+    synced: list[tuple[Formula, int]] = field(default_factory=list)
+    """Completed sync points, each with its path condition and the number of earlier `sends`."""
     cut_off: list[tuple[Formula, v.Cases]] = field(default_factory=list)
     """Disconnected peers, each with its path condition."""
     defined: list[Formula] = field(default_factory=list)

@@ -45,6 +45,10 @@ class VariableFactory:
         self._respect_symbolic_bounds(type_, made, (), True)
         return made
 
+    def flag(self, label: str, at: Sequence[z3.ExprRef]) -> Formula:
+        """Return a new arbitrary predicate of some bound variables."""
+        return _variable(self.context.unique_name(label), z3.BoolSort(), at)
+
     def members(self, item: t.Type, label: str) -> v.Set:
         """Return a new arbitrary set."""
         members: v.Set = self.value(t.SetT(item), label)

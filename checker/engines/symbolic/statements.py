@@ -3,24 +3,26 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
 from types import MappingProxyType
 from typing import Any
 
 import z3
 
-from ....models.language import ModelError
+from ....models.language import Fifo, ModelError
 from ... import ir
 from ...ir.callgraph import walk_reachable
 from ...ir.variables import variable_key
 from . import values as v
-from .algebra import set_items
+from .algebra import equal, set_items
 from .collections import COLLECTIONS, iterate_items, normalize_set
 from .comprehensions import COMPREHENSIONS
 from .faults import encode_status
 from .frame import Effects, GuardedSend, SymbolicFrame, unsupported_error
+from .fresh import VariableFactory
 from .groups import slot_of
 from .hearing import HEARING
-from .logic import Formula, all_of, conj, disj, implies, neg
+from .logic import Formula, all_of, any_of, conj, disj, implies, neg
 from .maps import MAPS, check_keys, normalize_map
 from .scalars import SCALARS, require_countable
 from .symbolic_state import SymbolicState
@@ -210,7 +212,20 @@ def _perform(f: SymbolicFrame, s: ir.Perform) -> None:
 
 
 def _sync(f: SymbolicFrame, s: ir.Sync) -> None:
-    """Do nothing. The interrupted variants of a step are functions of their own."""
+    f.effects.synced.append((all_of(f.path), len(f.effects.sends)))
+
+
+def _interrupt(f: SymbolicFrame, s: ir.Interrupt) -> None:
+    """Let each message since the last completed sync point be unsent, and with it the later ones in its queue."""
+    source, sends = VariableFactory(f.context), f.effects.sends
+    missing: list[tuple[Formula, Value]] = []
+    for number, send in enumerate(sends):
+        has_left = any_of(path for path, count in f.effects.synced if number < count)
+        is_unsent = conj(neg(has_left), source.flag("unsent", send.variables))
+        if isinstance(f.context.program.network, Fifo) and not send.variables:
+            is_unsent = disj(is_unsent, *(conj(guard, equal(to, send.to)) for guard, to in missing))
+            missing.append((conj(send.guard, is_unsent), send.to))
+        sends[number] = replace(send, guard=conj(send.guard, neg(is_unsent)))
 
 
 STATEMENTS: MappingProxyType[type[ir.Stmt], Callable[[SymbolicFrame, Any], None]] = MappingProxyType(
@@ -223,6 +238,7 @@ STATEMENTS: MappingProxyType[type[ir.Stmt], Callable[[SymbolicFrame, Any], None]
         ir.Disconnect: _disconnect,
         ir.Perform: _perform,
         ir.Sync: _sync,
+        ir.Interrupt: _interrupt,
         ir.If: _if,
         ir.For: _for,
         ir.Return: _return,

@@ -60,7 +60,9 @@ class Encoder:
     def step(self, step: Step) -> Any:
         """Encode a step. A delivery is identified by its message, not by the name of the handler."""
         # The position of a fault may differ between the versions.
-        crash = step.crash and (step.crash.sync, self._stays_down[step.crash.fault], self._value(step.crash.arguments))
+        crash = None
+        if cut := step.crash:
+            crash = cut.sync, self._stays_down[cut.fault], self._value(cut.arguments), cut.unsent
         if step.kind in MESSAGE_KINDS and step.envelope:
             return step.kind, self._envelope(step.envelope), crash
         return step.kind, step.name, step.process, self._value(step.arguments), crash, step.faulty

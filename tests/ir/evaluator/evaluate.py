@@ -95,6 +95,7 @@ STATEMENTS: MappingProxyType[type[ir.Stmt], Callable[[EvaluatorFrame, Any], Bloc
         ir.Broadcast: _broadcast,
         ir.Disconnect: _disconnect,
         ir.Sync: lambda f, s: None,
+        ir.Interrupt: lambda f, s: None,  # the choice in which every message has left
         ir.Perform: _perform,
         ir.If: _if,
         ir.For: _for,

@@ -105,7 +105,7 @@ class _LocalMoves:
                 kernels[restarts] = kernels.get(restarts) or lower(f"{'cut' if restarts else 'stop'}_{name}", cut=cut)
                 with writer.nest(f"if {self._point} != 0 and {self._crash} < {first + len(moves)}:"):
                     if cut.points is None:
-                        with writer.nest(f"if {self._point} > {MAX_SYNC_POINTS}:"):
+                        with writer.nest(f"if {self._point} & {step_notes.POINT_MASK} > {MAX_SYNC_POINTS}:"):
                             writer.emit(f"return {FALLBACK}")
                     chosen = self._restart_arguments(cluster, moves, sub(self._crash, first))
                     self._call(kernels[restarts], *arguments, self._point, *chosen)

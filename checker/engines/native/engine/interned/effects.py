@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from ...contract import KIND, STATE
 from ...dialect.intrinsics import Word, Words, at, cas, copy, fetch_add, invoke, kernel, load, lshr, mul, store
-from ...isolation import DELIVERY, DUPLICATION, NO_STEP, VARIANT_AT
+from ...isolation import DELIVERY, DUPLICATION, NO_STEP, UNSENT_AT, VARIANT_AT
+from ...step_notes import POINT_MASK, SENDS_AT
 from .control import (
     ACTION_COUNT,
     ACTIONS,
@@ -56,12 +57,14 @@ def new_step(t: Words, m: Words, local: Word, move: Word, code: Word) -> Word:
         t[effect + HEAD] |= IS_INTERRUPTIBLE
         link = effect + SENT + (t[effect + HEAD] >> SENT_AT & 255)
         for number in range(VARIANTS):
-            event = VARIANT_EVENT[t[local + PART] * VARIANTS + number] if VARIANT_POINT[number] <= points else 0
-            variant = new_effect(t, m, local, move, code, number + 1) if event else 0
-            if variant:
-                t[variant + HEAD] |= event << CRASH_AT
-                t[link] = variant
-                link = variant + LINK
+            event = VARIANT_EVENT[t[local + PART] * VARIANTS + number]
+            if event and VARIANT_POINT[number] <= points & POINT_MASK:
+                for unsent in range(1 << (points >> SENDS_AT)):
+                    variant = new_effect(t, m, local, move, code, number + 1 | unsent << UNSENT_AT - VARIANT_AT)
+                    if variant:
+                        t[variant + HEAD] |= event << CRASH_AT
+                        t[link] = variant
+                        link = variant + LINK
     return effect
 
 

@@ -16,6 +16,7 @@ from ......models.semantics.local_transitions import Done, Effect
 from ......models.semantics.steps import Interruption
 from .....core import SelfCheckFailed, UnsoundReduction, is_send_only, without_messages
 from ...contract import LOCAL_DONE, LOCAL_FAILED
+from ...step_notes import decode_point
 from ..memory import Region
 from . import cells
 from .arena import Caller, Cells, process_row
@@ -173,7 +174,8 @@ class SearchCheck:
         if not (cut := worker.cells[cells.CUT]):
             return step, move
         crash = model.tables.move(process, memory[memory[cut + cells.CUT_CRASH] + cells.OWN_NUMBER], 0)
-        interruption = Interruption(memory[cut + cells.CUT_POINT], crash.row, crash.step.arguments)
+        point, unsent = decode_point(memory[cut + cells.CUT_POINT])
+        interruption = Interruption(point, crash.row, crash.step.arguments, unsent)
         return step._replace(crash=interruption), memory[cut + cells.CUT_RESULT] >> cells.MOVE_SHIFT
 
     def _sent(self, move: int) -> tuple[Envelope, ...]:
@@ -255,4 +257,4 @@ class SearchCheck:
         crash = next(
             each for each in alone.faults if (each.fault, each.step.arguments) == (chosen.fault, chosen.arguments)
         )
-        return alone.is_covered(whole, fields, crash, alone.cuts(whole, fields, crash)[chosen.sync])
+        return alone.is_covered(whole, fields, crash, alone.cuts(whole, fields, crash)[chosen.sync, chosen.unsent])

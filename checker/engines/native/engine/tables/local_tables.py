@@ -136,7 +136,7 @@ class LocalTables:
             return chosen, alone.run(chosen.step, fields)
         crash = self._by_number[process][worker.cells[notes + step_notes.CRASH]].fault
         assert crash is not None
-        return chosen, alone.cuts(chosen.step, fields, crash).get(point)
+        return chosen, alone.cuts(chosen.step, fields, crash).get(step_notes.decode_point(point))
 
     @cached_property
     def _by_number(self) -> list[dict[int, Move]]:
@@ -160,8 +160,10 @@ class LocalTables:
         process, fields = self.local(memory, local)
         if done is not None and not chosen.fault:
             notes, alone = memory[cells.LOCAL_SCRATCH_AT] + memory[cells.NOTES], self.processes[process]
-            points = (point for crash in alone.interrupting for point in alone.cuts(chosen.step, fields, crash))
-            worker.cells[notes + step_notes.POINTS] = max(points, default=0)
+            cuts = [each for crash in alone.interrupting for each in alone.cuts(chosen.step, fields, crash)]
+            points = max((point for point, _ in cuts), default=0)
+            sends = max((len(unsent) for _, unsent in cuts), default=0)
+            worker.cells[notes + step_notes.POINTS] = points | sends << step_notes.SENDS_AT
             worker.cells[notes + step_notes.ASKED] = alone.is_guarded(chosen.step, fields)
         if isinstance(done, Effect):
             if len(done.sent) > MAX_SENT:

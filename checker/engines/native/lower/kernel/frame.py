@@ -33,6 +33,8 @@ class Kernel:
         touched: Whether any side effect may have occurred so far.
         sends: Whether a message may have been sent.
         disconnects: Whether a connection may have been closed.
+        synced: The variable with the number of messages sent before the last sync point, if a crash can interrupt.
+        is_cut: Whether this is an interrupted variant, which has the parameter `point`.
         compact: Whether to keep loops, for small code that compiles sooner.
         probed: Step that coverage probes count towards, or "" to emit no probes.
         place: Source location being lowered.
@@ -51,6 +53,8 @@ class Kernel:
     touched: bool = False
     sends: bool = False
     disconnects: bool = False
+    synced: str = ""
+    is_cut: bool = False
     compact: bool = False
     probed: str = ""
     place: Place | None = None

@@ -20,6 +20,7 @@ from ..operations.snapshot import snapshot
 from ..status import FAILED
 from .assignments import bind, lower_assign
 from .calls import inline_call
+from .syncs import lower_interrupt, lower_sync
 
 
 def lower_block(f: InlineFrame, body: tuple[ir.Stmt, ...]) -> None:
@@ -48,11 +49,6 @@ def _disconnect(f: InlineFrame, s: ir.Disconnect) -> None:
     if f.context.layout.envelopes.blocks:
         f.writer.emit(f"disconnect(m, {me}, {peer})")
     f.kernel.touched = f.kernel.disconnects = True
-
-
-def _sync(f: InlineFrame, s: ir.Sync) -> None:
-    if f.context.cuts:
-        f.writer.emit(f"m[{f.context.sync_points}] += 1")
 
 
 def _message(f: InlineFrame, message: ir.Expr) -> Value:
@@ -145,7 +141,8 @@ STATEMENTS: MappingProxyType[type[ir.Stmt], Callable[[InlineFrame, Any], None]] 
         ir.Send: _send,
         ir.Broadcast: _broadcast,
         ir.Disconnect: _disconnect,
-        ir.Sync: _sync,
+        ir.Sync: lower_sync,
+        ir.Interrupt: lower_interrupt,
         ir.Perform: _perform,
         ir.If: _if,
         ir.For: _for,

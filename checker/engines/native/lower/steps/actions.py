@@ -9,12 +9,14 @@ from ......models.semantics.domains import NamedDomain
 from ..... import ir
 from .....ir.cuts import CutStep
 from ...layout.reps import Rep, Scalar
+from ...step_notes import POINT_MASK
 from ..kernel.cells import Cell, add, call, compare
 from ..kernel.context import Context
 from ..kernel.frame import Kernel
 from ..kernel.values import Flat, ProcessPointer, StatePointer, bool_cell, make_int
 from ..kernel.writer import CodeBlock
 from ..methods.kernels import lower_function, new_frame, new_kernel, render_kernel
+from ..methods.syncs import lower_sync
 from ..operations.access import at_memory
 from ..operations.domains import check, is_within
 from ..status import DISABLED_LATE, DONE, TRUE
@@ -79,8 +81,8 @@ def lower_process_action(
 ) -> StepKernel:
     """Generate `name(m, record, me, arguments...)` for an action of the process at address `record`.
 
-    If a crash can interrupt it, it leaves the number of its sync points at `Context.sync_points`. The kernel of such a
-    `cut` also takes one of these numbers, from 1, and then the cells of the restart's arguments if there is a restart.
+    If a crash can interrupt it, it leaves the note `step_notes.POINTS` at `Context.sync_points`. The kernel of such a
+    `cut` also takes a `step_notes.POINT`, and then the cells of the restart's arguments if there is a restart.
     """
     kernel = _step_kernel(context, name, cluster, function, cut)
     arguments, names = _arguments(reps)
@@ -97,19 +99,22 @@ def _lower_step(kernel: Kernel, function: str, arguments: Sequence[Flat], cut: C
     context, owner = kernel.context, _process(kernel.owner)
     if cut:
         chosen, names = _restart_arguments(kernel) if cut.restarts else ([], [])
-        point = make_int("point", 1, cut.points or MAX_SYNC_POINTS)
+        point = make_int(kernel.writer.variable(f"point & {POINT_MASK}"), 1, cut.points or MAX_SYNC_POINTS)
         lower_function(kernel, cut.function, owner, [*arguments, point, *chosen])
         return ["point", *names]
     lower_function(kernel, function, owner, arguments)
     if _is_interruptible(context, function):  # The end is a sync point too, even if a domain check then fails.
-        kernel.writer.emit(f"m[{context.sync_points}] += m[{context.sync_points}] != 0")
+        with kernel.writer.nest(f"if m[{context.sync_points}] != 0:"):
+            lower_sync(new_frame(kernel, function))
     return []
 
 
 def _step_kernel(context: Context, name: str, cluster: str, function: str, cut: CutStep | None) -> Kernel:
     kernel = _probed_kernel(context, name, cluster)
-    if not cut and _is_interruptible(context, function):
-        kernel.writer.emit(f"m[{context.sync_points}] = 0")
+    if _is_interruptible(context, function):
+        kernel.synced, kernel.is_cut = kernel.writer.variable(0), cut is not None
+        if not cut:
+            kernel.writer.emit(f"m[{context.sync_points}] = 0")
     return kernel
 
 

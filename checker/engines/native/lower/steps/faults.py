@@ -13,9 +13,11 @@ from .....ir.cuts import CutStep
 from .....ir.features import hearing_functions
 from ...layout.faults import CrashLayout, FaultLayout, PartitionLayout
 from ...layout.pack import Packing
+from ...step_notes import POINT_MASK, SENDS_AT
 from ..kernel.cells import Cell, add, bit, call, compare, eq, load, logical_or, multiply
 from ..kernel.context import Context
 from ..methods.hearing import dependable
+from ..methods.syncs import MAX_UNSENT
 from ..status import CRASH, DISABLED, DISABLED_LATE, DISK_FAULT, DONE, FALLBACK, TRUE
 from .actions import MAX_SYNC_POINTS, StepKernel, lower_fault_condition, lower_restart
 from .crashes import declaration, emit_backup, emit_crash, has_backup, restart_rows
@@ -47,6 +49,11 @@ class Interrupted(NamedTuple):
     kernel: StepKernel
     points: int
     rows: list[list[int]]
+
+    @property
+    def most(self) -> int:
+        """The highest number of variants."""
+        return self.points * len(self.rows) << (MAX_UNSENT if self.kernel.sends else 0)
 
 
 class FaultSteps(StepEmitter):
@@ -85,7 +92,7 @@ class FaultSteps(StepEmitter):
 
     def _entries(self, name: str) -> int:
         """Return the highest number of entries for one call of a step kernel."""
-        return 1 + sum(each.points * len(each.rows) for each in self.interruptions[name])
+        return 1 + sum(each.most for each in self.interruptions[name])
 
     def _take(
         self,
@@ -131,15 +138,22 @@ class FaultSteps(StepEmitter):
         writer.emit(f"tags[LABELS + 2 * {entry}] |= {multiply(is_optional, _OPTIONAL)}")
 
     def _interrupt(self, each: Interrupted, me: Cell, arguments: Sequence[Cell], title: int, choice: Cell) -> None:
-        writer, fault, points = self._f.writer, each.fault, load("m", self._context.sync_points)
+        writer, fault, counts = self._f.writer, each.fault, load("m", self._context.sync_points)
+        points = writer.variable(f"{counts} & {POINT_MASK}")
         if each.points == MAX_SYNC_POINTS:
             self._defer_unless(compare(points, "<=", MAX_SYNC_POINTS), "a step has too many sync points")
-        point = writer.fresh("k")
-        with writer.nest(f"for {point} in range(1, {points} + 1):"), self._each_row(each.rows) as (row, cells):
+        sync, unsent = writer.fresh("k"), writer.fresh("u")
+        with (
+            writer.nest(f"for {sync} in range(1, {points} + 1):"),
+            self._each_row(each.rows) as (row, cells),
+            writer.nest(f"for {unsent} in range(1 << ({counts} >> {SENDS_AT})):"),
+        ):
+            point = writer.variable(f"{sync} | {unsent} << {SENDS_AT}")
             status = writer.variable(call(each.kernel.name, *arguments, point, *cells))
             with writer.nest(f"if {status} != {DISABLED}:"):
                 changed = self._written(me, each.kernel) | self._spend(fault, me)
-            variant = multiply(add(multiply(point, len(each.rows)), row), _VARIANT)
+            number = add(multiply(add(multiply(sync, len(each.rows)), row), 1 << MAX_UNSENT), unsent)
+            variant = multiply(number, _VARIANT)
             self._outcome(status, title, changed, CRASH, choice, variant)
 
     def _defer_unless(self, test: Cell, what: str) -> None:

@@ -24,6 +24,7 @@ from ...isolation import (
     NO_STEP,
     PARTITION,
     PLAIN,
+    UNSENT_AT,
     VARIANT_AT,
     Bits,
     Event,
@@ -34,6 +35,7 @@ from ...isolation import (
 from ...layout.faults import CrashLayout, PartitionLayout
 from ...layout.network import BagLayout, FifoLayout
 from ...layout.pack import Packing
+from ...step_notes import SENDS_AT
 from ..effects import disconnects
 from ..kernel.cells import Cell, call, sub
 from ..kernel.context import Context
@@ -229,7 +231,8 @@ class _Moves:
         self.variants = list(itertools.product(faults, range(1, points + 1), range(rows)))
         writer = self._f.writer
         if self.variants:
-            writer.emit(f"variant = (me >> {VARIANT_AT}) - 1")
+            writer.emit(f"unsent = me >> {UNSENT_AT} << {SENDS_AT}")
+            writer.emit(f"variant = ((me & {(1 << UNSENT_AT) - 1}) >> {VARIANT_AT}) - 1")
             writer.emit(f"me &= {(1 << VARIANT_AT) - 1}")
         bases = [context.after + context.layout.base(n) for n in range(len(context.system.refs))]
         writer.emit(f"record = {context.lookup(bases, 'me')}")
@@ -262,7 +265,7 @@ class _Moves:
                 for each in self._steps.interruptions[name]:
                     with writer.nest(f"if {fault} == {each.fault.base} and {row} < {len(each.rows)}:"):
                         chosen = (context.lookup(column, row) for column in zip(*each.rows, strict=True))
-                        status = call(each.kernel.name, "m", "record", "me", *given, point, *chosen)
+                        status = call(each.kernel.name, "m", "record", "me", *given, f"{point} | unsent", *chosen)
                         self._return(status, title(INTERRUPTED), keeps)
                 writer.emit(f"return {DISABLED}")
         self._return(call(name, "m", "record", "me", *given), title(), keeps)

@@ -82,7 +82,16 @@ from .interning import (
     process_at,
     process_of,
 )
-from .local_moves import add_echoes, changes_fields, notes_at, run_cut, run_locally, took_new_branch
+from .local_moves import (
+    add_echoes,
+    changes_fields,
+    count_cuts,
+    notes_at,
+    nth_cut,
+    run_cut,
+    run_locally,
+    took_new_branch,
+)
 
 
 @kernel
@@ -178,8 +187,8 @@ def cut_effects(a: Words, s: Words, w: Words, node: Word, move: Word, code: Word
     cuts = 0
     for i in range(a[process + ACTIONS], a[process + OWN_MOVES]):
         crash = a[process + OWN_TABLE] + OWN_CELLS * i
-        for point in range(points if a[fault_at(a, a[crash + OWN_FAULT]) + INTERRUPTS] else 0):
-            status = run_cut(a, w, local, move, code, point + 1, crash)
+        for number in range(count_cuts(points) if a[fault_at(a, a[crash + OWN_FAULT]) + INTERRUPTS] else 0):
+            status = run_cut(a, w, local, move, code, nth_cut(points, number), crash)
             if took_new_branch(a, at(w, a[LOCAL_SCRATCH_AT]), status, status != LOCAL_DISABLED):
                 ask(a, w, CHECK_MOVE, local, move, code)
             if load(s, STOP):

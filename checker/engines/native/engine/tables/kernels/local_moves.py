@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from ....contract import LOCAL_DISABLED, LOCAL_DISABLED_LATE, LOCAL_DONE, LOCAL_UNSURE
 from ....dialect.intrinsics import Word, Words, at, copy, invoke, kernel, udiv, urem
-from ....step_notes import CRASH, POINT
+from ....step_notes import CRASH, POINT, POINT_MASK, SENDS_AT
 from ..cells import (
     AFTER,
     COVERED_AT,
@@ -98,6 +98,19 @@ def add_echoes(a: Words, codes: Words, count: Word) -> Word:
                     codes[end] = ~code
                     end += 1
     return end - count
+
+
+@kernel
+def count_cuts(points: Word) -> Word:
+    """Return the number of values of the note POINT that the note POINTS allows."""
+    return (points & POINT_MASK) << (points >> SENDS_AT)
+
+
+@kernel
+def nth_cut(points: Word, number: Word) -> Word:
+    """Return one of them, counting from 0."""
+    sends = points >> SENDS_AT
+    return (number >> sends) + 1 | (number & (1 << sends) - 1) << SENDS_AT
 
 
 @kernel

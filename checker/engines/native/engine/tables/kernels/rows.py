@@ -110,7 +110,7 @@ from .interning import (
     process_at,
     process_of,
 )
-from .local_moves import add_echoes, notes_at, run_cut, run_locally, took_new_branch
+from .local_moves import add_echoes, count_cuts, notes_at, nth_cut, run_cut, run_locally, took_new_branch
 
 
 @kernel
@@ -188,12 +188,13 @@ def cut_entries(a: Words, w: Words, local: Word, move: Word, code: Word, title: 
     cuts = 0
     for i in range(a[process + ACTIONS], a[process + OWN_MOVES]):
         crash = a[process + OWN_TABLE] + OWN_CELLS * i
-        for point in range(points if a[fault_at(a, a[crash + OWN_FAULT]) + INTERRUPTS] else 0):
-            status = run_cut(a, w, local, move, code, points - point, crash)
+        for number in range(count_cuts(points) if a[fault_at(a, a[crash + OWN_FAULT]) + INTERRUPTS] else 0):
+            point = nth_cut(points, count_cuts(points) - 1 - number)
+            status = run_cut(a, w, local, move, code, point, crash)
             if status != LOCAL_DISABLED and load(a, STOP) == 0:
                 cut[CUT_RESULT - PAYLOAD] = record_move(a, w, local, status, title, a[crash + OWN_FAULT], 0, 0) & ~FRESH
                 cut[NEXT_CUT - PAYLOAD] = cuts
-                cut[CUT_POINT - PAYLOAD] = points - point
+                cut[CUT_POINT - PAYLOAD] = point
                 cut[CUT_CRASH - PAYLOAD] = crash
                 cuts = intern(a, w, CUT_TAG, cut, CUT_CRASH + 1 - PAYLOAD, 0)
     notes[POINT] = 0
