@@ -4,18 +4,16 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable, Iterator
+from dataclasses import replace
 from types import FunctionType, MappingProxyType
 from typing import Any
 
-from ...models.language import Crash, Has, MessageSet, ModelError, Protocol, heard, sync
-from ...models.language.aliases import nested_code
-from ...models.language.code_scan import callers_of, model_functions
+from ...models.language import Crash, Has, ModelError, Protocol
 from ...models.language.decorators import MethodRole, is_also_lemma, keeps_message
 from ...models.language.disks import disk_fields
 from ...models.language.fields import StorageClass
 from ...models.language.hints import type_hints
 from ...models.language.proofs import premises_of
-from ...models.language.protocol import cluster_classes
 from ...models.language.records import is_signed
 from ...models.language.temporal import temporal_predicates
 from ...models.semantics.properties import interface
@@ -56,38 +54,50 @@ from .proofs import check_premises, check_proof_histories
 from .scope import CompilationAborted
 from .signatures import check_messages
 from .source import SourceIndex, is_bundled_file, name_place
-from .symbols import SymbolTable, defining_class, find_method, user_classes
+from .symbols import SymbolTable, defining_class, find_method
 from .symmetry import check_identities, record_asymmetries
 from .types import Annotations, origin_of
+from .usage import overridden_methods, record_usage
 
 
 def translate(cls: type[Protocol]) -> ir.Program:
     """Do the work of `compile_model`, without any cache."""
     forget_signatures()
     forget_field_hints()
+    program, compiler = lower_protocol(cls)
     try:
-        return _compile(cls)
+        return _check(program, compiler)
     except ModelErrors as error:
-        # Only compiled code can be checked against the rules for `heard` and `sync`.
-        if (plain := retransmitting(cls, is_on=False)) is cls or _retransmits_with(cls, heard, sync):
+        if (plain := retransmitting(cls, is_on=False)) is cls:
             raise
-        program = _compile(plain)
+        program, without = lower_protocol(plain)
+        # Only compiled code can be checked against the rules for `heard` and `sync`.
+        if (compiler.notes.hearing, compiler.notes.syncing) != (without.notes.hearing, without.notes.syncing):
+            raise
+        program = _check(program, without)
         gap = ir.Uncompiled(error.place or program.place, error.what, error.instead)
         return program.replaced(cls=cls, uncompiled=gap, notices=_every_asymmetry(program, gap))
 
 
-def _retransmits_with(cls: type[Protocol], *builtins: object) -> bool:
-    """Return whether a retransmission may call one of these functions. A method is matched by its name."""
-    processes = list(cluster_classes(cls).values())
-    callers = {function for each in builtins for function in callers_of(each, processes)}
-    functions = model_functions(processes) if callers else []
-    names = {name for each in processes for name in set(action_names(each, True)) - set(action_names(each, False))}
-    while True:
-        reached = [each for each in functions if each.__name__ in names]
-        used = {name for each in reached for code in nested_code(each.__code__) for name in code.co_names}
-        if used <= names:
-            return not callers.isdisjoint(reached)
-        names |= used
+def lower_protocol(cls: type[Protocol]) -> tuple[ir.Program, FunctionCompiler]:
+    """Return the program of the functions that can be translated, and the compiler with the errors of the others.
+
+    Raises: `ModelError` if the declarations are too broken to translate any.
+    """
+    annotations, sources = Annotations(), SourceIndex()
+    collector = DeclarationCollector(cls, annotations, sources)
+    symbols = collector.symbols()
+    check_settings(cls, sources)
+    compiler = FunctionCompiler(symbols, annotations, sources)
+    program = record_usage(ProgramBuilder(compiler).program(), compiler)
+    asking = replace(symbols, asks_lost_writes=program.asks_lost_writes)
+    if any(asking.disk_fields(each).keys() != symbols.disk_fields(each).keys() for each in symbols.processes):
+        compiler = FunctionCompiler(asking, annotations, sources)  # The code has turned out to need another field.
+        program = record_usage(ProgramBuilder(compiler).program(), compiler)
+    compiler.check_aliases(program.assigns_items)
+    collector.check_records()
+    compiler.errors += collector.errors
+    return program, compiler
 
 
 def _every_asymmetry(program: ir.Program, gap: ir.Uncompiled) -> tuple[ir.Asymmetry, ...]:
@@ -98,27 +108,19 @@ def _every_asymmetry(program: ir.Program, gap: ir.Uncompiled) -> tuple[ir.Asymme
     return tuple(ir.Asymmetry(gap.place, name, "a retransmission is not compiled") for name in sorted(names))
 
 
-def _compile(cls: type[Protocol]) -> ir.Program:
-    annotations, sources = Annotations(), SourceIndex()
-    collector = DeclarationCollector(cls, annotations, sources)
-    symbols = collector.symbols()
-    check_settings(cls, sources)
-    builder = ProgramBuilder(FunctionCompiler(symbols, annotations, sources))
-    program = builder.program()
-    collector.check_records()
-    builder.compiler.errors += [
-        *collector.errors,
+def _check(program: ir.Program, compiler: FunctionCompiler) -> ir.Program:
+    symbols, sources = compiler.symbols, compiler.sources
+    compiler.errors += [
         *check_decorators(symbols, sources),
         *check_restarts(symbols, sources),
-        *check_bounds(symbols, annotations, sources),
+        *check_bounds(symbols, compiler.annotations, sources),
     ]
-    builder.compiler.errors += builder.compiler.aliases.check_leftovers()
     program, refusals = check_step_rules(program)
-    builder.compiler.errors += [*_check_notes(program, builder.compiler), *refusals]
+    compiler.errors += [*_check_notes(program, compiler), *refusals]
     # The program lacks what had errors, so these checks can only miss further ones.
     for check in CHECKS:
-        builder.compiler.errors += check(program)
-    _raise_first(builder.compiler, sources.file(cls))
+        compiler.errors += check(program)
+    _raise_first(compiler, sources.file(program.cls))
     verify(program)
     return program
 
@@ -130,26 +132,11 @@ def check_step_rules(program: ir.Program) -> tuple[ir.Program, list[ModelError]]
     return program.replaced(limits=limits), errors
 
 
-def _has_overrides(symbols: SymbolTable) -> bool:
-    """Return whether a process overrides a method other than those of `Process`."""
-    methods = (
-        [
-            name
-            for base in user_classes(cls)
-            for name, each in vars(base).items()
-            if isinstance(each, FunctionType | property)
-        ]
-        for cls in symbols.processes
-    )
-    return any(len(set(names)) < len(names) for names in methods)
-
-
 def _check_notes(program: ir.Program, compiler: FunctionCompiler) -> Iterator[ModelError]:
     """Report messages that are neither handled nor heard, and steps that ask for lost writes."""
     notes = compiler.notes
     # An error may hide the call of `heard`. So may an override, and ignoring a message is a change worth checking.
-    may_be_heard = program.hears and (compiler.errors or _has_overrides(compiler.symbols))
-    if not (may_be_heard and (notes.hears or isinstance(program.network, MessageSet))):
+    if not (program.hears and (compiler.errors or overridden_methods(compiler.symbols))):
         signed = {message for _, message in notes.heard if is_signed(message)}
         heard_anywhere = notes.heard | {(cls, message) for cls in compiler.symbols.processes for message in signed}
         yield from (error for pairs, error in notes.unhandled if pairs.isdisjoint(heard_anywhere))
@@ -252,7 +239,6 @@ class ProgramBuilder:
             notices=(),
             temporal=self._temporal_predicates(),
             fault_conditions=tuple(self._fault_conditions()),
-            hears=self.compiler.notes.hears or bool(callers_of(heard, self.symbols.processes)),
         )
         return record_asymmetries(lowered)
 
@@ -295,7 +281,8 @@ class ProgramBuilder:
 
     def _with_disk_fields(self, cls: type[Any], own: tuple[ir.Field, ...]) -> tuple[ir.Field, ...]:
         """Append the ghost fields in which disk faults keep a backup and note lost writes."""
-        disk, place, ghost = disk_fields(self.symbols.protocol, cls), self.sources.class_place(cls), StorageClass.GHOST
+        disk = disk_fields(self.symbols.protocol, cls, self.symbols.asks_lost_writes)
+        place, ghost = self.sources.class_place(cls), StorageClass.GHOST
         copies = (each.replaced(name=disk.copies[each.name], keeping=ghost) for each in own if each.name in disk.copies)
         flags = (ir.Field(place, name, ir.Bool(), ghost, ir.Literal(place, ir.Bool(), False)) for name in disk.flags)
         return (*own, *copies, *flags)

@@ -2,36 +2,32 @@
 
 from __future__ import annotations
 
-from ...models.language import ModelError, Protocol, heard
-from ...models.language.code_scan import callers_of
-from ...models.language.protocol import cluster_classes
+from ...models.language import ModelError, Protocol
+from ...models.language.external import is_external
 from ...models.semantics.facts import ModelFacts
 from ..ir.facts import find_facts
-from .collect import DeclarationCollector
-from .compile import ProgramBuilder, check_step_rules, translate
-from .functions import FunctionCompiler
-from .source import SourceIndex
-from .types import Annotations
+from .compile import check_step_rules, lower_protocol, translate
 
 
 def translate_for_facts(model: type[Protocol]) -> ModelFacts:
-    """Return the facts of the functions that can be translated, with only the checks of `heard` and `sync`."""
-    annotations, sources = Annotations(), SourceIndex()
-    try:
-        compiler = FunctionCompiler(DeclarationCollector(model, annotations, sources).symbols(), annotations, sources)
-        program, refusals = check_step_rules(ProgramBuilder(compiler).program())
-    except ModelError as error:
-        return ModelFacts(calls_sent=False, error=error.what, refusal=_unchecked(model, [error]))
-    facts = find_facts(program)._replace(refusal=next(iter(refusals), None) or _unchecked(model, compiler.errors))
-    return facts._replace(error=compiler.errors[0].what) if compiler.errors else facts
+    """Return the facts of the functions that can be translated, with only the checks of `heard` and `sync`.
 
-
-def _unchecked(model: type[Protocol], errors: list[ModelError]) -> ModelError | None:
-    """Return the error of a model that calls `heard` and does not compile, since its guards are not checked."""
-    if not errors or not callers_of(heard, cluster_classes(model).values()):
-        return None
+    The others may do anything. Sync points, forgeries and item assignments are therefore assumed everywhere, and
+    `heard`, `sent` and `has_lost_writes` raise an error unless they are known to be used.
+    """
+    unknown = ModelFacts(syncing=frozenset(() if is_external(model) else model._clusters), assigns_items=True)
     try:
-        translate(model)
+        program, compiler = lower_protocol(model)
     except ModelError as error:
-        return error
-    return None
+        return unknown._replace(error=error.what)
+    program, refusals = check_step_rules(program)
+    facts = find_facts(program)._replace(refusal=next(iter(refusals), None))
+    if not compiler.errors:
+        return facts
+    if facts.hears and not is_external(model):  # Its guards are checked only if they are compiled.
+        try:
+            return find_facts(translate(model))
+        except ModelError as error:
+            facts = facts._replace(refusal=facts.refusal or error)
+    syncing = frozenset(model._clusters) if compiler.notes.syncing else unknown.syncing
+    return facts._replace(syncing=syncing, forgers=(), assigns_items=True, error=compiler.errors[0].what)

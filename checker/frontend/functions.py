@@ -12,7 +12,6 @@ from functools import cache
 from types import FunctionType, MappingProxyType
 
 from ...models.language import Has, ModelError, Place
-from ...models.language.code_scan import assigns_items, model_functions
 from ...models.language.decorators import is_quorum_predicate
 from ...models.language.hints import type_hints
 from ...models.semantics.properties import interface
@@ -51,8 +50,7 @@ class FunctionCompiler:
         self.functions: dict[str, ir.Function] = {}
         self.origins = Origins()
         self.notes = Notes()
-        maps = assigns_items(model_functions((symbols.protocol, *symbols.processes)))
-        self.aliases = AliasAnalysis(self.functions, self.origins, symbols, maps)
+        self._entry_points: list[tuple[ir.Function, dict[str, Hint]]] = []
         self._names: dict[Key, str] = {}
         self._depths: dict[str, int] = {}
         self._taken: set[str] = set()
@@ -151,11 +149,22 @@ class FunctionCompiler:
     def entry_point(
         self, function: FunctionType, owner: ir.Type | None, arguments: tuple[ir.Type, ...], place: Place
     ) -> ir.Function:
-        """Compile a step or property, and check how it and its helpers share objects."""
+        """Compile a step or property, and keep it for `check_aliases`."""
         lowered = self.function(function, owner, arguments, place)
         cls = self.symbols.class_of(owner)[0] if isinstance(owner, ir.ProcessT | ir.ProtocolT) else None
-        self.errors += self.aliases.check(lowered, self.hints(function, cls))
+        self._entry_points.append((lowered, self.hints(function, cls)))
         return lowered
+
+    def check_aliases(self, assigns_items: bool) -> None:
+        """Check how the entry points since the last call, and their helpers, share objects."""
+        aliases = AliasAnalysis(self.functions, self.origins, self.symbols, assigns_items)
+        for function, hints in self._entry_points:
+            try:
+                self.errors += aliases.check(function, hints)
+            except RecursionError:
+                self.errors.append(too_deep(function.place))
+        self.errors += aliases.check_leftovers()
+        self._entry_points.clear()
 
     def nested(
         self,

@@ -24,7 +24,7 @@ def lower_heard(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> ir.E
     Raises:
         ModelError: `heard-network`, `heard-argument`, `type-mismatch` or `wrong-arguments`.
     """
-    scope.compiler.notes.hears = True
+    scope.compiler.notes.hearing.add(scope.unit.name)
     where = check_arguments(scope, node, 2, 2, ("where",)).get("where")
     owner, protocol = _process(scope, node, "self"), scope.compiler.symbols.protocol
     if not isinstance(protocol.network, MessageSet):
@@ -76,6 +76,7 @@ def lower_sync(scope: LocalScope, node: ast.Call) -> ir.Stmt:
     Raises:
         ModelError: `sync-place` or `wrong-arguments`.
     """
+    scope.compiler.notes.syncing.add(scope.unit.name)
     check_arguments(scope, node, 1, 1)
     process = scope.non_optional(node.args[0])
     if not isinstance(process.type, ir.ProcessT):
@@ -102,9 +103,8 @@ def lower_has_lost_writes(scope: LocalScope, node: ast.Call, hint: ir.Type | Non
     check_arguments(scope, node, 1, 1)
     process, place = _process(scope, node), scope.place(node)
     scope.compiler.notes.lost_writes.append((scope.unit.name, place))
-    fields = {
-        cls: disk_fields(scope.compiler.symbols.protocol, cls).lost_writes for cls in ir.owner_classes(process.type)
-    }
+    protocol, is_asked = scope.compiler.symbols.protocol, scope.compiler.symbols.asks_lost_writes
+    fields = {cls: disk_fields(protocol, cls, is_asked).lost_writes for cls in ir.owner_classes(process.type)}
     names = set(fields.values())
     if names == {None} and not scope.has_effects(process):
         return scope.mark(ir.Literal(place, ir.Bool(), False), NEVER_LOST)

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 
 from ...models.language import Process
 from .. import ir
-from ..ir.callgraph import walk_reachable
+from ..ir.callgraph import reachable_functions, walk_reachable
 from .iteration_order.loops import pattern_names
 
 _PROJECTIONS = (ir.RecordItem, ir.TupleItem, ir.SeqItem, ir.MapItem, ir.MapValues, ir.MapPairs, ir.Recast)
@@ -51,6 +51,23 @@ def unexpected_senders(program: ir.Program, function: ir.Function, value: ir.Exp
                 for handler in (each for each in process.handlers if each.function == owner.name):
                     unexpected |= _senders(program, handler, process) - symmetric_names(program, source.type)
     return frozenset(unexpected)
+
+
+def sending_clusters(program: ir.Program, handler: ir.Handler, receiver: ir.ProcessClass) -> frozenset[str]:
+    """Return the clusters with a step that may address a handler's message to a process of its class."""
+    senders, receivers = frozenset[str](), symmetric_names(program, receiver.type)
+    for process in program.processes:
+        for function in reachable_functions(program, *process.steps):
+            for node in ir.walk(*function.body):
+                if not (isinstance(node, ir.Send | ir.Broadcast) and handler.message in ir.variants(node.message.type)):
+                    continue
+                if isinstance(node.to, ir.Peers):
+                    reaches = process.type == receiver.type
+                else:
+                    reaches = not receivers.isdisjoint(possible_names(program, function, node.to))
+                if reaches:
+                    senders |= symmetric_names(program, process.type)
+    return senders
 
 
 def _senders(program: ir.Program, handler: ir.Handler, receiver: ir.ProcessClass) -> set[str]:

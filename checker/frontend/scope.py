@@ -60,8 +60,10 @@ class CompilationUnit:
 class Notes:
     """Facts collected while translating functions, for the checks of the whole program."""
 
-    hears: bool = False
-    """Whether there is a call of `heard`, even an invalid one."""
+    hearing: set[str] = field(default_factory=set)
+    """The functions with a call of `heard`, even an invalid one."""
+    syncing: set[str] = field(default_factory=set)
+    """The same for `sync`."""
     heard: set[tuple[type, type]] = field(default_factory=set)
     """Each process class with a message class that it hears."""
     unhandled: list[tuple[set[tuple[type, type]], ModelError]] = field(default_factory=list)

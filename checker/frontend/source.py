@@ -27,6 +27,8 @@ class SourceIndex:
 
     def __init__(self) -> None:
         self._trees: dict[str, ast.Module] = {}
+        self.definitions: dict[FunctionType, ast.FunctionDef] = {}
+        """The functions that have been looked up so far."""
 
     def tree(self, file: str) -> ast.Module:
         """Return the syntax tree of a file. Raise `ModelError` if it cannot be read."""
@@ -46,7 +48,7 @@ class SourceIndex:
     def function(self, function: FunctionType) -> ast.FunctionDef:
         """Return a function's definition. Raise `ModelError` if it has no source, as after `exec`."""
         if (rewritten := rewritten_definition(function)) is not None:
-            return rewritten
+            return self.definitions.setdefault(function, rewritten)
         code = function.__code__
         definitions = _index_functions(self.tree(code.co_filename)).get((code.co_name, code.co_firstlineno))
         if definitions is None and code.co_flags & (CO_COROUTINE | CO_ASYNC_GENERATOR):
@@ -55,7 +57,7 @@ class SourceIndex:
             raise make_error("outside-subset", place, construct="an async method", **details)
         if definitions is None or not self._is_current(function):
             raise _no_source(function.__qualname__)
-        return definitions
+        return self.definitions.setdefault(function, definitions)
 
     def _is_current(self, function: FunctionType) -> bool:
         """Return whether the loaded function matches the current contents of its file."""

@@ -42,6 +42,7 @@ class SymbolTable:
     fields: Mapping[type, Mapping[str, FieldInfo]]
     handled: Mapping[type, frozenset[type]]
     bindings: Mapping[type, Mapping[str, ParameterBinding]]
+    asks_lost_writes: bool = False
 
     @property
     def processes(self) -> tuple[type[Process], ...]:
@@ -52,7 +53,7 @@ class SymbolTable:
         """Return the ghost fields that disk faults add to a class. Lemmas read them to describe a backup."""
         if not issubclass(cls, Process):
             return {}
-        disk, own = disk_fields(self.protocol, cls), self.fields[cls]
+        disk, own = disk_fields(self.protocol, cls, self.asks_lost_writes), self.fields[cls]
         copies = {copy: own[name] for name, copy in disk.copies.items() if name in own}
         return copies | dict.fromkeys(disk.flags, FieldInfo(ir.Bool(), StorageClass.GHOST, bool))
 

@@ -4,9 +4,12 @@ from __future__ import annotations
 
 import re
 
+from ...models.language import Byzantine
 from ...models.semantics.facts import ModelFacts
 from .expressions import Sent
+from .features import heard_classes, syncing_functions
 from .program import Program
+from .routes import accepted_messages
 from .walk import walk
 
 _OVERRIDDEN = re.compile(r"\.(\w+)@(\w+)")
@@ -15,8 +18,27 @@ _OVERRIDDEN = re.compile(r"\.(\w+)@(\w+)")
 
 def find_facts(program: Program) -> ModelFacts:
     """Return the facts of a program, which has only the functions that the checker can run."""
+    processes = {each.type: each for each in program.processes}
+    clusters = {each.name: processes[each.process] for each in program.clusters}
+    syncing = syncing_functions(program)
+    messages: set[type] = set()
+    if program.hears:
+        messages.update(each.cls for each in heard_classes(program))
+        messages.update(each.cls for process in program.processes for each in accepted_messages(program, process))
+    forgers = []
+    if any(isinstance(fault, Byzantine) for fault in program.faults):
+        forgers = [(name, h.message.cls, h.forgers) for name, process in clusters.items() for h in process.handlers]
     return ModelFacts(
         calls_sent=any(isinstance(node, Sent) for node in walk(*program.functions.values())),
         overridden_calls=frozenset(call for name in program.functions for call in _OVERRIDDEN.findall(name)),
+        hears=program.hears,
+        messages=frozenset(messages),
+        syncing=frozenset(name for name, process in clusters.items() if not syncing.isdisjoint(process.steps)),
+        forgers=tuple(forgers),
+        asks_lost_writes=program.asks_lost_writes,
+        assigns_items=program.assigns_items,
+        loops=program.loops,
+        error=program.uncompiled.what if program.uncompiled else "",
+        is_without_retransmissions=program.uncompiled is not None,
         limits=program.limits,
     )

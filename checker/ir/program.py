@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
+from types import FunctionType
 
 from ...models.language import Bag, Fifo, MessageSet, Process, Protocol
 from ...models.language.faults import Fault
@@ -48,13 +49,15 @@ class Field(Node):
 class Handler(Node):
     """A message handler. Its function takes the message and, optionally, the sender.
 
-    With `keeps`, the message stays in the network after delivery.
+    With `keeps`, the message stays in the network after delivery. In a model with a Byzantine fault, `forgers` has the
+    clusters whose faulty members can reach it.
     """
 
     message: RecordT
     function: str
     takes_sender: bool
     keeps: bool
+    forgers: frozenset[str] = frozenset()
 
 
 class ProcessClass(Node):
@@ -161,7 +164,13 @@ class Program(Node):
     """Set if the model has steps that this program lacks."""
     fault_conditions: tuple[FaultCondition, ...] = ()
     hears: bool = False
-    """Whether the source of a process names `heard`, even in an overridden method. A send then needs no handler."""
+    """Whether a process calls `heard`, or overrides a method that does. A send then needs no handler."""
+    asks_lost_writes: bool = False
+    """Whether the user's own code calls `has_lost_writes`."""
+    assigns_items: bool = False
+    """Whether the source contains `x[key] = value`."""
+    loops: frozenset[FunctionType] = frozenset()
+    """The Python functions that contain a `while` loop."""
     limits: tuple[Limit, ...] = ()
     """The values of parameters for which the uses of `heard` have been checked."""
 

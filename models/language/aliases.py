@@ -101,7 +101,12 @@ def mentions(function: object, name: str) -> bool:
 
 def is_bundled(definition: object) -> bool:
     """Return whether a class or function comes with quorate."""
-    return (definition.__module__ or "").startswith(("quorate.models.", "quorate.invariants."))
+    return is_bundled_module(definition.__module__)
+
+
+def is_bundled_module(name: str | None) -> bool:
+    """Return whether a module has bundled protocols or properties, or a part of the language."""
+    return (name or "").startswith(("quorate.models.", "quorate.invariants."))
 
 
 def rewrite(function: FunctionType, edit: Callable[[ast.FunctionDef], bool]) -> None:

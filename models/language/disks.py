@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
+import sys
 from dataclasses import dataclass, field
-from typing import Any
 
-from .aliases import is_bundled
-from .code_scan import callers_of
+from .aliases import is_bundled_module
+from .errors import ModelError
 from .faults import LostDisk, RestoredDisk
 from .fields import StorageClass
 from .memo import once_per_check
 from .process import Process
-from .protocol import Member, Protocol, cluster_classes
+from .protocol import Member, Protocol
 
 
 def sync(process: Process, /) -> None:
@@ -30,8 +30,17 @@ def has_lost_writes(process: Member, /) -> bool:
     Use it to exempt that process from a design rule: `holds(server) or has_lost_writes(server)`. A process cannot
     observe it.
     """
-    name = vars(process)["_seat"].lost_writes
-    return name is not None and bool(getattr(process, name))
+    seat = vars(process)["_seat"]
+    if seat.lost_writes is not None:
+        return bool(getattr(process, seat.lost_writes))
+    if seat.can_lose_writes and not is_bundled_module(sys._getframe(1).f_globals.get("__name__")):
+        raise ModelError(
+            "lost-writes-unknown",
+            "has_lost_writes(...) is not available: the states do not record which process lost its disk",
+            because="they do so only if a property or recovery goal of the model calls it",
+            instead="call it in the property or goal itself, by its name",
+        )
+    return False
 
 
 @dataclass(frozen=True)
@@ -39,12 +48,14 @@ class DiskFields:
     """The names of the ghost fields that disk faults add to a process, after its declared fields.
 
     `copies` maps each durable field to its backup, which has the same domain and default. `has_backup` and
-    `lost_writes` are flags that start as False, or None if the process needs no such field.
+    `lost_writes` are flags that start as False, or None if the process needs no such field. `can_lose_writes` is
+    whether a disk fault applies to the process.
     """
 
     copies: dict[str, str] = field(default_factory=dict)
     has_backup: str | None = None
     lost_writes: str | None = None
+    can_lose_writes: bool = False
 
     @property
     def flags(self) -> tuple[str, ...]:
@@ -53,8 +64,12 @@ class DiskFields:
 
 
 @once_per_check
-def disk_fields(protocol: type[Protocol], process: type[Process]) -> DiskFields:
-    """Return the fields that a protocol's faults add to a process class. Their names avoid all of its attributes."""
+def disk_fields(protocol: type[Protocol], process: type[Process], is_asked: bool) -> DiskFields:
+    """Return the fields that a protocol's faults add to a process class. Their names avoid all of its attributes.
+
+    A plain `LostDisk` records who lost writes only if that `is_asked` by the user's own code, because the flag changes
+    published state counts.
+    """
     faults = [f for f in protocol.faults if isinstance(f, LostDisk | RestoredDisk) and issubclass(process, f.of)]
     if not faults:
         return DiskFields()
@@ -66,19 +81,9 @@ def disk_fields(protocol: type[Protocol], process: type[Process]) -> DiskFields:
         taken.add(name)
         return name
 
-    lost_writes = free("lost_writes") if _records_lost_writes(protocol) else None
+    is_needed = any(isinstance(f, RestoredDisk) or (isinstance(f, LostDisk) and f.when) for f in protocol.faults)
+    lost_writes = free("lost_writes") if is_asked or is_needed else None
     if not any(isinstance(fault, RestoredDisk) for fault in faults):
-        return DiskFields(lost_writes=lost_writes)
+        return DiskFields(lost_writes=lost_writes, can_lose_writes=True)
     durable = [name for name, declared in process._declared.items() if declared.keeping is StorageClass.DURABLE]
-    return DiskFields({name: free(f"backup_{name}") for name in durable}, free("has_backup"), lost_writes)
-
-
-def _records_lost_writes(protocol: type[Protocol]) -> bool:
-    """Return whether states record who lost writes.
-
-    A plain `LostDisk` records it only if the user's own code asks, because the flag changes published state counts.
-    """
-    if any(isinstance(f, RestoredDisk) or (isinstance(f, LostDisk) and f.when) for f in protocol.faults):
-        return True
-    classes: list[Any] = [protocol, *cluster_classes(protocol).values()]
-    return not all(map(is_bundled, callers_of(has_lost_writes, classes)))
+    return DiskFields({name: free(f"backup_{name}") for name in durable}, free("has_backup"), lost_writes, True)

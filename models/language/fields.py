@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from enum import Enum
-from typing import Any, TypeVar, cast
+from typing import Any, Generic, TypeVar, cast
 
 from .errors import ModelError
 
@@ -76,6 +76,21 @@ def parameter(name: str) -> Any:
             instead='write the name in quotes: quorum: int = parameter("quorum")',
         )
     return ParameterDescriptor(name)
+
+
+class Declarations(Generic[T]):
+    """A class attribute that is computed on each access, so that a later assignment to the class takes effect."""
+
+    def __init__(self, collect: Callable[[Any], T]) -> None:
+        self._collect = collect
+
+    def __get__(self, instance: object, owner: type) -> T:
+        return self._collect(owner)
+
+
+def declared_as(cls: type, kind: type[T]) -> dict[str, T]:
+    """Return the attributes of one kind, base classes first. A redeclared one follows the method resolution order."""
+    return {name: each for base in reversed(cls.__mro__) for name, each in vars(base).items() if isinstance(each, kind)}
 
 
 def reject_reserved_names(cls: type, base: type, names: Iterable[str]) -> None:

@@ -4,13 +4,11 @@ from __future__ import annotations
 
 import ast
 import copy
-import dis
-import linecache
 from types import FunctionType
 from typing import NoReturn
 from weakref import WeakSet
 
-from .aliases import nested_code, rewrite
+from .aliases import rewrite
 from .errors import ModelError, Place
 from .parsing import parse_python
 
@@ -32,23 +30,9 @@ def limit_loops(function: FunctionType) -> None:
             _Counting(function.__code__.co_filename).visit(definition)
         return bool(written)
 
-    if _may_loop(function):
-        rewrite(function, edit)
+    rewrite(function, edit)
     if written:
         vars(function)["__quorate_definition__"] = written[0]
-
-
-def _may_loop(function: FunctionType) -> bool:
-    code = function.__code__
-    if not any(_BACKWARD_JUMPS.intersection(each.co_code[::2]) for each in nested_code(code)):
-        return False
-    last = max(line or 0 for each in nested_code(code) for *_, line in each.co_lines())
-    linecache.checkcache(code.co_filename)
-    lines = linecache.getlines(code.co_filename)[code.co_firstlineno - 1 : last]
-    return any(line.lstrip().startswith("while") for line in lines)
-
-
-_BACKWARD_JUMPS = frozenset(number for name, number in dis.opmap.items() if "BACKWARD" in name)
 
 
 class _Counting(ast.NodeTransformer):

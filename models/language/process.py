@@ -7,7 +7,14 @@ from dataclasses import dataclass, field
 from typing import Any, ClassVar, Self, TypeVar
 
 from .errors import ModelError, place_of_attribute
-from .fields import FieldDeclaration, ParameterDescriptor, StorageClass, reject_reserved_names
+from .fields import (
+    Declarations,
+    FieldDeclaration,
+    ParameterDescriptor,
+    StorageClass,
+    declared_as,
+    reject_reserved_names,
+)
 from .values import Ref
 
 P = TypeVar("P", bound="Process")
@@ -32,7 +39,7 @@ def _refuse_to_hear(kind: type, message: Any, where: Where | None) -> frozenset[
 class ProcessContext:
     """The run-time context of a process: identity, peers, parameters, and the current step's sends and disconnects.
 
-    `lost_writes` names the field that `has_lost_writes` reads.
+    `lost_writes` and `can_lose_writes` are as in `DiskFields`.
     """
 
     id: Ref[Any]
@@ -46,6 +53,24 @@ class ProcessContext:
     hear: Hear = _refuse_to_hear
     on_sync: Callable[[], object] = bool
     lost_writes: str | None = None
+    can_lose_writes: bool = False
+
+
+def _declared_fields(cls: type) -> dict[str, FieldDeclaration]:
+    fields = {}
+    for name, declared in declared_as(cls, FieldDeclaration).items():
+        if isinstance(getattr(cls, name), ParameterDescriptor):  # A subclass may redeclare a field as a parameter.
+            continue
+        if declared.keeping is StorageClass.SHARED:
+            raise ModelError(
+                "storage-class",
+                f"{cls.__name__}.{name} is declared with shared(...) in a process",
+                place=place_of_attribute(cls, name),
+                because="each process has its own fields, which no other process can read",
+                instead="declare it with durable(...) or volatile(...), or move it to the protocol",
+            )
+        fields[name] = declared
+    return fields
 
 
 class Process:
@@ -55,28 +80,15 @@ class Process:
     `@action` or `@receive` are its steps, and a `@restart` method runs after a crash. All other methods are helpers.
     """
 
-    _declared: ClassVar[dict[str, FieldDeclaration]] = {}
+    _declared = Declarations(_declared_fields)
+    _as_written: ClassVar[object] = None
     _seat: ProcessContext
 
     def __init_subclass__(cls) -> None:
         reject_reserved_names(
             cls, Process, [k for k, v in vars(cls).items() if isinstance(v, FieldDeclaration | ParameterDescriptor)]
         )
-        # Redeclared fields follow the method resolution order.
-        fields = {
-            k: v for base in reversed(cls.__mro__) for k, v in vars(base).items() if isinstance(v, FieldDeclaration)
-        }
-        # A subclass may redeclare a field as a parameter.
-        cls._declared = {k: v for k, v in fields.items() if not isinstance(getattr(cls, k), ParameterDescriptor)}
-        for name, declared in cls._declared.items():
-            if declared.keeping is StorageClass.SHARED:
-                raise ModelError(
-                    "storage-class",
-                    f"{cls.__name__}.{name} is declared with shared(...) in a process",
-                    place=place_of_attribute(cls, name),
-                    because="each process has its own fields, which no other process can read",
-                    instead="declare it with durable(...) or volatile(...), or move it to the protocol",
-                )
+        cls._as_written = cls._declared
 
     @property
     def id(self) -> Ref[Self]:

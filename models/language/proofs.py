@@ -298,7 +298,7 @@ def _own_members(cls: type) -> dict[str, Any]:
     }
 
 
-_BOOKKEEPING = ("_declared", "_clusters", "_defaults", "_source_verified", "_change")
+_BOOKKEEPING = ("_parameter_names", "_as_written", "_source_verified", "_change")
 
 
 def _is_special_method(name: str, value: object) -> bool:

@@ -14,7 +14,14 @@ from .aliases import adapt_properties
 from .bytecode import reject_stale_modules
 from .errors import ModelError, place_of, place_of_attribute, suggest_names
 from .faults import Crash, Fault
-from .fields import FieldDeclaration, ParameterDescriptor, StorageClass, reject_reserved_names
+from .fields import (
+    Declarations,
+    FieldDeclaration,
+    ParameterDescriptor,
+    StorageClass,
+    declared_as,
+    reject_reserved_names,
+)
 from .hints import annotated_names, is_class_variable, type_hints
 from .inheritance import merge_property_lists
 from .networks import Bag, Fifo, Network
@@ -130,9 +137,11 @@ class Protocol:
     lemmas: Invariants = ()
     sizes: Sizes = ()
 
-    _declared: ClassVar[dict[str, FieldDeclaration]] = {}
-    _clusters: ClassVar[dict[str, int]] = {}
-    _defaults: ClassVar[dict[str, object]] = {}
+    _declared = Declarations(lambda cls: declared_as(cls, FieldDeclaration))
+    _clusters = Declarations(lambda cls: {name: each.default for name, each in declared_as(cls, ClusterSize).items()})
+    _defaults = Declarations(lambda cls: {name: getattr(cls, name) for name in cls._parameter_names})
+    _parameter_names: ClassVar[tuple[str, ...]] = ()
+    _as_written: ClassVar[object] = None
     _source_verified: ClassVar[bool] = False
     _explicit: frozenset[str] = frozenset()
     _sent: frozenset[tuple[Ref[Any], Ref[Any], object]]
@@ -148,12 +157,9 @@ class Protocol:
         _reject_parameter_descriptors(cls)
         merge_property_lists(cls)
         cls._source_verified = False
-        # Redeclared attributes follow the method resolution order.
         lineage = [base for base in reversed(cls.__mro__) if issubclass(base, Protocol) and base is not Protocol]
-        cls._declared = {k: v for base in lineage for k, v in vars(base).items() if isinstance(v, FieldDeclaration)}
-        cls._clusters = {k: v.default for base in lineage for k, v in vars(base).items() if isinstance(v, ClusterSize)}
-        named = dict.fromkeys(name for base in lineage for name in _own_parameters(base))
-        cls._defaults = {name: getattr(cls, name) for name in named}
+        cls._parameter_names = tuple(dict.fromkeys(name for base in lineage for name in _own_parameters(base)))
+        cls._as_written = _declarations(cls)
         _reject_volatile_fields(cls)
         adapt_properties(cls)
 
@@ -241,6 +247,38 @@ class Protocol:
         if skip and not isinstance(self.network, Fifo):
             raise ModelError("no-queues", "under_way(..., skip=...) needs a Fifo network", instead="remove skip")
         return frozenset(Sent(s, to, m) for s, to, m in self._held(skip) if isinstance(m, kind))
+
+
+def _declarations(cls: type[Protocol]) -> object:
+    return cls._declared, cls._clusters, cls._defaults, cls.network, cls.faults
+
+
+def is_reassigned(cls: type[Protocol]) -> bool:
+    """Return whether a declaration of a protocol or of its processes was assigned after its class statement."""
+    processes = cluster_classes(cls).values()
+    return cls._as_written != _declarations(cls) or any(each._as_written != each._declared for each in processes)
+
+
+def reject_assignments(protocol: Protocol) -> None:
+    """Raise `ModelError` for an assignment to a declaration that no engine, or only one, would see."""
+    cls = type(protocol)
+    _reject_volatile_fields(cls)
+    for name in cls._clusters:
+        if not isinstance(getattr(cls, name), ClusterSize):
+            what = f"{cls.__name__}.{name} is a cluster, but is set to {getattr(cls, name)!r}"
+            place = place_of_attribute(cls, name)
+            raise ModelError("assigned-declaration", what, place=place, instead="write the size as cluster(...)")
+    for name, value in vars(protocol).items():
+        if name in cls._parameter_names and value == protocol.parameters[name]:
+            continue
+        if name != "parameters" and not name.startswith("_") and hasattr(cls, name):
+            raise ModelError(
+                "assigned-declaration",
+                f"{name} is assigned on an instance of {cls.__name__}",
+                place=place_of_attribute(cls, name),
+                because="a model is checked as its class and the arguments of its constructor define it",
+                instead="pass it to the constructor if it is a parameter, and otherwise declare it in a subclass",
+            )
 
 
 def explicit_parameters(protocol: Protocol) -> frozenset[str]:

@@ -8,10 +8,12 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from importlib import import_module
+from types import FunctionType
 from typing import Any, NamedTuple
 from weakref import WeakKeyDictionary
 
 from ..language import ModelError, Place, Protocol
+from ..language.memo import once_per_check
 from .lineage import before_network_change, has_only_bundled_code
 
 PROVIDER = "...checker.frontend.facts"
@@ -31,12 +33,28 @@ class Limit(NamedTuple):
 class ModelFacts(NamedTuple):
     """The facts about one protocol class, which hold for all parameter values and networks."""
 
-    calls_sent: bool
+    calls_sent: bool = False
     """Whether a step, property or other method that the checker runs can call `sent`."""
     overridden_calls: frozenset[tuple[str, str]] = frozenset()
     """The overridden methods that such code still calls, as with `super()`: their names and those of their classes."""
+    hears: bool = False
+    """Whether the model uses `heard`, so that a message needs no handler."""
+    messages: frozenset[type] = frozenset()
+    """The message classes that such a model sends or asks about."""
+    syncing: frozenset[str] = frozenset()
+    """The clusters whose steps can reach a sync point."""
+    forgers: tuple[tuple[str, type, frozenset[str]], ...] = ()
+    """With a Byzantine fault: each cluster, a message class that it handles, and the clusters that can forge it."""
+    asks_lost_writes: bool = False
+    """Whether the user's own code calls `has_lost_writes`."""
+    assigns_items: bool = False
+    """Whether the code contains `x[key] = value`, so that a step needs its own copy of each `Map`."""
+    loops: frozenset[FunctionType] = frozenset()
+    """The functions that contain a `while` loop."""
     error: str = ""
     """The first compile error, if the facts come from only a part of the model."""
+    is_without_retransmissions: bool = False
+    """Whether that error is in a retransmission, and the rest of the model compiles."""
     refusal: ModelError | None = None
     """The reason why the model must not run, such as a guard that more messages could make false."""
     limits: tuple[Limit, ...] = ()
@@ -52,8 +70,8 @@ class ModelFacts(NamedTuple):
                 raise ModelError("heard-limit", what, place=place, because=because, instead=f"make {name} {wanted}")
 
 
-BUNDLED_FACTS = ModelFacts(calls_sent=False)
-"""The facts of every bundled protocol, so that replay need not translate one. A test compares them with the IR."""
+_TRANSLATED = ("byzantine", "epaxos", "kafka", "fsync")
+"""The bundled modules that have facts other than the defaults. A test compares the others with their IR."""
 
 _KNOWN: WeakKeyDictionary[type[Protocol], ModelFacts] = WeakKeyDictionary()
 
@@ -67,6 +85,14 @@ def facts_of(model: type[Protocol]) -> ModelFacts:
     """Return the facts of a protocol class, translating it if they are not known yet."""
     model = before_network_change(model)
     if model not in _KNOWN:
-        is_bundled = has_only_bundled_code(model)
-        _KNOWN[model] = BUNDLED_FACTS if is_bundled else import_module(PROVIDER, __package__).translate_for_facts(model)
+        if has_default_facts(model):  # so that replay need not translate a bundled protocol
+            return ModelFacts()
+        _KNOWN[model] = import_module(PROVIDER, __package__).translate_for_facts(model)
     return _KNOWN[model]
+
+
+@once_per_check
+def has_default_facts(model: type[Protocol]) -> bool:
+    """Return whether a protocol is known to use none of the features that the facts describe."""
+    modules = {part for cls in model.__mro__ for part in cls.__module__.split(".")}
+    return modules.isdisjoint(_TRANSLATED) and has_only_bundled_code(model)

@@ -138,8 +138,8 @@ class Instance:
         lost = ["lose"] if getattr(network, "loses", False) else []
         faults = [fault.title for i, fault in enumerate(type(self.protocol).faults) if i not in self._byzantine]
         faults += ["heal"] * ("partition" in faults) + [Kind.BACKUP.value] * (RestoredDisk.title in faults)
-        is_interrupted = self.shape.syncs and Crash.title in faults
-        interrupted = [f"{name}{INTERRUPTED}" for name in (*names, *copies) if is_interrupted and "." in name]
+        syncing = tuple(f"{cluster}." for cluster in self.shape.facts.syncing if Crash.title in faults)
+        interrupted = [f"{name}{INTERRUPTED}" for name in (*names, *copies) if name.startswith(syncing)]
         return tuple(dict.fromkeys([*names, *copies, *interrupted, *lost, *faults]))
 
 

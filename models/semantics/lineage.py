@@ -7,7 +7,7 @@ from types import FunctionType
 
 from ..language import Network, Protocol
 from ..language.inheritance import most_derived
-from ..language.protocol import cluster_classes, source_class, substituted_processes
+from ..language.protocol import cluster_classes, is_reassigned, source_class, substituted_processes
 
 _BUNDLED = Protocol.__module__.removesuffix("language.protocol")
 
@@ -20,7 +20,7 @@ def is_bundled_class(cls: type) -> bool:
 def is_bundled_protocol(model: type[Protocol]) -> bool:
     """Return whether a protocol and all processes substituted into it ship with quorate, and are not patched."""
     classes = source_class(model), *substituted_processes(model)
-    return all(map(is_bundled_class, classes)) and not patched_methods(model)
+    return all(map(is_bundled_class, classes)) and not patched_methods(model) and not is_reassigned(model)
 
 
 def patched_methods(model: type[Protocol]) -> list[FunctionType]:

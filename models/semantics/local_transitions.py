@@ -10,6 +10,7 @@ from typing import Any, NamedTuple, NoReturn
 from ..language import ModelError, Ref
 from ..language.decorators import Disabled
 from ..language.process import Hear, Where
+from ..language.recovery import retransmissions_of
 from .choices import combinations
 from .domains import NamedDomain, OutOfDomainError
 from .envelopes import EnvelopeIndex
@@ -68,6 +69,10 @@ class LocalTransitions:
         self._receipts: dict[tuple[Envelope, Locals], tuple[Step, Any] | None] = {}
         self._restarts: dict[tuple[Step, Locals], Done] = {}
         self._guarded: dict[tuple[Step, Locals], Guarded[Done]] = {}
+        self._unchecked = {
+            name: retransmissions_of(cls) if shape.facts.is_without_retransmissions else ()
+            for name, cls in shape.classes.items()
+        }
         self._hear: Hear = _need_inbox
         self.runs = self.lookups = 0
         self._has_synced = False
@@ -151,8 +156,8 @@ class LocalTransitions:
         try:
             return self._run_with(step, number, fields, method or step.name, _need_inbox)
         except _NeedsInbox:
-            if method or not self._shape.hears:
-                return StepFailed(step, _misplaced("heard", bool(method)))
+            if method or not self._shape.hears or self._is_unchecked(step):
+                return StepFailed(step, self._misplaced("heard", bool(method)))
             run = partial(self._run_with, step, number, fields, step.name)
             return self._guarded.setdefault((step, fields), Guarded(self._shape, run))
 
@@ -169,12 +174,22 @@ class LocalTransitions:
     def _run(self, step: Step, number: int, fields: Locals, method: str) -> Effect | Cut | None:
         self._has_synced = False
         is_enabled = self.call(step, number, fields, self._hear, self._note_sync, method)
-        if self._has_synced and (step.kind is Kind.CRASH or not self._shape.syncs):
-            raise StepFailed(step, _misplaced("sync", step.kind is Kind.CRASH))
+        if self._has_synced and (step.kind is Kind.CRASH or not self._shape.syncs or self._is_unchecked(step)):
+            raise StepFailed(step, self._misplaced("sync", step.kind is Kind.CRASH))
         if self._has_synced and not is_enabled:
             what = f"a guard of {method} fails after a sync point"
             raise StepFailed(step, ModelError("guard-after-sync", what, instead="move it before the first sync(self)"))
         return self._conclude(step, number, fields) if is_enabled else None
+
+    def _is_unchecked(self, step: Step) -> bool:
+        """Return whether a step is a retransmission that the compiler has left out."""
+        return step.process is not None and step.name in self._unchecked[step.process.cluster]
+
+    def _misplaced(self, builtin: str, in_restart: bool) -> ModelError:
+        if in_restart:
+            return ModelError(f"{builtin}-place", f"a @restart method calls {builtin}", instead="move it to an action")
+        what, error = f"{builtin} is called from code that is not compiled", self._shape.facts.error
+        return ModelError(f"{builtin}-place", what, because=error, instead="fix the errors that quorate check reports")
 
     def _note_sync(self) -> None:
         self._has_synced = True
@@ -222,7 +237,7 @@ class LocalTransitions:
             seat.cut.update(cut)
             return self._conclude(step, number, fields)
         except _NeedsInbox:
-            return StepFailed(step, _misplaced("heard", True))
+            return StepFailed(step, self._misplaced("heard", True))
         except StepFailed as failed:
             return failed
 
@@ -275,13 +290,6 @@ def run_guarded(step: Step, method: Callable[..., None], arguments: tuple[Any, .
     except Exception as cause:
         raise StepFailed(step, cause) from cause
     return True
-
-
-def _misplaced(builtin: str, in_restart: bool) -> ModelError:
-    if in_restart:
-        return ModelError(f"{builtin}-place", f"a @restart method calls {builtin}", instead="move it to an action")
-    what = f"{builtin} is called indirectly"
-    return ModelError(f"{builtin}-place", what, instead="import it at the top of the file, and call it by its name")
 
 
 def check_changed_fields(step: Step, fields: Sequence[NamedDomain], old: Locals, new: Locals) -> str | None:

@@ -76,7 +76,7 @@ class Resolver:
         if origin in (typing.Union, types.UnionType):
             return self._union(hint, arguments)
         if origin is Ref:
-            return IdentityDomain(self._members(arguments[0]))
+            return IdentityDomain(self._members(Process if arguments[0] is Any else arguments[0]))
         if origin in (frozenset, set):
             return (MutableSetDomain if origin is set else SetDomain)(self.domain(arguments[0]))
         if origin in (Map, dict):

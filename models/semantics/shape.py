@@ -10,8 +10,7 @@ from collections.abc import Callable
 from functools import cached_property
 from typing import Any
 
-from ..language import ModelError, Process, Protocol, Ref, heard, sync
-from ..language.code_scan import assigns_items, callers_of, model_functions, named_classes
+from ..language import ModelError, Process, Protocol, Ref
 from ..language.decorators import MethodRole, keeps_message, method_role
 from ..language.disks import DiskFields, disk_fields
 from ..language.errors import place_of
@@ -19,11 +18,12 @@ from ..language.fields import FieldDeclaration, StorageClass
 from ..language.hints import type_hints
 from ..language.loop_limit import limit_loops
 from ..language.memo import once_per_check
-from ..language.protocol import cluster_classes
+from ..language.protocol import cluster_classes, reject_assignments
 from ..language.records import MESSAGES, union_order
 from ..language.recovery import retransmissions_of
 from .cardinality import require_enumerable
-from .domains import BoolDomain, IdentityDomain, NamedDomain, OutOfDomainError, RecordDomain, TupleDomain
+from .domains import BoolDomain, NamedDomain, OutOfDomainError, RecordDomain, TupleDomain
+from .facts import ModelFacts, facts_of
 from .mutable import Converter, MessageConverter, freezing
 from .resolve import Resolver
 from .retransmissions import takes_retransmissions
@@ -49,21 +49,19 @@ class HandlerShape:
     """The handler of one message class.
 
     `wants_sender` is true if it takes a sender argument, and `keeps` if it leaves the message in the network.
-    `senders` are the processes that the annotation of that argument allows, or None for all.
+    `forgers` are the clusters whose Byzantine members can reach it, or None for all.
     """
 
-    def __init__(
-        self, name: str, message: RecordDomain, wants_sender: bool, keeps: bool, senders: IdentityDomain | None = None
-    ) -> None:
+    def __init__(self, name: str, message: RecordDomain, wants_sender: bool, keeps: bool) -> None:
         self.name = name
         self.message = message
         self.wants_sender = wants_sender
         self.keeps = keeps
-        self.senders = senders
+        self.forgers: frozenset[str] | None = None
 
     def accepts(self, sender: Ref[Any]) -> bool:
-        """Return whether a process is a well-typed sender."""
-        return self.senders is None or self.senders.contains(sender)
+        """Return whether a process can forge this message, if it is Byzantine."""
+        return self.forgers is None or sender.cluster in self.forgers
 
 
 class ProcessShape:
@@ -146,7 +144,7 @@ class Shape:
     """A protocol instance with every annotation resolved.
 
     `refs` lists all process identities in cluster order, and `shapes` describes each cluster's process class. `hears`
-    and `syncs` are true if the code of some process refers to `heard` or `sync`.
+    and `syncs` are true if the model uses `heard` or `sync`. They come from `facts`, as all else about its code does.
 
     Raises: `ModelError` if an annotation is not a finite domain.
     """
@@ -154,18 +152,22 @@ class Shape:
     def __init__(self, protocol: Protocol) -> None:
         self.protocol = protocol
         cls = type(protocol)
+        reject_assignments(protocol)
         self.classes = cluster_classes(cls)
+        facts = self.facts
         self.refs = tuple(Ref[Any](c, i) for c in self.classes for i in range(protocol.parameters[c]))
         self._members: dict[type[Process], tuple[Ref[Any], ...]] = {}
         self.resolver = Resolver(protocol.parameters, self.members)
         retransmits = takes_retransmissions(cls)
         self.shapes = {
-            name: ProcessShape(process, self.resolver, retransmits, disk_fields(cls, process))
+            name: ProcessShape(process, self.resolver, retransmits, disk_fields(cls, process, facts.asks_lost_writes))
             for name, process in self.classes.items()
         }
-        self.hears, self.syncs = _builtins_used(*self.classes.values())
+        self.hears, self.syncs = facts.hears, bool(facts.syncing)
         if self.hears:
-            self._accept_heard_classes()
+            self._accept_heard_classes(facts.messages)
+        for name, kind, forgers in facts.forgers:
+            self.shapes[name].handlers[kind].forgers = forgers
         self.fields = fields_of(cls, cls._declared, self.resolver)
         self.initial = initial_of(cls, cls._declared, self.fields)
         self.actions = tuple(
@@ -177,14 +179,18 @@ class Shape:
         self.histories = methods_with_role(cls, MethodRole.HISTORY)
         self.constraints = methods_with_role(cls, MethodRole.CONSTRAINT)
         self.assumptions = methods_with_role(cls, MethodRole.ASSUME)
-        functions = model_functions((cls, *self.classes.values(), *(each.cls for each in self.resolver.records)))
-        for function in functions:
+        for function in facts.loops:
             limit_loops(function)
-        self._build_converters(assigns_items(functions))
+        self._build_converters(facts.assigns_items)
 
-    def _accept_heard_classes(self) -> None:
+    @property
+    def facts(self) -> ModelFacts:
+        """The facts about the model's code."""
+        return facts_of(type(self.protocol))
+
+    def _accept_heard_classes(self, used: frozenset[type]) -> None:
         """Let every process be sent every message class. The front end reports one that is never handled or heard."""
-        named = {*named_classes(self.classes.values()), *(each.cls for each in self.resolver.records)} & MESSAGES
+        named = {*used, *(each.cls for each in self.resolver.records)} & MESSAGES
         handled = dict.fromkeys(kind for each in self.shapes.values() for kind in each.handlers)
         kinds = [*handled, *sorted(named.difference(handled), key=union_order)]
         for each in self.shapes.values():
@@ -222,11 +228,6 @@ class Shape:
     def messages(self) -> tuple[RecordDomain, ...]:
         """The message classes that some process receives, in the order of the handlers, then those only heard."""
         return tuple({kind: domain for s in self.shapes.values() for kind, domain in s.accepts.items()}.values())
-
-
-@once_per_check
-def _builtins_used(*processes: type[Process]) -> tuple[bool, bool]:
-    return bool(callers_of(heard, processes)), bool(callers_of(sync, processes))
 
 
 def fields_of(cls: type, declared: dict[str, FieldDeclaration], resolver: Resolver) -> tuple[NamedDomain, ...]:
@@ -325,16 +326,4 @@ def _handlers(cls: type[Process], name: str, resolver: Resolver) -> list[Handler
             instead=f"write def {name}(self, m: Vote, sender: Ref[Server]) -> None, with Vote a @message",
         )
     keeps = keeps_message(cls, name)
-    senders = _senders(hints[1], resolver) if len(hints) == 2 else None
-    return [
-        HandlerShape(name, resolver.record(each), len(hints) == 2, keeps, senders) for each in message_classes(hints[0])
-    ]
-
-
-def _senders(hint: Any, resolver: Resolver) -> IdentityDomain | None:
-    """Return the processes in the annotation of a sender, or None if it does not name a process class."""
-    try:
-        domain = resolver.domain(hint)
-    except (ModelError, TypeError):
-        return None
-    return domain if isinstance(domain, IdentityDomain) else None
+    return [HandlerShape(name, resolver.record(each), len(hints) == 2, keeps) for each in message_classes(hints[0])]

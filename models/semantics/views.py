@@ -46,8 +46,8 @@ class View:
         self._faulty = faulty
         self._inbox = inbox
         self._shape = shape
-        self._sent = self._thawed(sent) if shape.message_converter.is_needed else sent
-        self._under_way = self._thawed(under_way) if shape.message_converter.is_needed else under_way
+        self._sent = sent
+        self._under_way = under_way
         self._converter = shape.converters[""]
         self._converters = [shape.converters[ref.cluster] for ref in shape.refs]
         self._shown: State | None = None
@@ -59,9 +59,11 @@ class View:
         self._loaded: list[Locals | None] = [None] * len(shape.refs)
         self.protocol = self._protocol()
 
-    def _thawed(self, query: Callable[[State], frozenset[Envelope]]) -> Callable[[State], frozenset[Envelope]]:
-        thaw = self._shape.message_converter.thaw_hashable
-        return lambda state: frozenset(each._replace(message=thaw(each.message)) for each in query(state))
+    def _thawed(self, envelopes: frozenset[Envelope]) -> frozenset[Envelope]:
+        converter = self._shape.message_converter
+        if not converter.is_needed:
+            return envelopes
+        return frozenset(each._replace(message=converter.thaw_hashable(each.message)) for each in envelopes)
 
     def _process(self, number: int) -> Process:
         ref = self._shape.refs[number]
@@ -70,7 +72,8 @@ class View:
         process._seat = ProcessContext(ref, cluster, self._shape.members, self._shape.protocol.parameters)
         process._seat.is_down = partial(self._is_shown_down, ref)
         process._seat.is_faulty = partial(self._is_shown_faulty, ref)
-        process._seat.lost_writes = self._shape.shapes[ref.cluster].disk.lost_writes
+        disk = self._shape.shapes[ref.cluster].disk
+        process._seat.lost_writes, process._seat.can_lose_writes = disk.lost_writes, disk.can_lose_writes
         if self._inbox:
             process._seat.hear = partial(self._hear_shown, ref)
         return process
@@ -98,15 +101,14 @@ class View:
 
     def _history(self) -> frozenset[Envelope]:
         """Compute the messages sent on demand, since that fails if states do not record them."""
-        return frozenset() if self._shown is None else self._sent(self._shown)
+        return frozenset() if self._shown is None else self._thawed(self._sent(self._shown))
 
     def _held(self, skip: int) -> frozenset[Envelope]:
         """Compute the messages in flight on demand, since few properties read them."""
         if self._shown is None:
             return frozenset()
-        return self._under_way(
-            self._shown._replace(network=FifoSemantics.behind(self._shown.network, skip)) if skip else self._shown
-        )
+        state = self._shown._replace(network=FifoSemantics.behind(self._shown.network, skip)) if skip else self._shown
+        return self._thawed(self._under_way(state))
 
     def _domain(self, of: Any) -> tuple[Any, ...]:
         known = self._domains.get(of)

@@ -12,7 +12,7 @@ from quorate.checker.ir.facts import find_facts
 from quorate.checker.reduction.network_reads import find_network_reads
 from quorate.models.mutants import MUTANTS, STUCK_MUTANTS
 from quorate.models.semantics import Outcome, PropertyEvaluator, System
-from quorate.models.semantics.facts import BUNDLED_FACTS
+from quorate.models.semantics.facts import ModelFacts, has_default_facts
 from quorate.traces import Trace
 
 from ..ir.bundled import bundled, some_mutants
@@ -43,7 +43,7 @@ def check_translation(cls):
     """Assert that every method is used, and that the facts which are assumed of bundled models are true."""
     program = compile_once(cls)
     assert check_unused(program) == ()
-    assert find_facts(program).calls_sent == BUNDLED_FACTS.calls_sent
+    assert not has_default_facts(cls) or find_facts(program)._replace(overridden_calls=frozenset()) == ModelFacts()
 
 
 def replays(trace: Trace, system: System) -> bool:

@@ -42,7 +42,7 @@ class CrashMoves:
 
     @property
     def _disk(self) -> DiskFields:
-        return disk_fields(self._context.program.cls, self._class)
+        return disk_fields(self._context.program.cls, self._class, self._context.program.asks_lost_writes)
 
     @property
     def _is_disk_fault(self) -> bool:

@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from functools import cached_property, partial
 from typing import Any, NamedTuple
 
-from ....models.language import Bag, Crash, Process, Ref
+from ....models.language import Bag, Crash, Ref
 from ....models.semantics.steps import DUPLICATE, INTERRUPTED
 from ... import ir
 from ...ir.cuts import CutStep
@@ -187,10 +187,8 @@ class TransitionRelation:
         )
 
     def _forgers(self, target: Ref[Any], handler: ir.Handler) -> Sequence[Ref[Any]]:
-        """Return the other processes that may be Byzantine and that the handler's annotation allows as its sender."""
-        parameters = self.context.program.functions[handler.function].parameters
-        cls = next((each.type.cls for each in parameters[1:] if isinstance(each.type, ir.RefT)), Process)
-        return [ref for ref in faults.suspects(self.context) if ref != target and ref in self.context.members(cls)]
+        """Return the other processes that may be Byzantine and forge the handler's message."""
+        return [ref for ref in faults.suspects(self.context) if ref != target and ref.cluster in handler.forgers]
 
     def _forgery(
         self,

@@ -14,12 +14,8 @@ from ....models.language.parsing import parse_python, register_source
 from ....models.language.proofs import with_lemmas
 from ....models.language.protocol import explicit_parameters, model_globals
 from ... import ir
-from ...frontend.collect import DeclarationCollector
-from ...frontend.compile import ProgramBuilder
-from ...frontend.functions import FunctionCompiler
+from ...frontend.compile import lower_protocol
 from ...frontend.scope import CompilationAborted
-from ...frontend.source import SourceIndex
-from ...frontend.types import Annotations
 from ...runtime.pool import run_forked
 
 
@@ -117,13 +113,9 @@ class _IncrementalCompiler:
     """A program to which expressions are added one at a time, without compiling the model again."""
 
     def __init__(self, cls: type[Protocol], names: dict[str, Any]) -> None:
-        annotations, sources = Annotations(), SourceIndex()
-        self._functions = FunctionCompiler(
-            DeclarationCollector(cls, annotations, sources).symbols(), annotations, sources
-        )
+        self.program, self._functions = lower_protocol(cls)
         self._names = names
         self._numbers = itertools.count()
-        self.program = ProgramBuilder(self._functions).program()
 
     def compile(self, expression: str) -> ir.Property:
         """Compile a Boolean expression over `self`. Raises: `ModelError`."""
@@ -136,6 +128,7 @@ class _IncrementalCompiler:
         errors.clear()
         with suppress(CompilationAborted):  # it has recorded an error
             function = self._functions.entry_point(made[name], ir.ProtocolT(self.program.cls), (), place)
+        self._functions.check_aliases(self.program.assigns_items)
         if errors:
             raise errors[0]
         return ir.Property(place, expression, function.name, None, False)

@@ -13,7 +13,7 @@ from ....models.language import Place, Process, Protocol
 from ....models.language.decorators import method_role
 from ....models.language.errors import place_of
 from ....models.semantics import Kind, Outcome, State, Step, StepFailed, System
-from ....models.semantics.facts import ModelFacts, set_facts
+from ....models.semantics.facts import set_facts
 from ....traces import Trace
 from ....traces.verify import retake
 from ...core.source_files import PACKAGE_ROOT, is_model_file
@@ -105,7 +105,7 @@ class _BlameSearch:
         whole = type(self._protocol).with_process(plain) if issubclass(plain, Process) else plain
         assert issubclass(whole, Protocol)
         # The class has no source to translate, and its states must be comparable with those of the trace.
-        set_facts(whole, ModelFacts(calls_sent=self._trace.system.keeps_sent))
+        set_facts(whole, self._trace.system.shape.facts._replace(assigns_items=True))
         return System(whole(**self._protocol.parameters))
 
     def _differs(self, system: System, number: int) -> bool:

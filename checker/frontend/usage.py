@@ -1,0 +1,83 @@
+"""Record in a program which features its code uses, and who can forge which message.
+
+Everything comes from the functions that the compiler has read. Recovery goals and omitted retransmissions run only on
+CPython, so they are followed by name; a call that this misses raises an error when it runs.
+"""
+
+from __future__ import annotations
+
+import ast
+from contextlib import suppress
+from types import FunctionType, ModuleType
+
+from ...models.language import Byzantine, MessageSet, ModelError, has_lost_writes, heard
+from ...models.language.aliases import is_bundled
+from ...models.language.recovery import recovery_functions
+from .. import ir
+from .functions import FunctionCompiler
+from .identities import sending_clusters, symmetric_names
+from .source import SourceIndex, is_bundled_file
+from .symbols import SymbolTable, user_classes
+
+
+def record_usage(program: ir.Program, compiler: FunctionCompiler) -> ir.Program:
+    """Return the program with the features that it uses."""
+    symbols, notes, sources = compiler.symbols, compiler.notes, compiler.sources
+    asks = any(not is_bundled_file(place.file) for _, place in notes.lost_writes)
+    for function in recovery_functions([symbols.protocol, *symbols.processes, *compiler.annotations.records]):
+        if not is_bundled(function):
+            asks |= _calls(function, has_lost_writes, sources)
+
+    loops, assigns_items = set(), False
+    for function, definition in sources.definitions.items():
+        for node in ast.walk(definition):
+            if isinstance(node, ast.While):
+                loops.add(function)
+            elif isinstance(node, ast.Subscript) and isinstance(node.ctx, ast.Store):
+                assigns_items = True
+
+    hears = bool(notes.hearing)
+    if not hears and notes.unhandled and isinstance(program.network, MessageSet):
+        hears = any(_calls(each, heard, SourceIndex()) for each in overridden_methods(symbols))
+    if any(isinstance(fault, Byzantine) for fault in program.faults):
+        program = program.replaced(processes=tuple(_with_forgers(program, each) for each in program.processes))
+    return program.replaced(hears=hears, asks_lost_writes=asks, assigns_items=assigns_items, loops=frozenset(loops))
+
+
+def overridden_methods(symbols: SymbolTable) -> list[FunctionType]:
+    """Return the methods of the model's process classes, if one of them overrides another."""
+    found: list[FunctionType] = []
+    for cls in symbols.processes:
+        members = [(name, each) for base in user_classes(cls) for name, each in vars(base).items()]
+        methods = [(name, each) for name, each in members if isinstance(each, FunctionType | property)]
+        if len(dict(methods)) < len(methods):
+            found += [
+                each for _, method in methods if isinstance(each := getattr(method, "fget", method), FunctionType)
+            ]
+    return found
+
+
+def _calls(function: FunctionType, builtin: object, sources: SourceIndex) -> bool:
+    """Return whether the source of a function that is not compiled calls a function of the language."""
+
+    def resolve(node: ast.expr) -> object:
+        if isinstance(node, ast.Attribute) and isinstance(module := resolve(node.value), ModuleType):
+            return vars(module).get(node.attr)
+        return function.__globals__.get(node.id) if isinstance(node, ast.Name) else None
+
+    with suppress(ModelError):  # It has no source.
+        calls = (node for node in ast.walk(sources.function(function)) if isinstance(node, ast.Call))
+        return any(resolve(each.func) is builtin for each in calls)
+    return False
+
+
+def _with_forgers(program: ir.Program, process: ir.ProcessClass) -> ir.ProcessClass:
+    """Let a cluster forge a message if the handler's annotation allows it, or if its correct members send one."""
+    handlers = []
+    for handler in process.handlers:
+        forgers = frozenset(each.name for each in program.clusters)
+        sender = program.functions[handler.function].parameters[1:]
+        if sender and isinstance(sender[0].type, ir.RefT):
+            forgers = symmetric_names(program, sender[0].type) | sending_clusters(program, handler, process)
+        handlers.append(handler.replaced(forgers=forgers))
+    return process.replaced(handlers=tuple(handlers))
