@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ..models.language.forwarding import FORWARDED
 from .errors import Json
 from .show import pluralise, printable
 
@@ -98,6 +99,12 @@ def format_whole_step(step: Mapping[str, Any]) -> str:
         case "duplicate":
             received = format_encoded_message(message)
             return f"{process} receives {received} from {message['src']}, and a copy stays in flight"
+        case "action" if step["action"] == FORWARDED and step.get("forged"):
+            author, m = step["arguments"]["author"], step["arguments"]["m"]
+            for each in step.get("heard", ()):
+                if each["src"] == author and m in (each["fields"], {"type": each["type"], "fields": each["fields"]}):
+                    relay = step["forged"][0]["src"]
+                    return f"{process} receives {format_encoded_message(each)} from {author}, forwarded by {relay}"
         case "lose":
             return f"the network loses {format_envelope(message)}"
         case "crash" if step["action"] in _DISK_FAULTS:

@@ -42,6 +42,7 @@ from .declarations import (
 from .effects import check_effects, check_parameter_constraints, check_quorums
 from .errors import ModelErrors, make_error
 from .flags import check_flags
+from .forwarding import add_forwarding
 from .functions import FunctionCompiler, forget_signatures, has_interface
 from .ghosts import check_ghosts
 from .guard_rule import check_guard_rule
@@ -240,7 +241,7 @@ class ProgramBuilder:
             temporal=self._temporal_predicates(),
             fault_conditions=tuple(self._fault_conditions()),
         )
-        return record_asymmetries(lowered)
+        return record_asymmetries(add_forwarding(lowered, self.compiler))
 
     def _settings(self) -> tuple[ir.ParameterOf, ...]:
         cls = self.symbols.protocol

@@ -443,8 +443,8 @@ ERROR_TEMPLATES: Mapping[str, ErrorTemplate] = MappingProxyType(
         ),
         "forwarded-signature": ErrorTemplate(
             "a Byzantine process could forward this signed {message} to a handler of {receiver}",
-            "it can pass the message to anyone, also back to its author, and those deliveries would be missed",
-            "use heard(...) in place of the handler, or write self.broadcast(..., to={receiver}) on a MessageSet",
+            "forwarding is modelled only for heard(...), so those deliveries would be missed",
+            "use heard(...) in place of the handler, or broadcast it to every {receiver} on a MessageSet",
         ),
         "sync-place": ErrorTemplate(
             "sync(...) is reached from {function}, which is {role}",

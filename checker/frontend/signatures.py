@@ -45,14 +45,14 @@ def _check_forwarding(program: ir.Program) -> Iterator[ModelError]:
             if isinstance(node, ir.Send | ir.Broadcast) and is_signed(ir.variants(node.message.type)[0].cls):
                 for receiver in program.processes:
                     handles = any(each.message == node.message.type for each in receiver.handlers)
-                    if handles and not (isinstance(program.network, MessageSet) and _covers(node, receiver)):
+                    if handles and not (isinstance(program.network, MessageSet) and _covers(node, sender, receiver)):
                         details = {"message": str(node.message.type), "receiver": receiver.name}
                         yield make_error("forwarded-signature", node.place, **details)
 
 
-def _covers(send: ir.Send | ir.Broadcast, receiver: ir.ProcessClass) -> bool:
-    """Return whether a send reaches every process of a class. The peers exclude the author and other clusters."""
+def _covers(send: ir.Send | ir.Broadcast, sender: ir.ProcessClass, receiver: ir.ProcessClass) -> bool:
+    """Return whether a send reaches every process of a class, directly or through `add_forwarding`."""
     match send:
         case ir.Broadcast(to=ir.Members(type=ir.SetT(item=ir.RefT(cls=cls)))):
             return issubclass(receiver.type.classes[0], cls)
-    return False
+    return isinstance(send, ir.Broadcast) and sender is receiver

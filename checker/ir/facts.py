@@ -5,11 +5,13 @@ from __future__ import annotations
 import re
 
 from ...models.language import Byzantine
+from ...models.language.forwarding import FORWARDED
 from ...models.semantics.facts import ModelFacts
 from .expressions import Sent
 from .features import heard_classes, syncing_functions
 from .program import Program
 from .routes import accepted_messages
+from .unions import variants
 from .walk import walk
 
 _OVERRIDDEN = re.compile(r"\.(\w+)@(\w+)")
@@ -28,6 +30,10 @@ def find_facts(program: Program) -> ModelFacts:
     forgers = []
     if any(isinstance(fault, Byzantine) for fault in program.faults):
         forgers = [(name, h.message.cls, h.forgers) for name, process in clusters.items() for h in process.handlers]
+    forwarded = []
+    for name, process in clusters.items():
+        for action in (program.functions[each] for each in process.actions if each.endswith(f".{FORWARDED}")):
+            forwarded.append((name, tuple(each.cls for each in variants(action.parameters[0].type))))
     return ModelFacts(
         calls_sent=any(isinstance(node, Sent) for node in walk(*program.functions.values())),
         overridden_calls=frozenset(call for name in program.functions for call in _OVERRIDDEN.findall(name)),
@@ -35,6 +41,7 @@ def find_facts(program: Program) -> ModelFacts:
         messages=frozenset(messages),
         syncing=frozenset(name for name, process in clusters.items() if not syncing.isdisjoint(process.steps)),
         forgers=tuple(forgers),
+        forwarded=tuple(forwarded),
         asks_lost_writes=program.asks_lost_writes,
         assigns_items=program.assigns_items,
         loops=program.loops,

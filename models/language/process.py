@@ -52,6 +52,7 @@ class ProcessContext:
     is_faulty: Callable[[], bool] = bool
     hear: Hear = _refuse_to_hear
     on_sync: Callable[[], object] = bool
+    forward: Callable[..., object] = bool
     lost_writes: str | None = None
     can_lose_writes: bool = False
 
@@ -140,6 +141,10 @@ class Process:
         receivers: frozenset[Ref[Any]] = self.peers if to is None else self.members(to)
         for receiver in sorted(receivers, key=lambda one: (one.cluster, one.index)):
             self.send(receiver, m)
+
+    def _receive_forwarded(self, m: object, author: Ref[Any]) -> None:
+        """Run the handler of a signed message that a Byzantine process passes on; see `forwarding`."""
+        self._seat.forward(self, m, author)
 
 
 def is_down(process: Process) -> bool:

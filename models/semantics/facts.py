@@ -45,6 +45,8 @@ class ModelFacts(NamedTuple):
     """The clusters whose steps can reach a sync point."""
     forgers: tuple[tuple[str, type, frozenset[str]], ...] = ()
     """With a Byzantine fault: each cluster, a message class that it handles, and the clusters that can forge it."""
+    forwarded: tuple[tuple[str, tuple[type, ...]], ...] = ()
+    """With a Byzantine fault: the clusters that handle signed messages which they send to their peers, and those."""
     asks_lost_writes: bool = False
     """Whether the user's own code calls `has_lost_writes`."""
     assigns_items: bool = False

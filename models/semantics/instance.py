@@ -8,6 +8,7 @@ from typing import Any
 
 from ..language import Crash, MessageSet, ModelError, Protocol, Ref, RestoredDisk
 from ..language.external import is_external
+from ..language.forwarding import FORWARDED
 from .envelopes import EnvelopeIndex
 from .facts import facts_of
 from .faults import ByzantineSemantics, build_fault_semantics, validate_faults
@@ -129,7 +130,8 @@ class Instance:
 
     def titles(self) -> tuple[str, ...]:
         """Return every possible `Step.title`, including duplicates, losses and faults."""
-        network, names = type(self.protocol).network, self.step_names()
+        network = type(self.protocol).network
+        names = *self.step_names(), *(f"{cluster}.{FORWARDED}" for cluster, _ in self.shape.facts.forwarded)
         copies = (
             [f"{name}{DUPLICATE}" for name in names]
             if self.network_semantics.kept(self.network_semantics.empty())

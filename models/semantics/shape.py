@@ -7,7 +7,8 @@ import itertools
 import types
 import typing
 from collections.abc import Callable
-from functools import cached_property
+from functools import cached_property, reduce
+from operator import or_
 from typing import Any
 
 from ..language import ModelError, Process, Protocol, Ref
@@ -15,6 +16,7 @@ from ..language.decorators import MethodRole, keeps_message, method_role
 from ..language.disks import DiskFields, disk_fields
 from ..language.errors import place_of
 from ..language.fields import FieldDeclaration, StorageClass
+from ..language.forwarding import FORWARDED
 from ..language.hints import type_hints
 from ..language.loop_limit import limit_loops
 from ..language.memo import once_per_check
@@ -22,7 +24,7 @@ from ..language.protocol import cluster_classes, reject_assignments
 from ..language.records import MESSAGES, union_order
 from ..language.recovery import retransmissions_of
 from .cardinality import require_enumerable
-from .domains import BoolDomain, NamedDomain, OutOfDomainError, RecordDomain, TupleDomain
+from .domains import BoolDomain, IdentityDomain, NamedDomain, OutOfDomainError, RecordDomain, TupleDomain
 from .facts import ModelFacts, facts_of
 from .mutable import Converter, MessageConverter, freezing
 from .resolve import Resolver
@@ -104,8 +106,9 @@ class ProcessShape:
         return tuple(itertools.product(*(each.domain.values() for each in self.restart_parameters)))
 
     def step_names(self) -> tuple[str, ...]:
-        """Return the names of the actions, followed by those of the handlers."""
-        return tuple(dict.fromkeys(each.name for steps in (self.actions, self.handlers.values()) for each in steps))
+        """Return the names of the actions, followed by those of the handlers. Forwarding is a part of a fault."""
+        names = (each.name for steps in (self.actions, self.handlers.values()) for each in steps)
+        return tuple(name for name in dict.fromkeys(names) if name != FORWARDED)
 
     def lost(self, loses_disk: bool) -> tuple[bool, ...]:
         """Return for each field whether a crash resets it. A lost disk resets all but the ghost fields."""
@@ -168,6 +171,10 @@ class Shape:
             self._accept_heard_classes(facts.messages)
         for name, kind, forgers in facts.forgers:
             self.shapes[name].handlers[kind].forgers = forgers
+        for name, kinds in facts.forwarded:
+            signed = NamedDomain("m", self.resolver.domain(reduce(or_, kinds)))
+            author = NamedDomain("author", IdentityDomain(self.members(self.classes[name])))
+            self.shapes[name].actions += (MethodShape(FORWARDED, (signed, author)),)
         self.fields = fields_of(cls, cls._declared, self.resolver)
         self.initial = initial_of(cls, cls._declared, self.fields)
         self.actions = tuple(

@@ -7,6 +7,7 @@ from functools import partial
 from typing import Any
 
 from ..language import Cluster, Process, Protocol, Ref
+from ..language.forwarding import forwarding_guards
 from ..language.hints import expand_aliases
 from ..language.process import ProcessContext, Where
 from .cardinality import require_enumerable
@@ -74,9 +75,17 @@ class View:
         process._seat.is_faulty = partial(self._is_shown_faulty, ref)
         disk = self._shape.shapes[ref.cluster].disk
         process._seat.lost_writes, process._seat.can_lose_writes = disk.lost_writes, disk.can_lose_writes
+        process._seat.forward = self._forward
         if self._inbox:
             process._seat.hear = partial(self._hear_shown, ref)
         return process
+
+    def _forward(self, process: Process, m: object, author: Ref[Any]) -> None:
+        for guard in forwarding_guards(type(process)):
+            guard(process, m, author)
+        handler = self._shape.shapes[process.id.cluster].handlers[type(m)]
+        arguments = (m, author) if handler.wants_sender else (m,)
+        getattr(process, handler.name)(*arguments)
 
     def _is_shown_faulty(self, ref: Ref[Any]) -> bool:
         return self._shown is not None and self._faulty is not None and ref in self._faulty(self._shown)

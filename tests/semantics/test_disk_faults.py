@@ -102,9 +102,13 @@ def interrupted(system, state):
     return [(crash, tried.state.processes[0], [each.message.count for each in tried.sent]) for crash, tried in taken]
 
 
-def test_a_crash_keeps_the_previous_sync_and_the_messages_sent():
+def test_a_crash_keeps_the_previous_sync_and_some_of_the_messages_since():
     system, state = start(Crash())
-    assert interrupted(system, state) == [(Interruption(1, 0), (0, 0, 1), []), (Interruption(2, 0), (1, 0, 2), [2])]
+    assert interrupted(system, state) == [
+        (Interruption(1, 0), (0, 0, 1), []),
+        (Interruption(2, 0), (1, 0, 2), [2]),
+        (Interruption(2, 0, unsent=(1,)), (1, 0, 2), []),
+    ]
     first, last = system.sync_points(state, WRITE)
     assert (first.place.source().strip(), last.place) == ("sync(self)", None)
     after = system.take(state, WRITE._replace(crash=Interruption(1, 0))).state
@@ -115,7 +119,7 @@ def test_a_crash_keeps_the_previous_sync_and_the_messages_sent():
 def test_only_a_crash_interrupts_a_step():
     assert interrupted(*start(LostDisk(), RestoredDisk())) == []
     system, state = start(Crash(stays_down=True), process=Torn)
-    assert [sent for _, _, sent in interrupted(system, state)] == [[], [2]]
+    assert [sent for _, _, sent in interrupted(system, state)] == [[], [2], []]
     assert system.is_down(system.take(state, WRITE._replace(crash=Interruption(2, 0))).state, A)
 
 
@@ -124,7 +128,9 @@ def test_each_choice_of_restart_arguments_is_a_crash():
     assert [(crash.sync, crash.arguments, sent) for crash, _, sent in interrupted(system, state)] == [
         (1, (0,), [0]),
         (2, (0,), [2, 0]),
+        (2, (0,), [0]),
         (2, (1,), [2, 1]),
+        (2, (1,), [1]),
     ]
     crashes = system.successors(system.take(state, WRITE).state)
     assert [(step.arguments, tried.state.processes[0][0]) for step, tried in crashes] == [((n,), n) for n in range(3)]

@@ -3,6 +3,7 @@
 from quorate.checker import shrink
 from quorate.checker.core import Violation
 from quorate.models.language import Ref
+from quorate.models.semantics import Interruption
 
 from ..traces.faulty_toys import A, B, C, Echoes, Offer, Votes, equivocation, run
 
@@ -20,8 +21,8 @@ def test_a_process_that_need_not_be_faulty_becomes_correct():
 
 def test_only_a_necessary_interruption_remains():
     protocol = Votes(crashes=2)
-    steps = [{"name": "ask", "process": B}, {"name": "on_ask", "crash": (1, 0, ())}, {"name": "on_grant"}]
-    steps += [{"name": "ask", "process": C}, {"name": "on_ask", "crash": (1, 0, ())}, {"name": "on_grant"}]
+    steps = [{"name": "ask", "process": B}, {"name": "on_ask", "crash": Interruption(1, 0, ())}, {"name": "on_grant"}]
+    steps += [{"name": "ask", "process": C}, {"name": "on_ask", "crash": Interruption(1, 0, ())}, {"name": "on_grant"}]
     trace = weakened(run(protocol, *steps, violated="one_winner"))
     assert [number for number, each in enumerate(trace.moments) if each.step.crash] == [2]
 

@@ -27,7 +27,7 @@ from quorate.models.language import (
     sync,
     volatile,
 )
-from quorate.models.semantics import Kind, Step, System
+from quorate.models.semantics import Interruption, Kind, Step, System
 from quorate.traces import Moment, Trace, explained, verify
 
 Bit = Annotated[int, Range(0, 1)]
@@ -212,7 +212,7 @@ def equivocation(protocol=None, faulty=(A,)):
 
 def two_votes(*first_vote, protocol=None):
     """Return the trace in which nodes[0] votes for nodes[1] in the given steps, and then for nodes[2]."""
-    first_vote = first_vote or [{"name": "on_ask", "crash": (1, 0, ())}]
+    first_vote = first_vote or [{"name": "on_ask", "crash": Interruption(1, 0)}]
     steps = [{"name": "ask", "process": B}, *first_vote, {"name": "on_grant"}]
     steps += [{"name": "ask", "process": C}, {"name": "on_ask"}, {"name": "on_grant"}]
     return run(protocol or Votes(), *steps, violated="one_winner")

@@ -24,7 +24,7 @@ from quorate.models.language import (
     sync,
     volatile,
 )
-from quorate.models.semantics import System
+from quorate.models.semantics import Interruption, System
 from quorate.traces import (
     ASSUMED,
     Moment,
@@ -68,7 +68,7 @@ from .faulty_toys import (
 
 
 def cut_at_end():
-    return run(Torn(), {"name": "append", "crash": (2, 0, (0,))})
+    return run(Torn(), {"name": "append", "crash": Interruption(2, 0, (0,))})
 
 
 EXAMPLES = [equivocation, two_votes, restored_vote, torn_tail, cut_at_end]

@@ -2,13 +2,19 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from quorate.models.language import (
+    Bag,
     Byzantine,
     Cluster,
     Crash,
+    Fifo,
     MessageSet,
+    Network,
     Process,
     Protocol,
+    Ref,
     action,
     cluster,
     durable,
@@ -16,6 +22,8 @@ from quorate.models.language import (
     invariant,
     is_faulty,
     message,
+    rank,
+    receive,
     require,
     sync,
 )
@@ -86,3 +94,90 @@ class BetweenWrites(Protocol):
     @invariant
     def entered(self) -> bool:
         return all(each.entry or not each.index for each in self.scribes)
+
+
+@message
+class Part:
+    last: bool
+
+
+class Shipper(Process):
+    saved: bool = durable(False)
+    got: frozenset[bool] = durable(frozenset())
+
+    @action
+    def ship(self) -> None:
+        require(not self.saved and rank(self.id) == 0)
+        self.saved = True
+        sync(self)
+        self.broadcast(Part(False))
+        for peer in self.peers:
+            self.send(peer, Part(True))
+
+    @receive
+    def on_part(self, m: Part) -> None:
+        self.got |= {m.last}
+
+
+@expect_summary("x")
+class CutQueues(Protocol):
+    shippers: Cluster[Shipper] = cluster(3)
+    network: Network = Fifo(capacity=2)
+    faults = (Crash(),)
+
+    @invariant
+    def reaches_all_or_none(self) -> bool:
+        waiting = {each.to for each in self.under_way(Part)}
+        return len({each.id in waiting or bool(each.got) for each in self.shippers if rank(each.id) > 0}) == 1
+
+    @invariant
+    def first_part_is_not_skipped(self) -> bool:
+        waiting = {each.to for each in self.under_way(Part) if not each.message.last}
+        return all(each.got != {True} or each.id in waiting for each in self.shippers)
+
+
+@expect_summary("x")
+class CutBag(CutQueues):
+    shippers: Cluster[Shipper] = cluster(2)
+    network = Bag(capacity=2)
+
+
+@message(signed=True)
+class Claim:
+    value: bool
+
+
+@message(signed=True)
+class Denial:
+    pass
+
+
+class Claimant(Process):
+    spoke: bool = durable(False)
+    reflected: bool = durable(False)
+
+    @action
+    def speak(self, claims: bool) -> None:
+        require(not self.spoke)
+        self.spoke = True
+        self.broadcast(Claim(True) if claims else Denial())
+
+    @receive
+    def on_statement(self, m: Claim | Denial, sender: Ref[Any]) -> None:
+        require(sender == self.id)
+        self.reflected = True
+
+
+@expect_summary("x")
+class Reflected(Protocol):
+    claimants: Cluster[Claimant] = cluster(2)
+    network = MessageSet()
+    faults = (Byzantine(),)
+
+    @invariant
+    def never_hears_itself(self) -> bool:
+        return not any(each.reflected for each in self.claimants)
+
+    @invariant
+    def only_through_a_liar(self) -> bool:
+        return self.never_hears_itself() or any(is_faulty(each) for each in self.claimants)

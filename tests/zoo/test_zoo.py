@@ -10,6 +10,7 @@ import pytest
 from quorate.checker import Limits
 from quorate.checker.frontend import compile_model
 from quorate.checker.ir import Expr, Field, Program, Stmt, walk
+from quorate.checker.ir.cuts import with_cut_steps
 from quorate.models.language import Bag, Fifo, MessageSet, Network, Protocol
 
 from ..ir.test_nodes import kinds
@@ -49,6 +50,7 @@ def test_engines_agree_on_other_networks(model: type[Protocol], network: Network
 def test_zoo_covers_every_ir_construct() -> None:
     programs = [compile_model(shown.model) for shown in ZOO.values()]
     nodes = [node for program in programs for node in walk(*program.functions.values(), *_fields(program))]
+    nodes += [node for program in programs for node in walk(*with_cut_steps(program)[0].functions.values())]
     assert kinds(Expr) | kinds(Stmt) <= set(map(type, nodes))
     operators = {node.op for node in nodes if hasattr(node, "op")}
     families: set[type[Enum]] = {type(op) for op in operators}
