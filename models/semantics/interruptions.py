@@ -4,14 +4,17 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from itertools import chain, groupby, product
 from typing import Any, NamedTuple
 
-from ..language import Fifo, Place, Ref
+from ..language import Fifo, ModelError, Place, Ref
+from .domains import OutOfDomainError
+from .envelopes import EnvelopeIndex
 from .inbox import Inbox
 from .local_transitions import Effect, LocalTransition, LocalTransitions, Posted
 from .shape import Shape
-from .state import Locals, snapshot_value
+from .state import Envelope, Locals, snapshot_value
 from .steps import Cut, Interruption, Kind, Step, StepFailed
 from .views import View
 
@@ -20,8 +23,8 @@ class SyncPoint(NamedTuple):
     """A sync point that a step reaches. `place` is None for the one at the end of the step.
 
     `written` has the process's fields at that point, and `saved` the same with the durable fields of the previous sync
-    point. `posted` has the sends before the previous sync point, and `recent` those since, in the order of their
-    receivers. `cut` has the disconnects so far.
+    point. `posted` has the sends before the previous sync point, and `recent` those since, by receiver and then in the
+    order of a queue, or else of envelopes. `cut` has the disconnects so far.
     """
 
     place: Place | None
@@ -51,7 +54,9 @@ def unsent_choices(shape: Shape, receivers: Sequence[Ref[Any]]) -> list[tuple[in
 class Interruptions:
     """A memoising source of the interrupted variants of steps. What a step does never depends on its inbox."""
 
-    def __init__(self, shape: Shape, view: View, moves: LocalTransitions) -> None:
+    def __init__(self, shape: Shape, view: View, moves: LocalTransitions, envelopes: EnvelopeIndex) -> None:
+        self._envelopes = envelopes
+        self._is_fifo = isinstance(type(shape.protocol).network, Fifo)
         self._shape = shape
         self._view = view
         self._moves = moves
@@ -67,7 +72,7 @@ class Interruptions:
             saved = shape.rolled_back(written, points[-1].written if points else fields)
             posted = (*points[-1].posted, *points[-1].recent) if points else ()
             recent = [(to, snapshot_value(freeze(message))) for to, message in seat.outbox[len(posted) :]]
-            recent.sort(key=lambda each: self._shape.refs.index(each[0]))
+            recent.sort(key=lambda each: self._order(Envelope(seat.id, *each)))
             points.append(SyncPoint(place, written, saved, posted, frozenset(seat.cut), tuple(recent)))
 
         def on_sync() -> None:
@@ -83,6 +88,14 @@ class Interruptions:
         if points:
             reach(None)
         return tuple(points)
+
+    def _order(self, envelope: Envelope) -> tuple[Any, ...]:
+        """Return a sort key. Outside a queue it ignores the order of sending, which may be that of a set."""
+        receiver = self._shape.refs.index(envelope.target)
+        with suppress(OutOfDomainError, ModelError):
+            if not self._is_fifo and self._envelopes.exceeded_bound(envelope) is None:
+                return receiver, 0, self._envelopes.key(envelope)
+        return receiver, 1
 
     def of(
         self, step: Step, number: int, fields: Locals, inbox: Inbox | None, fault: int, restarts: bool

@@ -39,7 +39,7 @@ class Interruption(NamedTuple):
     """A crash just before a step's sync point number `sync`, counted from 1, completes.
 
     `fault` is the index in `Protocol.faults`, and `arguments` are those of the restart method. `unsent` has the numbers
-    of the messages that had not left yet. They count from 1 at the previous sync point, in the order of the receivers.
+    of the messages that had not left yet. They count from 1 in `SyncPoint.recent`.
     """
 
     sync: int

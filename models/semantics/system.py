@@ -53,7 +53,7 @@ class System(Instance):
         self.moves = self.nodes or LocalTransitions(self.shape, self._running, self._envelopes)
         self.same = self.moves.same
         self.forgeries = Forgeries(self.shape, self.moves, self._envelopes)
-        self._interruptions = Interruptions(self.shape, self._running, self.moves)
+        self._interruptions = Interruptions(self.shape, self._running, self.moves, self._envelopes)
 
     carrier = property(lambda self: self.network_semantics, doc="Deprecated name of `network_semantics`.")
     breakages = property(lambda self: self.fault_semantics, doc="Deprecated name of `fault_semantics`.")

@@ -98,7 +98,7 @@ class BetweenWrites(Protocol):
 
 @message
 class Part:
-    last: bool
+    first: bool
 
 
 class Shipper(Process):
@@ -110,16 +110,16 @@ class Shipper(Process):
         require(not self.saved and rank(self.id) == 0)
         self.saved = True
         sync(self)
-        self.broadcast(Part(False))
+        self.broadcast(Part(first=True))
         for peer in self.peers:
-            self.send(peer, Part(True))
+            self.send(peer, Part(first=False))
 
     @receive
     def on_part(self, m: Part) -> None:
-        self.got |= {m.last}
+        self.got |= {m.first}
 
 
-@expect_summary("x")
+@expect_summary("47 states, 91 steps, reaches_all_or_none after 1, deadlock after 1")
 class CutQueues(Protocol):
     shippers: Cluster[Shipper] = cluster(3)
     network: Network = Fifo(capacity=2)
@@ -132,11 +132,11 @@ class CutQueues(Protocol):
 
     @invariant
     def first_part_is_not_skipped(self) -> bool:
-        waiting = {each.to for each in self.under_way(Part) if not each.message.last}
-        return all(each.got != {True} or each.id in waiting for each in self.shippers)
+        waiting = {each.to for each in self.under_way(Part) if each.message.first}
+        return all(each.got != {False} or each.id in waiting for each in self.shippers)
 
 
-@expect_summary("x")
+@expect_summary("15 states, 28 steps, first_part_is_not_skipped after 2, deadlock after 1, ... by induction")
 class CutBag(CutQueues):
     shippers: Cluster[Shipper] = cluster(2)
     network = Bag(capacity=2)
@@ -168,7 +168,9 @@ class Claimant(Process):
         self.reflected = True
 
 
-@expect_summary("x")
+@expect_summary(
+    "19 states (11 by symmetry), 27 steps, never_hears_itself after 2, deadlock after 2, ...a_liar by induction"
+)
 class Reflected(Protocol):
     claimants: Cluster[Claimant] = cluster(2)
     network = MessageSet()

@@ -5,7 +5,7 @@ Every function raises `SelfCheckFailed` if they differ.
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Collection
 from contextlib import suppress
 from itertools import islice
@@ -53,8 +53,12 @@ def check_move(
     process, fields = tables.local(memory, local)
     chosen, done = tables.run(memory, local, move, code, worker)
     _require_equal(f"the status of {chosen.step.title}", tables.status(done), status, fields)
-    for offset, values in tables.results(memory, done, process) if isinstance(done, Effect) else ():
-        _require_equal(f"the effect of {chosen.step.title}", values, worker.read(offset, len(values)), fields)
+    if isinstance(done, Effect):
+        (after, values), (sent, (count, *codes)) = tables.results(memory, done, process)
+        _require_equal(f"the effect of {chosen.step.title}", values, worker.read(after, len(values)), fields)
+        found, *others = worker.read(sent, 1 + count)
+        # The engines may loop over a set in different orders.
+        _require_equal(f"what {chosen.step.title} sends", (count, sorted(codes)), (found, sorted(others)), fields)
 
 
 def check_random_moves(tables: LocalTables, caller: Caller, worker: Region) -> None:
@@ -146,7 +150,7 @@ class SearchCheck:
             return
         _require_equal(f"the status of {step.title}", model.tables.status(tried), status, before)
         if isinstance(tried, Outcome):
-            _require_equal(f"what {step.title} sends", tried.sent, self._sent(move), before)
+            _require_equal(f"what {step.title} sends", Counter(tried.sent), Counter(self._sent(move)), before)
             self._check_laws(before, step, tried.state)
             self._check_successor(worker, number, before, step, tried.state)
 

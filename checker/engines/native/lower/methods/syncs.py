@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-from ......models.language import Fifo
 from ..... import ir
 from ...step_notes import POINT_MASK, SENDS_AT
-from ..kernel.cells import add, compare, eq, multiply
+from ..kernel.cells import call, compare
 from ..kernel.frame import InlineFrame
 
 MAX_UNSENT = 6
@@ -28,18 +27,6 @@ def lower_sync(f: InlineFrame, s: ir.Sync | None = None) -> None:
 
 
 def lower_interrupt(f: InlineFrame, s: ir.Interrupt) -> None:
-    """Readdress the unsent messages to nobody. Disable the step if they are not a possible choice."""
-    writer, context = f.writer, f.context
-    unsent, to, number = writer.variable(f"point >> {SENDS_AT}"), writer.fresh("to"), writer.fresh("i")
-    with writer.nest(f"for {to} in range({len(context.system.refs)}):"):
-        has_gap = writer.variable(0)
-        with writer.nest(f"for {number} in range({f.kernel.synced}, m[{context.outbox}]):"):
-            receiver = f"m[{add(multiply(number, context.envelope_cells), context.outbox + 1)}]"
-            with writer.nest(f"if {receiver} == {to}:"):
-                if isinstance(context.program.network, Fifo):
-                    writer.stop_unless(f"({unsent} & 1) >= {has_gap}", f.kernel.disabled())
-                with writer.nest(f"if {unsent} & 1:"):
-                    writer.emit(f"{receiver} = -1")
-                    writer.set(has_gap, 1)
-                writer.set(unsent, 1, ">>")
-    writer.stop_unless(eq(unsent, 0), f.kernel.disabled())
+    """Drop the unsent messages, or disable the step if they are not a possible choice."""
+    is_possible = f.writer.variable(call("drop_unsent", "m", f.kernel.synced, f"point >> {SENDS_AT}"))
+    f.writer.stop_unless(is_possible, f.kernel.disabled())

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ......models.language import Bag
+from ......models.language import Bag, Fifo
 from ...layout.bitsets import bit_cells, make_bit_set
 from ...layout.network import BagLayout, BitStore, FifoLayout, SetLayout, SlotStore
 from ...layout.reps import CELL_BITS
@@ -30,7 +30,9 @@ def network_kernels(context: Context) -> Iterator[str]:
     - `take(m, at)` removes a delivered message from slot or channel `at`.
     - `keep(m, at)` leaves it in flight and decrements the duplication budget.
     - `disconnect(m, me, peer)` empties the queues between two processes.
+    - `drop_unsent(m, first, unsent)` removes from the outbox what a crash keeps from leaving.
     """
+    yield from _drop_unsent(context) if context.cuts else ()
     if not context.layout.envelopes.blocks:
         yield from _stub_kernels(context)
         return
@@ -44,6 +46,7 @@ def network_kernels(context: Context) -> Iterator[str]:
 
 def outbox_kernels(context: Context, sent: int) -> Iterator[str]:
     """Generate the kernels for a process without a network: `post` appends codes to the list at `sent`."""
+    yield from _drop_unsent(context) if context.cuts else ()
     yield from _check_outbox(context)
     kernel = new_kernel(context, writes=True)
     f = new_frame(kernel, "post")
@@ -105,6 +108,53 @@ def _check_outbox(context: Context) -> list[str]:
         cls = context.layout.envelopes.messages[kind].cls
         check(f, context.system.shape.resolver.record(cls), _outbox_message(f, at, kind))
     return render_kernel(kernel, "check_outbox", ())
+
+
+def _drop_unsent(context: Context) -> Iterator[str]:
+    """Generate a kernel that readdresses some messages from `first` on to nobody, and returns whether that is possible.
+
+    The bits of `unsent` follow the order of `SyncPoint.recent`.
+    """
+    is_fifo = isinstance(context.program.network, Fifo)
+    kernel = new_kernel(context, writes=True)
+    f = new_frame(kernel, "outbox_key")
+    # A key is negative and ordered like the codes. For a message outside its domain it is a status instead.
+    for kind in _each_kind(f, "entry") if context.layout.envelopes.blocks and not is_fifo else ():
+        message = _outbox_message(f, "entry", kind)
+        check(f, context.system.shape.messages[kind], message)
+        f.writer.emit(f"return {encode_envelope(f, 0, 0, kind, message)} | -1 << 63")
+    yield from render_kernel(kernel, "outbox_key", ("entry",))
+    yield from f"""def drop_unsent(m: Words, first: Word, unsent: Word) -> Word:
+    count = m[{context.outbox}] - first
+    if unsent == 0 or unsent >> count:
+        return unsent == 0
+    start = {context.outbox + 1} + first * {context.envelope_cells}
+    dropped = 0
+    for i in range(count):
+        own = start + i * {context.envelope_cells}
+        key = outbox_key(m, own)
+        place = 0
+        is_after_gap = 0
+        for j in range(count):
+            other = start + j * {context.envelope_cells}
+            other_key = outbox_key(m, other)
+            if m[other] != m[own]:
+                place += m[other] < m[own]
+            elif key == other_key or (key >= 0 and other_key >= 0):
+                place += j < i
+                is_after_gap |= dropped >> j & {int(is_fifo)}
+            else:
+                place += other_key < key
+        if unsent >> place & 1:
+            dropped |= 1 << i
+        elif is_after_gap:
+            return 0
+    for i in range(count):
+        if dropped >> i & 1:
+            m[start + i * {context.envelope_cells}] = -1
+    return 1
+
+""".split("\n")
 
 
 def _handles(context: Context, number: int, kind: int) -> bool:
