@@ -123,7 +123,8 @@ def test_a_misplaced_member_is_an_error(number, member, value, at):
 
 def test_file_names_tell_faulty_sets_and_sync_points_apart():
     traces = [run(Echoes(), faulty=faulty) for faulty in ([], [A], [B])]
-    traces += [run(Torn(), {"crash": crash}) for crash in (None, (1, 0, (0,)), (2, 0, (0,)), (2, 0, (1,)))]
+    crashes = Interruption(1, 0, (0,)), Interruption(2, 0, (0,)), Interruption(2, 0, (1,))
+    traces += [run(Torn(), {"crash": crash}) for crash in (None, *crashes)]
     assert len({name_of(open_recording(each)) for each in traces}) == len(traces)
 
 
