@@ -98,7 +98,7 @@ def lower_protocol(cls: type[Protocol]) -> tuple[ir.Program, FunctionCompiler]:
     compiler.check_aliases(program.assigns_items)
     collector.check_records()
     compiler.errors += collector.errors
-    return program, compiler
+    return program.replaced(widened_ref=annotations.widened_ref), compiler
 
 
 def _every_asymmetry(program: ir.Program, gap: ir.Uncompiled) -> tuple[ir.Asymmetry, ...]:

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import types
 import typing
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from enum import Enum
 from typing import Any
 
 from ...models.language import AtMost, Map, Place, Process, Protocol, Ref, Sent, Symbol
 from ...models.language import Range as Bounds
-from ...models.language.hints import expand_aliases, type_hints
+from ...models.language.hints import expand_aliases, is_admitted, type_hints
 from ...models.language.records import MESSAGES, is_frozen_dataclass, is_record_like, record_fields
 from .. import ir
 from .aliasing.objects import PLAIN, declared
@@ -33,6 +33,8 @@ class Annotations:
         self._constants: dict[type, None] = {}
         self.processes: tuple[type[Process], ...] = ()
         """The process classes of the clusters, once they are known."""
+        self.widened_ref: Place | None = None
+        """The first domain such as `Ref[A | B]`, which has fewer processes than its type."""
 
     def find(self, hint: Hint) -> ir.Type | None:
         """Return the type of an annotation, or None if it is not supported."""
@@ -84,6 +86,11 @@ class Annotations:
             raise make_error("no-domain", place, type=format_annotation(hint))
         if (member := _mutable_member(expand_aliases(hint))) is not None:
             raise make_error("unhashable-member", place, type=format_annotation(member))
+        for argument in ref_arguments(expand_aliases(hint)):
+            if is_admitted(Process, argument) is None:
+                raise make_error("no-such-type", place, type=f"Ref[{format_annotation(argument)}]")
+            if not all(is_admitted(cls, argument) for cls in self.processes) and _ref(self, (argument,)) == _ANY_REF:
+                self.widened_ref = self.widened_ref or place
         return type_
 
     @property
@@ -150,6 +157,18 @@ class Annotations:
 def _ref(_: Annotations, arguments: tuple[Hint, ...]) -> ir.Type | None:
     cls = arguments[0]
     return ir.RefT(cls if isinstance(cls, type) and issubclass(cls, Process) else Process)
+
+
+_ANY_REF = ir.RefT(Process)
+
+
+def ref_arguments(hint: Hint) -> Iterator[Hint]:
+    """Yield the argument of each `Ref[...]` in an annotation."""
+    if origin_of(hint) is Ref:
+        yield from typing.get_args(hint)
+    else:
+        for each in typing.get_args(hint):
+            yield from ref_arguments(each)
 
 
 def _set(annotations: Annotations, arguments: tuple[Hint, ...]) -> ir.Type | None:

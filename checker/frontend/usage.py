@@ -9,15 +9,18 @@ from __future__ import annotations
 import ast
 from contextlib import suppress
 from types import FunctionType, ModuleType
+from typing import Any
 
 from ...models.language import Byzantine, MessageSet, ModelError, has_lost_writes, heard
 from ...models.language.aliases import is_bundled
+from ...models.language.hints import expand_aliases, is_admitted
 from ...models.language.recovery import recovery_functions
 from .. import ir
 from .functions import FunctionCompiler
-from .identities import sending_clusters, symmetric_names
+from .identities import sending_clusters
 from .source import SourceIndex, is_bundled_file
 from .symbols import SymbolTable, user_classes
+from .types import ref_arguments
 
 
 def record_usage(program: ir.Program, compiler: FunctionCompiler) -> ir.Program:
@@ -40,7 +43,9 @@ def record_usage(program: ir.Program, compiler: FunctionCompiler) -> ir.Program:
     if not hears and notes.unhandled and isinstance(program.network, MessageSet):
         hears = any(_calls(each, heard, SourceIndex()) for each in overridden_methods(symbols))
     if any(isinstance(fault, Byzantine) for fault in program.faults):
-        program = program.replaced(processes=tuple(_with_forgers(program, each) for each in program.processes))
+        program = program.replaced(
+            processes=tuple(_with_forgers(program, each, compiler) for each in program.processes)
+        )
     return program.replaced(hears=hears, asks_lost_writes=asks, assigns_items=assigns_items, loops=frozenset(loops))
 
 
@@ -71,13 +76,14 @@ def _calls(function: FunctionType, builtin: object, sources: SourceIndex) -> boo
     return False
 
 
-def _with_forgers(program: ir.Program, process: ir.ProcessClass) -> ir.ProcessClass:
+def _with_forgers(program: ir.Program, process: ir.ProcessClass, compiler: FunctionCompiler) -> ir.ProcessClass:
     """Let a cluster forge a message if the handler's annotation allows it, or if its correct members send one."""
-    handlers = []
+    (cls,), handlers = process.type.classes, []
     for handler in process.handlers:
-        forgers = frozenset(each.name for each in program.clusters)
-        sender = program.functions[handler.function].parameters[1:]
-        if sender and isinstance(sender[0].type, ir.RefT):
-            forgers = symmetric_names(program, sender[0].type) | sending_clusters(program, handler, process)
-        handlers.append(handler.replaced(forgers=forgers))
+        method = getattr(cls, handler.function.rpartition(".")[2])
+        names = method.__code__.co_varnames[2 : method.__code__.co_argcount]
+        hints = [expand_aliases(compiler.hints(method, cls).get(name)) for name in names]
+        argument = next((each for hint in hints for each in ref_arguments(hint)), Any)
+        allowed = {name for name, each in compiler.symbols.clusters.items() if is_admitted(each, argument) is not False}
+        handlers.append(handler.replaced(forgers=sending_clusters(program, handler, process) | allowed))
     return process.replaced(handlers=tuple(handlers))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from types import FunctionType
 
-from ...models.language import Bag, Fifo, MessageSet, Process, Protocol
+from ...models.language import Bag, Fifo, MessageSet, Place, Process, Protocol
 from ...models.language.faults import Fault
 from ...models.language.fields import StorageClass
 from ...models.semantics.facts import Limit
@@ -171,6 +171,8 @@ class Program(Node):
     """Whether the source contains `x[key] = value`."""
     loops: frozenset[FunctionType] = frozenset()
     """The Python functions that contain a `while` loop."""
+    widened_ref: Place | None = None
+    """The first domain such as `Ref[A | B]`, for which the IR only has the type of all identities."""
     limits: tuple[Limit, ...] = ()
     """The values of parameters for which the uses of `heard` have been checked."""
 

@@ -84,3 +84,11 @@ def _evaluate(value: Any, definition: Any, extras: bool) -> Any:
     names = getattr(sys.modules.get(definition.__module__), "__dict__", {})
     holder = SimpleNamespace(__annotations__={"value": value})
     return typing.get_type_hints(holder, names, {}, include_extras=extras)["value"]
+
+
+def is_admitted(cls: type, argument: Any) -> bool | None:
+    """Return whether `Ref[argument]` has the processes of a class, or None if the argument selects no classes."""
+    try:
+        return argument is Any or issubclass(cls, argument)
+    except TypeError:
+        return None

@@ -50,7 +50,7 @@ class FsyncRaft(Raft):
 
     servers: Cluster[FsyncServer] = cluster(3)
     crashes: int = 1
-    sizes: Sizes = (Size("small", {"messages": 3}, symmetric=Figures(762_928, 3_744_392, 42)),)
+    sizes: Sizes = (Size("small", {"messages": 3}, symmetric=Figures(905_856, 4_474_930, 42)),)
 
     @invariant
     @explanation("{server} has commit index {server.commit}, but its log ends at index {len(server.log)}")

@@ -11,7 +11,7 @@ from typing import Any
 from ..language import AtMost, Map, ModelError, Process, Range, Ref, Symbol
 from ..language.arithmetic import evaluate_bound, names_in
 from ..language.domains import Bound
-from ..language.hints import expand_aliases, type_hints
+from ..language.hints import expand_aliases, is_admitted, type_hints
 from ..language.records import is_frozen_dataclass, is_record_like, record_fields, union_order
 from .cardinality import require_enumerable
 from .domains import (
@@ -75,8 +75,8 @@ class Resolver:
             return self._annotated(arguments[0], arguments[1:])
         if origin in (typing.Union, types.UnionType):
             return self._union(hint, arguments)
-        if origin is Ref:
-            return IdentityDomain(self._members(Process if arguments[0] is Any else arguments[0]))
+        if origin is Ref and is_admitted(Process, arguments[0]) is not None:
+            return IdentityDomain(self._members(arguments[0]))
         if origin in (frozenset, set):
             return (MutableSetDomain if origin is set else SetDomain)(self.domain(arguments[0]))
         if origin in (Map, dict):

@@ -17,7 +17,7 @@ from ..language.disks import DiskFields, disk_fields
 from ..language.errors import place_of
 from ..language.fields import FieldDeclaration, StorageClass
 from ..language.forwarding import FORWARDED
-from ..language.hints import type_hints
+from ..language.hints import is_admitted, type_hints
 from ..language.loop_limit import limit_loops
 from ..language.memo import once_per_check
 from ..language.protocol import cluster_classes, reject_assignments
@@ -228,7 +228,7 @@ class Shape:
         """Return the identities of all processes of a class, in order."""
         members = self._members.get(of)
         if members is None:  # cached because steps call this often
-            members = self._members[of] = tuple(r for r in self.refs if issubclass(self.classes[r.cluster], of))
+            members = self._members[of] = tuple(r for r in self.refs if is_admitted(self.classes[r.cluster], of))
         return members
 
     @cached_property

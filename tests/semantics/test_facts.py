@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import pickle
-from typing import Annotated, Any
+from typing import Annotated, Any, Self
 
 import pytest
 
-from quorate.checker import ModelFailed, Verdict, check
+from quorate.checker import ModelFailed, Verdict, bmc, check
 from quorate.models.language import (
     AtMost,
     Byzantine,
@@ -350,3 +350,29 @@ def test_a_bundled_protocol_with_an_assigned_declaration_counts_as_changed(monke
     assert is_bundled_protocol(Raft)
     monkeypatch.setattr(owner, name, value)
     assert not is_bundled_protocol(Raft)
+
+
+class Either(Reader):
+    @receive
+    def on_note(self, m: Note, sender: Ref[Reader | Writer]) -> None:
+        self.misled = len(m.flags) > 0
+
+
+class Choosing(Reader):
+    @action
+    def choose(self, other: Ref[Reader | Writer]) -> None:
+        self.misled = other in self.members(Bystander)
+
+
+class Reflexive(Reader):
+    @action
+    def choose(self, other: Ref[Self]) -> None:
+        pass
+
+
+def test_no_engine_reads_a_ref_to_several_classes_as_one_to_all():
+    assert System(Notes.with_process(Either)()).shape.shapes["readers"].handlers[Note].forgers == {"readers", "writers"}
+    with pytest.raises(ModelError, match="cannot encode a Ref"):
+        bmc(Notes.with_process(Choosing)(), 1)
+    with pytest.raises(ModelError, match=r"Ref\[Self\]"):
+        verdict(Notes.with_process(Reflexive)())

@@ -51,6 +51,12 @@ class EncodingContext(Instance):
     failures: bool = False
     sparse: bool = False
 
+    def __post_init__(self) -> None:
+        if place := self.program.widened_ref:
+            what = "cannot encode a Ref whose argument is not a process class"
+            instead = "give those classes a common base that extends Process, and name that"
+            raise ModelError("no-symbolic-meaning", what, place=place, instead=instead)
+
     @cached_property
     def ranges(self) -> RangeFacts:
         """The known bounds of the symbols created in this context."""
