@@ -52,6 +52,7 @@ class EncodingContext(Instance):
     sparse: bool = False
 
     def __post_init__(self) -> None:
+        super().__post_init__()
         if place := self.program.widened_ref:
             what = "cannot encode a Ref whose argument is not a process class"
             instead = "give those classes a common base that extends Process, and name that"
