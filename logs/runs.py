@@ -8,6 +8,7 @@ from typing import Any
 
 from ..models.language import Bag, Crash, ModelError, Protocol, Ref
 from ..models.language.arithmetic import names_in
+from ..models.language.faults import byzantine_parameters
 from ..models.semantics import (
     Cut,
     Envelope,
@@ -76,7 +77,7 @@ def build_trace(validator: LogValidator) -> Trace | None:
                 return Trace(system, tuple(_replay(system, first, moves)))
             except _BoundExceeded as error:
                 value = protocol.parameters.get(error.bound)
-                if value is None or not 0 <= value <= MAX_BOUND:
+                if value is None or not 0 <= value <= MAX_BOUND or error.bound in byzantine_parameters(type(protocol)):
                     break
                 protocol = protocol.with_parameters(**{error.bound: 2 * value + 1})
             except _NotReplayable as error:
@@ -90,7 +91,7 @@ def _with_fault_budget(protocol: Protocol, count: int) -> Protocol:
     bounds = [fault.times for fault in type(protocol).faults if isinstance(fault, Crash)]
     bounds += [network.duplicates] if isinstance(network, Bag) else []
     names = {name for bound in bounds for name in names_in(bound)}.difference(type(protocol)._clusters)
-    return protocol.with_parameters(**dict.fromkeys(names, count))
+    return protocol.with_parameters(**dict.fromkeys(names - byzantine_parameters(type(protocol)), count))
 
 
 def _check_bounds(declared: Sequence[NamedDomain], values: Sequence[Any]) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 
 from ...models.language import ModelError, Protocol
+from ...models.language.faults import byzantine_parameters
 from ...models.semantics import PropertyFailed, State, System
 from ...traces import Recording, Replay, Replayed, Source, Trace, open_recording
 from ...traces import replay as follow
@@ -80,7 +81,7 @@ class TracePrefix:
         """Replay the prefix on a protocol. Raises: `ModelError` if a search cannot start from its end."""
         replayed = follow(self.recording, System(protocol))
         if replayed.outcome is not Replay.REPRODUCED or replayed.trace is None:
-            raise self._replay_error(replayed)
+            raise self._replay_error(replayed, protocol)
         start = StartState(replayed.trace, self._name, self._difference(replayed, protocol))
         first = replayed.trace.moments[0].state
         if replayed.trace.from_anywhere and replayed.trace.system.keeps_sent and first and not first.sent:
@@ -100,11 +101,11 @@ class TracePrefix:
         since = f"from step {replayed.differs_from} on"
         return f"the steps of {self._name} now reach different states, {since}: {replayed.difference}"
 
-    def _replay_error(self, replayed: Replayed) -> ModelError:
+    def _replay_error(self, replayed: Replayed, protocol: Protocol) -> ModelError:
         what = f"cannot start from the end of {self._name}"
         if replayed.action:
             what += f": step {replayed.step}, {replayed.action}, cannot be taken"
         raised = f"raise it: -p {replayed.cut_by}=..."
         known = f"start before that step, or use the trace's model: {self.recording.header.model}"
-        advice = raised if replayed.cut_by else known
+        advice = raised if replayed.cut_by and replayed.cut_by not in byzantine_parameters(type(protocol)) else known
         return ModelError("cannot-begin", what, because=replayed.reason, instead=advice)

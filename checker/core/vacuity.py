@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 
 from ...models.language import ModelError
+from ...models.language.faults import byzantine_parameters
 from ...models.semantics import Cut, Outcome, State, System
 from .options import Problem
 from .statistics import Statistics
@@ -58,9 +59,15 @@ def explain_vacuity(problem: Problem, statistics: Statistics) -> str:
     """Return an explanation if every property is vacuous after an exhaustive search, else an empty string."""
     if not problem.evaluator.properties or len(problem.evaluator.vacuous()) < len(problem.evaluator.properties):
         return ""
-    known = problem.system.protocol.parameters
+    known = _raisable(problem.system)
     larger = " or ".join(f"-p {name}={known[name] + 1}" for name, _ in statistics.cut.most_common() if name in known)
     return ALL_VACUOUS + (f"; try {larger}" if larger else "")
+
+
+def _raisable(system: System) -> dict[str, int]:
+    """Return the parameters of which advice may suggest a higher value."""
+    kept = byzantine_parameters(type(system.protocol))
+    return {name: value for name, value in system.protocol.parameters.items() if name not in kept}
 
 
 def _blockers(system: System) -> list[str] | None:
@@ -98,7 +105,7 @@ def _describe(system: System, blocker: str) -> str:
 
 def _sufficient_value(system: System, bound: str) -> Iterator[int]:
     """Yield the smallest nearby value of a parameter that enables a first step, if there is one."""
-    known = system.protocol.parameters
+    known = _raisable(system)
     for value in range(known[bound] + 1, known[bound] + MAX_INCREASE + 1) if bound in known else ():
         with suppress(ModelError):  # the parameter may have a range of its own
             if _blockers(System(system.protocol.with_parameters(**{bound: value}), system.without)) is None:

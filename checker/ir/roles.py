@@ -9,6 +9,7 @@ from enum import Enum
 from ...models.language import Bag, Byzantine, Crash, Fifo, MessageSet, Partition
 from ...models.language.arithmetic import names_in
 from ...models.language.domains import Bound
+from ...models.language.faults import byzantine_parameters
 from ...models.language.fields import StorageClass
 from ...models.language.memo import once_per_check
 from ...models.language.parameters import Derived, dependent_parameters
@@ -30,7 +31,7 @@ from .expressions import (
 from .features import heard_classes
 from .fits import parts
 from .frozen import Node
-from .parameter_uses import ParameterUses, Use
+from .parameter_uses import IN_STEPS, ParameterUses, Use
 from .program import Program
 from .quorums import counted_types, majority_groups
 from .statements import Assign, ToField
@@ -86,7 +87,19 @@ def indirect_bounds(program: Program, uses: ParameterUses) -> set[str]:
         is_source = any(roles.get(each) is ParameterRole.BOUND for each in derived)
         return is_source or uses.of(name) - {Use.FITS, Use.DERIVED} == {Use.CONSTRAINT}
 
-    return {name for name, role in roles.items() if role is ParameterRole.RULE and is_indirect(name)}
+    found = {name for name, role in roles.items() if role is ParameterRole.RULE and is_indirect(name)}
+    return found - byzantine_thresholds(program)
+
+
+@once_per_check
+def byzantine_thresholds(program: Program) -> frozenset[str]:
+    """Return the numbers of Byzantine processes, and the parameters derived from them that steps compute with."""
+    counts = byzantine_parameters(program.cls)
+    derived = dependent_parameters(program.cls, counts) - counts
+    if not derived:
+        return counts
+    computed = {each.parameter for each in ParameterUses(program).all if each.use in IN_STEPS and not each.widens}
+    return counts | (derived & computed & _reads(reachable_functions(program, *program.steps)))
 
 
 def _resized_by_presets(program: Program, roles: Mapping[str, ParameterRole]) -> set[str]:
@@ -281,6 +294,7 @@ def _roles(program: Program) -> dict[str, ParameterRole]:
     types = set(_types(program))
     symbols = {type_.cls.size for type_ in types if isinstance(type_, SymbolT)}
     named = {
+        ParameterRole.RULE: byzantine_thresholds(program),
         ParameterRole.CLUSTER: {cluster.name for cluster in program.clusters},
         ParameterRole.FAULTS: _names(_faults(program, promised=True)),
         ParameterRole.HARM: _names(_faults(program, promised=False)),

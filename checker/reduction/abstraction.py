@@ -11,6 +11,7 @@ from ...models.language import Bag, MessageSet, Protocol
 from ...models.language.arithmetic import evaluate_bound
 from ...models.language.decorators import MethodRole
 from ...models.language.domains import Bound
+from ...models.language.faults import byzantine_parameters
 from ...models.language.protocol import as_instance_of, try_parameters
 from ...models.semantics import Envelope, Kind, Outcome, State, Step, StepFailed, System
 from ...models.semantics.network import NetworkSemantics, build_network_semantics
@@ -181,7 +182,8 @@ def _keeps_copy(moments: Sequence[Moment], in_flight: Mapping[Envelope, int]) ->
 
 def _raise_bounds(protocol: Protocol, short: Mapping[Bound, int]) -> Protocol | None:
     """Return the protocol with raised bounds, or None if they are not parameters or the values are invalid."""
-    raised = {bound: least for bound, least in short.items() if isinstance(bound, str) and bound in protocol._defaults}
+    raisable = protocol._defaults.keys() - byzantine_parameters(type(protocol))
+    raised = {bound: least for bound, least in short.items() if isinstance(bound, str) and bound in raisable}
     return try_parameters(protocol, raised) if raised else None
 
 

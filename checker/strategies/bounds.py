@@ -10,7 +10,7 @@ from random import Random
 from ...models.language import ModelError, Protocol
 from ...models.language.arithmetic import names_in
 from ...models.language.memo import once_per_check
-from ...models.language.parameters import dependent_parameters, without_derived
+from ...models.language.parameters import dependent_parameters, source_parameters, without_derived
 from ...models.language.protocol import explicit_parameters, try_parameters
 from .. import ir
 from ..core import ANY, Parameters, Result
@@ -75,7 +75,7 @@ class Bounds:
         numbered = {name for name in counted_groups(program, program.steps) if roles.get(name) is ParameterRole.BOUND}
         voters = (name for name in majorities if roles.get(name) is ParameterRole.SYMBOLS or name in numbered)
         roles |= dict.fromkeys(voters, ParameterRole.CLUSTER)
-        found = dict(find_resilience(program, protocol, roles))
+        found = find_resilience(program, protocol, roles)
         byzantine = {name: each for name, each in found.items() if each}
         roles |= dict.fromkeys(found, ParameterRole.RULE) | dict.fromkeys(byzantine, ParameterRole.CLUSTER)
         rounds = round_bound(program, [name for name, role in roles.items() if role is ParameterRole.BOUND])
@@ -100,7 +100,8 @@ class Bounds:
     @cached_property
     def fixed(self) -> tuple[str, ...]:
         """The protocol constants, which are never raised because the model's logic reads them."""
-        raised = {name for each in self.byzantine.values() for name in names_in(each.at_most)} if self.grows else ()
+        growing = (each for name, each in self.byzantine.items() if name in self.order)
+        raised = source_parameters(type(self.protocol), (name for each in growing for name in names_in(each.at_most)))
         return tuple(name for name in self._names_with_role(ParameterRole.RULE) if name not in raised)
 
     @cached_property
@@ -122,6 +123,11 @@ class Bounds:
         """The clusters that suit any size: they decide by majority, and the user did not set their size."""
         kept = {*explicit_parameters(self.protocol), *self.byzantine}
         return [name for name in self.clusters if name in self.majorities and name not in kept]
+
+    @property
+    def all_correct(self) -> list[str]:
+        """The Byzantine clusters that have no faulty member until they grow."""
+        return [name for name, each in self.byzantine.items() if name in self.order and each.faulty(self.given) <= 0]
 
     @property
     def raisable_lengths(self) -> list[str]:
@@ -221,8 +227,8 @@ class Bounds:
         cut = [name for name, times in search.cut.items() if times]
         unlimited = [name for name, value in search.parameters.items() if value is ANY]
         names = (name for name in bounds.order if name not in (*unlimited, *rejected) and self.can_be_raised(name, cut))
-        raised = {name: bounds.increase(current, name)[name] for name in names}
-        higher = {name: value for name, value in raised.items() if value != current[name]}
+        raised = {name: bounds.increase(current, name) for name in names}
+        higher = {name: each[name] for name, each in raised.items() if each != current}
         return Frontier(higher, bounds.left_unraised(cut, [*higher, *unlimited]))
 
     def of_search(self, search: Result) -> Parameters:
@@ -253,7 +259,9 @@ class Bounds:
             ParameterRole.CAPACITY: lambda value: 3 * value,
             ParameterRole.CLUSTER: lambda value: max(3, value),
         }
-        return self._set_all(lambda name: widening[self.roles[name]](self.given[name]))
+        wider = self._set_all(lambda name: widening[self.roles[name]](self.given[name]))
+        correct = [name for name in self.all_correct if self.byzantine[name].faulty(wider) <= 0]
+        return reduce(self.increase, correct, wider)
 
     def extend(self, names: Collection[str], by: int) -> Parameters:
         """Return the initial bounds with these raised together or, if the model forbids that, as far as it allows."""

@@ -6,12 +6,12 @@ number of faulty members, unless a `@fits` constraint declares the sizes in betw
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from typing import NamedTuple
 
 from ...models.language import Byzantine, ModelError, Protocol
 from ...models.language.arithmetic import evaluate_bound, names_in
-from ...models.language.parameters import dependent_parameters, without_derived
+from ...models.language.parameters import dependent_parameters, source_parameters, without_derived
 from ...models.language.protocol import explicit_parameters
 from .. import ir
 from ..core import Parameters
@@ -35,54 +35,80 @@ class Resilience(NamedTuple):
 
     def larger(self, model: type[Protocol], current: Parameters) -> Parameters:
         """Return `current` with one more faulty process and the cluster that it needs, or unchanged if invalid."""
-        size, faulty = current[self.cluster], self._faulty(current)
+        size, faulty = current[self.cluster], self.faulty(current)
         if self.budget is not None:
-            proportional = size + (size - 1) // max(1, faulty)
-            sizes = [proportional, *(range(size + 1, size + MAX_GROWTH + 1) if self.is_declared else ())]
+            # The first faulty process gives no proportion to keep, and may fit into the cluster as it is.
+            sizes = [size + (size - 1) // faulty if faulty > 0 else size]
+            sizes += range(size + 1, size + MAX_GROWTH + 1) if self.is_declared else ()
             tried = (_with(model, current, {self.cluster: n, self.budget: current[self.budget] + 1}) for n in sizes)
-            return next(filter(None, tried), current)
+            return next((each for each in tried if each and self.faulty(each) > faulty), current)
         valid = {n: each for n in range(1, size + MAX_GROWTH + 1) if (each := _with(model, current, {self.cluster: n}))}
-        least = {self._faulty(each): n for n, each in reversed(valid.items())}
-        # A cluster with spare processes keeps them.
-        return valid.get(least.get(faulty + 1, -size) + size - least[faulty], current)
+        least = {self.faulty(each): n for n, each in reversed(valid.items())}
+        spare = size - least[faulty] if faulty > 0 else 0
+        return valid.get(least.get(faulty + 1, -size) + spare, current)
 
     def padded(self, model: type[Protocol], current: Parameters) -> Parameters:
         """Return `current` with one more correct process, if the model declares that it works at that size."""
         wanted = _with(model, current, {self.cluster: current[self.cluster] + 1}) if self.is_declared else None
         return wanted or current
 
-    def _faulty(self, parameters: Parameters) -> int:
+    def faulty(self, parameters: Parameters) -> int:
+        """Return the most faulty processes that these parameters allow."""
         return evaluate_bound(self.at_most, parameters)
 
 
 def find_resilience(
     program: ir.Program, protocol: Protocol, roles: Mapping[str, ParameterRole]
-) -> Iterator[tuple[str, Resilience | None]]:
-    """Yield each cluster with Byzantine members, and how it can grow, or None if its size must not change."""
-    model, given = type(protocol), protocol.parameters
-    own, clusters = without_derived(model, given), {each.name for each in program.clusters}
-    constants = {name for name in own if roles.get(name) is ParameterRole.RULE} - clusters
-    limited = {each.parameter for each in program.limits if each.most is not None}
-    in_fits, in_steps = (_parameters_in(program, names) for names in (program.rules, program.steps))
-    for fault in (each for each in program.faults if isinstance(each, Byzantine)):
+) -> dict[str, Resilience | None]:
+    """Return how each cluster that has Byzantine members or determines their number can grow. None means not at all."""
+    model, found = type(protocol), dict[str, Resilience | None]()
+    faults = [each for each in program.faults if isinstance(each, Byzantine)]
+    sources = [source_parameters(model, names_in(each.at_most)) for each in faults]
+    for fault, own in zip(faults, sources, strict=True):
         targets = [c.name for c in program.clusters if any(issubclass(cls, fault.of) for cls in c.process.classes)]
-        names, found = set(names_in(fault.at_most)), None
-        if len(targets) == 1 and names and not limited & {*targets} and not explicit_parameters(protocol) & names:
-            is_declared = bool(names & in_fits)
-            resilience = Resilience(targets[0], str(fault.at_most), None, is_declared)
-            if names <= dependent_parameters(model, targets) and not names & own.keys() - clusters:
-                found = resilience if roles[targets[0]] is ParameterRole.CLUSTER else None
-            elif fault.at_most in own and given[str(fault.at_most)] > 0:
-                # Without a constraint, the thresholds must be seen to follow the budget or the size.
-                follows = dependent_parameters(model, names) & in_steps or targets[0] in majority_groups(program)
-                if constants - in_fits <= names and (is_declared or (follows and constants <= names)):
-                    found = resilience._replace(budget=str(fault.at_most))
-        yield from ((name, found) for name in targets)
+        # Growth must not add faulty processes to a cluster that keeps its size.
+        is_shared = sum(not own.isdisjoint(each) for each in sources) > 1
+        growth = None if is_shared or len(targets) != 1 else _growth(program, protocol, roles, targets[0], fault)
+        for name in (*targets, *sorted(own.intersection(model._clusters).difference(targets))):
+            found[name] = growth if name in targets and name not in found else None
+    return found
+
+
+def _growth(
+    program: ir.Program, protocol: Protocol, roles: Mapping[str, ParameterRole], cluster: str, fault: Byzantine
+) -> Resilience | None:
+    model, given = type(protocol), protocol.parameters
+    own = without_derived(model, given).keys() - model._clusters.keys()
+    names = source_parameters(model, names_in(fault.at_most))
+    counts = names.difference(model._clusters)
+    is_limited = any(each.parameter == cluster and each.most is not None for each in program.limits)
+    if is_limited or explicit_parameters(protocol) & {*counts, *names_in(fault.at_most)}:
+        return None
+    related, sizes = dependent_parameters(model, counts) if counts else names, dependent_parameters(model, [cluster])
+    in_each_fits = [_parameters_in(program, (name,)) for name in program.rules]
+    is_declared = any(related & each and sizes & each for each in in_each_fits)
+    resilience, budgets = Resilience(cluster, str(fault.at_most), None, is_declared), counts & own
+    if not budgets:
+        return resilience if cluster in names and roles[cluster] is ParameterRole.CLUSTER else None
+    constants = {name for name in own if roles.get(name) is ParameterRole.RULE}
+    if len(budgets) > 1 or not constants.difference(*in_each_fits) <= budgets:
+        return None
+    (budget,) = budgets
+    # Without a constraint, the thresholds must be seen to follow the budget or the size.
+    follows = related & _parameters_in(program, program.steps) or cluster in majority_groups(program)
+    is_evident = follows and constants <= budgets and fault.at_most == budget and given[budget] > 0
+    return resilience._replace(budget=budget) if is_declared or is_evident else None
 
 
 def _parameters_in(program: ir.Program, functions: tuple[str, ...]) -> set[str]:
-    nodes = walk_reachable(program, *(program.functions[name] for name in functions))
-    return {node.name for node in nodes if isinstance(node, ir.Parameter)}
+    """Return the parameters and clusters that the functions read."""
+    names = set[str]()
+    for node in walk_reachable(program, *(program.functions[name] for name in functions)):
+        if isinstance(node, ir.Parameter):
+            names.add(node.name)
+        elif isinstance(node, ir.Processes):
+            names.update(node.clusters)
+    return names
 
 
 def _with(model: type[Protocol], current: Parameters, others: Parameters) -> Parameters | None:

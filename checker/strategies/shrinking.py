@@ -230,7 +230,8 @@ class _Shrinker:
 
             return tuple(name for name in bound_names(given) if name in raised)
         bounds = Bounds.of(compile_model(given), given)
-        own = (name for name in raised if name not in bounds.followers)
+        # a smaller Byzantine cluster would have thresholds that are not meant for it
+        own = (name for name in raised if name not in (*bounds.followers, *bounds.byzantine))
         return tuple(name for name in own if bounds.roles.get(name, ParameterRole.RULE) is not ParameterRole.RULE)
 
     def _lower(self, name: str, find_trace: Callable[[System], Trace | None]) -> None:

@@ -6,7 +6,9 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any, ClassVar
 
+from .arithmetic import names_in
 from .domains import Bound
+from .parameters import source_parameters
 from .process import Process
 
 
@@ -89,6 +91,15 @@ class Byzantine:
     def promised(self) -> bool:
         """Whether the protocol claims to tolerate the fault; always true."""
         return True
+
+
+def byzantine_parameters(model: type[Any]) -> frozenset[str]:
+    """Return the parameters, other than cluster sizes, that determine how many processes are Byzantine.
+
+    Quorums depend on them. No phase may change one without its cluster, even if it also bounds a range or a budget.
+    """
+    named = (name for fault in model.faults if isinstance(fault, Byzantine) for name in names_in(fault.at_most))
+    return source_parameters(model, named).difference(model._clusters)
 
 
 def is_faulty(process: Any, /) -> bool:

@@ -106,6 +106,14 @@ def dependent_parameters(model: type[Any], names: Iterable[str]) -> frozenset[st
     return dependent if more == dependent else dependent_parameters(model, more)
 
 
+def source_parameters(model: type[Any], names: Iterable[str]) -> frozenset[str]:
+    """Return `names` and all parameters and clusters from which they are transitively derived."""
+    sources = frozenset(names)
+    rules = (rule for name, rule in model._defaults.items() if name in sources and isinstance(rule, Derived))
+    more = sources.union(*(names_in(each.rule) for each in rules))
+    return sources if more == sources else source_parameters(model, more)
+
+
 def _hints(model: type[Any]) -> dict[str, Any]:
     """Return the parameters' annotations, or none if one is unresolved, which the front end reports."""
     try:

@@ -8,7 +8,7 @@ from itertools import chain, combinations, islice
 from ....models.language import Bag, Byzantine, Fifo, Protocol
 from ....models.language.arithmetic import evaluate_bound, names_in
 from ....models.language.domains import Bound
-from ....models.language.faults import Fault
+from ....models.language.faults import Fault, byzantine_parameters
 from ....models.language.parameters import Derived, dependent_parameters
 from ....models.language.proofs import declared_proof
 from ....models.language.protocol import explicit_parameters, with_explicit
@@ -35,8 +35,7 @@ class Scopes:
     def __init__(self, model: ProofModel, request: ProofRequest) -> None:
         cls, self._written = type(model.protocol), tuple(dict.fromkeys(request.unbounded))
         # No protocol tolerates any number of Byzantine processes.
-        tolerated = (name for fault in cls.faults if isinstance(fault, Byzantine) for name in names_in(fault.at_most))
-        kept = explicit_parameters(model.protocol).union(tolerated).difference(self._written)
+        kept = explicit_parameters(model.protocol).union(byzantine_parameters(cls)).difference(self._written)
 
         def liftable(names: Collection[str]) -> Scope:
             new = (name for name in cls._defaults if name in names and name not in (*self._written, *request.any))

@@ -14,6 +14,8 @@ from itertools import count
 
 from ....models.semantics import System
 from ....models.semantics.properties import properties
+from ....models.language.faults import byzantine_parameters
+from ....models.language.parameters import without_derived
 from ....traces import Trace
 from ....traces.branches import Arm
 from ....traces.show import format_bounds, format_source_path
@@ -158,7 +160,9 @@ class LongWalks:
         return bounds.resize(bounds.given, [name for name in bounds.resizable if bounds.given[name] < size], size)
 
     def _with_sizes_of(self, other: Parameters) -> Parameters:
-        return self._bounds.update(self._bounds.given, {name: other[name] for name in self._bounds.clusters})
+        bounds, model = self._bounds, type(self._bounds.protocol)
+        faulty = byzantine_parameters(model).intersection(without_derived(model, other))
+        return bounds.update(bounds.given, {name: other[name] for name in (*bounds.clusters, *faulty)})
 
     def _with_larger_clusters(self) -> Parameters:
         bounds, larger = self._bounds, self._bounds.given

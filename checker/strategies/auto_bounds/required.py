@@ -213,6 +213,7 @@ def _next_sizes(query: SearchQuery, bounds: Bounds) -> Iterable[Search]:
     """Return searches one and two sizes up: of all ranges at once, and of each parameter that limits silently."""
     explicit = explicit_parameters(bounds.protocol)
     names = [name for name in bounds.order if name not in bounds.clusters or name not in {*explicit, *bounds.byzantine}]
+    names += bounds.all_correct
     groups = [[name for name in names if not bounds.is_size(name)]]
     groups += [[name] for name in names if bounds.can_be_raised(name, ())]
     runs: dict[tuple[object, ...], Search] = {}

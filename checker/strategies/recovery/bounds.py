@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-from ....models.language import Byzantine, Protocol
-from ....models.language.arithmetic import names_in
+from ....models.language import Protocol
 from ....models.semantics.recovery import RecoveryBounds
 from ...ir import Program
-from ...ir.roles import ParameterRole, counter_bounds
+from ...ir.roles import ParameterRole, byzantine_thresholds, counter_bounds
 from ..bounds import Bounds
 
 
@@ -17,10 +16,8 @@ def recovery_bounds(program: Program, protocol: Protocol) -> RecoveryBounds:
     limiting = uses.limiting_steps({each.subject for each in uses.all} - set(program.histories)) - clusters
     symbols = frozenset(name for name in bounds.order if bounds.roles[name] is ParameterRole.SYMBOLS)
     raisable = set(bounds.order) - set(bounds.clusters) - symbols
-    # The number of Byzantine processes is part of the instance, like the size of a cluster.
-    limits = (fault.at_most for fault in program.faults if isinstance(fault, Byzantine))
-    tolerated = {name for bound in limits if isinstance(bound, str) for name in names_in(bound)}
-    silent = limiting.intersection(bounds.roles) - set(bounds.followers) - tolerated
+    thresholds = byzantine_thresholds(program)
+    silent = limiting.intersection(bounds.roles) - set(bounds.followers) - thresholds
     dependent = (each for each in uses.all if each.counted_as in (*clusters, *bounds.followers))
     behind = frozenset((each.counted_as, each.parameter) for each in dependent if each.parameter in raisable)
-    return RecoveryBounds(silent, silent & raisable & counter_bounds(program), symbols, behind)
+    return RecoveryBounds(silent, silent & raisable & counter_bounds(program), symbols, behind, thresholds)

@@ -12,7 +12,7 @@ from ...frontend import compile_model
 from ...ir.callgraph import reachable_functions
 from ...ir.expressions import Parameter
 from ...ir.program import Program
-from ...ir.roles import ParameterRole, classify_parameters, history_only_bounds
+from ...ir.roles import ParameterRole, byzantine_thresholds, classify_parameters, history_only_bounds
 from ...ir.walk import walk
 
 AMPLE_CAPACITY = 1000
@@ -41,6 +41,7 @@ class CostBounds:
         ]
         self._least = {name: _BASE_VALUES[role] for name, role in self._roles.items() if role in _BASE_VALUES}
         crashes = {name for fault in program.faults if isinstance(fault, Crash) for name in names_in(fault.times)}
+        crashes -= byzantine_thresholds(program)
         self._counted = counted | (crashes & self._roles.keys())
         self._bounds = [name for name, role in classify_parameters(program).items() if role is ParameterRole.BOUND]
         self._capacities = [

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from itertools import combinations, islice
 
 from ...language import Byzantine, ModelError, Protocol
+from ...language.faults import byzantine_parameters
 from ...language.parameters import Derived, parameter_type
 from ...language.recovery import RecoveryGoal
 from ..properties import PropertyFailed
@@ -62,7 +63,8 @@ class RecoveryChecker:
         self.scope = scope
         self.applied = 0
         self.system = system
-        self._raised = set(goal.headroom)
+        self._kept = byzantine_parameters(type(system.protocol)).union(scope.bounds.thresholds if scope.bounds else ())
+        self._raised = set(goal.headroom) - self._kept
         self.needed: set[str] = set()
         self._searches: dict[tuple[int, frozenset[str]], RecoverySearch] = {}
         self._earlier_work = 0
@@ -202,7 +204,7 @@ class RecoveryChecker:
         """Add integer parameters to those that are raised, and return whether any was new."""
         defaults, behind = self.system.protocol._defaults, self.scope.bounds.behind if self.scope.bounds else ()
         names = {*bounds, *(other for name, other in behind if name in bounds)}
-        new = {name for name in names if parameter_type(defaults.get(name)) is int} - self._raised
+        new = {name for name in names if parameter_type(defaults.get(name)) is int} - self._raised - self._kept
         if new:
             self._raised |= new
             self._earlier_work, self._searches = self._search_work(), {}

@@ -16,6 +16,8 @@ class RecoveryBounds(NamedTuple):
     """The numbers of symbols."""
     behind: frozenset[tuple[str, str]]
     """Pairs of a cluster or derived bound under which pruned steps are counted, and a bound to raise for it."""
+    thresholds: frozenset[str] = frozenset()
+    """The numbers of Byzantine processes and the quorums that follow from them, which are never raised."""
 
 
 class RecoveryScope(NamedTuple):
