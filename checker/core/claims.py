@@ -8,6 +8,7 @@ from dataclasses import replace
 from .coverage import ANY, Coverage, Parameters, PartialSearch, RunSummary
 from .result import Result, Verdict
 from .runs import Frontier, Log, Outcome, Scope, Search, Walks, covers, is_within, reached_by
+from .vacuity import describe_idle, idle_steps
 from .warning import WarningKind, drop_warnings
 
 LEADER_CHANGE = "change of leader"
@@ -76,11 +77,16 @@ def merge_usage(result: Result, log: Log) -> Result:
     taken = {name: times for each in reversed(log.results) for name, times in each.actions.items() if times}
     exercised = {name for each in log.results for name, verdict in each.properties.items() if verdict is Verdict.HOLDS}
     held = [name for name, each in result.properties.items() if each is Verdict.INCONCLUSIVE and name in exercised]
-    warnings = drop_warnings(result.warnings, WarningKind.IDLE_STEP, taken)
+    # a fault may have a budget only in other runs
+    counts = {name: 0 for each in (result, *log.results) for name in each.actions} | taken
+    idle = idle_steps(counts)
+    unreported = [name for name in idle if name not in result.actions and not result.beginning]
+    warnings = drop_warnings(result.warnings, WarningKind.IDLE_STEP, counts.keys() - idle)
+    warnings += tuple(map(describe_idle, unreported))
     return replace(
         result,
         properties={**result.properties, **dict.fromkeys(held, Verdict.HOLDS)},
-        actions={name: times or taken.get(name, 0) for name, times in result.actions.items()},
+        actions={name: result.actions.get(name) or counts[name] for name in (*result.actions, *unreported)},
         warnings=drop_warnings(warnings, WarningKind.VACUOUS_PROPERTY, held),
     )
 

@@ -1,33 +1,65 @@
-"""Descriptions of the faults whose extent a result's parameters do not show."""
+"""The faults that a search allows, and descriptions of those whose extent a result's parameters do not show."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from ...models.language import Byzantine, Crash, RestoredDisk
+from ...models.language.arithmetic import evaluate_bound
+from ...models.language.faults import Fault
 from ...models.semantics import Kind, System
+from .coverage import ANY, Parameters
 
 
-def describe_faults(system: System) -> Iterator[str]:
-    """Yield what a search covers of Byzantine processes, sync points, backups and conditions on faults.
+def is_allowed(fault: Fault, system: System, parameters: Parameters) -> bool:
+    """Return whether a fault has a budget at these bounds, and the system leaves out none of the steps that it needs."""
+    if not system.takes(fault.title) or (isinstance(fault, RestoredDisk) and not system.takes(Kind.BACKUP.value)):
+        return False
+    budget = fault.at_most if isinstance(fault, Byzantine) else fault.times
+    counted = {name: 1 if value is ANY else value for name, value in parameters.items()}
+    return evaluate_bound(str(budget), counted) > 0
+
+
+def allowed_faults(system: System, searched: Sequence[Parameters] = ()) -> list[Fault]:
+    """Return the faults that are allowed at any of the `searched` bounds, by default at those of the system."""
+    bounds = searched or [system.protocol.parameters]
+    return [fault for fault in type(system.protocol).faults if any(is_allowed(fault, system, each) for each in bounds)]
+
+
+def fault_titles(system: System) -> Iterator[str]:
+    """Yield the titles of the fault steps that a search should take."""
+    for fault in allowed_faults(system):
+        if isinstance(fault, RestoredDisk):
+            yield Kind.BACKUP.value
+        if not isinstance(fault, Byzantine):
+            yield fault.title
+
+
+def describe_faults(system: System, searched: Sequence[Parameters] = ()) -> Iterator[str]:
+    """Yield what the searches cover of Byzantine processes, sync points, backups and conditions on faults.
 
     Bounds appear by name, because a result's parameters may change after its search.
     """
-    faults = [fault for fault in type(system.protocol).faults if system.takes(fault.title)]
+    faults = allowed_faults(system, searched)
     for fault in faults:
         if isinstance(fault, Byzantine):
             clusters = " and ".join(dict.fromkeys(ref.cluster for ref in system.shape.members(fault.of)))
             placement = "in every placement" if system.first is None else "as in the start state"
             yield f"Byzantine {clusters}: at most {fault.at_most}, {placement}"
-        if isinstance(fault, RestoredDisk) and system.takes(Kind.BACKUP.value):
+        if isinstance(fault, RestoredDisk):
             yield f"{fault.title}: from a backup taken at any time (budget: {fault.times})"
         if isinstance(fault, Crash) and fault.condition:
             yield f"{fault.title}: only where {fault.condition} is true"
-    if system.shape.syncs:
-        crashes = (fault for fault in faults if isinstance(fault, Crash) and fault.title == Crash.title)
-        crashing = {ref.cluster for fault in crashes for ref in system.shape.members(fault.of)}
-        if not crashing:
-            yield "sync points: not checked, because no Crash fault applies"
-        else:
-            only = "" if crashing == set(system.shape.classes) else f" of {' and '.join(sorted(crashing))}"
-            yield f"sync points: a crash{only} may cut a step short at each"
+    yield from _describe_syncs(system, faults)
+
+
+def _describe_syncs(system: System, faults: Sequence[Fault]) -> Iterator[str]:
+    syncing = {cluster for cluster, shape in system.shape.shapes.items() if shape.syncs}
+    crashes = (fault for fault in faults if isinstance(fault, Crash) and fault.title == Crash.title)
+    checked = syncing & {ref.cluster for fault in crashes for ref in system.shape.members(fault.of)}
+    if checked:
+        only = "" if checked == set(system.shape.classes) else f" of {' and '.join(sorted(checked))}"
+        yield f"sync points: a crash{only} may cut a step short at each"
+    if unchecked := syncing - checked:
+        only = f" of {' and '.join(sorted(unchecked))}" if checked else ""
+        yield f"sync points{only}: not checked, because no Crash fault applies"

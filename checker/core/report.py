@@ -15,7 +15,7 @@ from ..runtime.stop import LimitExceeded, Stop, StopReason
 from .counterexample import reconstruct_trace
 from .coverage import ANY
 from .failures import ModelFailed
-from .fault_model import describe_faults
+from .fault_model import describe_faults, fault_titles
 from .finding import Finding
 from .graph import state_graph
 from .options import Problem
@@ -32,7 +32,7 @@ from .result import (
 )
 from .send_only import send_only_steps
 from .statistics import Statistics
-from .vacuity import describe_idle, describe_vacuous, explain_no_transitions, explain_vacuity
+from .vacuity import describe_idle, describe_vacuous, explain_no_transitions, explain_vacuity, idle_steps
 from .verdict import UNDECIDED, decide
 
 
@@ -208,11 +208,11 @@ class FinishedRun:
     def _actions(self) -> dict[str, int]:
         taken, system = self.statistics.actions, self.problem.system
         names = filter(system.takes, system.step_names())
-        return {name: taken[name] for name in dict.fromkeys((*names, *sorted(taken)))}
+        return {name: taken[name] for name in dict.fromkeys((*names, *sorted({*taken, *fault_titles(system)})))}
 
     def _coverage_warnings(self) -> list[str]:
         # With a start state, an action may have been needed only in the trace prefix.
-        idle = [name for name, times in self._actions().items() if not times and not self.problem.beginning]
+        idle = [] if self.problem.beginning else idle_steps(self._actions())
         return [*map(describe_idle, idle), *map(describe_vacuous, self.problem.evaluator.vacuous())]
 
 

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import suppress
 
-from ...models.language import ModelError
+from ...models.language import Crash, ModelError
 from ...models.language.faults import byzantine_parameters
 from ...models.semantics import Cut, Outcome, State, System
+from ...models.semantics.steps import INTERRUPTED
 from .options import Problem
 from .statistics import Statistics
 from .warning import TaggedWarning, WarningKind
@@ -16,6 +17,12 @@ MAX_INCREASE = 8
 """The largest increase of a bound that is tried when suggesting a value that enables a step."""
 
 ALL_VACUOUS = "every property is vacuous"
+
+
+def idle_steps(counts: Mapping[str, int]) -> list[str]:
+    """Return the steps and faults that were never taken. An interrupted step counts as a crash."""
+    has_crashed = any(times and title.endswith(INTERRUPTED) for title, times in counts.items())
+    return [title for title, times in counts.items() if not times and not (has_crashed and title == Crash.title)]
 
 
 def describe_idle(step: str, finding: str = "was never taken") -> str:

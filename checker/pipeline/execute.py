@@ -23,6 +23,7 @@ from ..strategies.auto_bounds.driver import AutomaticCheck, count_workers, searc
 from ..strategies.auto_bounds.long_walks import LongWalks
 from ..strategies.bounds import Bounds
 from ..strategies.exhaustive import explore
+from ..strategies.idle_faults import warn_about_idle_faults
 from ..strategies.problem import CompiledProblem, build_problem, compile_problem
 from ..strategies.pruned_steps import explain_pruned_steps
 from ..strategies.query import SearchQuery
@@ -110,7 +111,7 @@ def _check_safety(
     if plan.request.never is None and phase.search is plan.main:
         result = require_progress(result, plan.protocol, partial(_probe, plan, result.any_messages), plan.ignored)
     if phase.search is plan.main:
-        result = require_fair_assumptions(plan, compiled, result)
+        result = warn_about_idle_faults(require_fair_assumptions(plan, compiled, result), compiled)
     warnings = (*result.warnings, *list_caveats(plan, compiled.program, result, widest))
     return PhaseResult(phase, replace(result, warnings=warnings, follow_up=follow_up_arguments(plan, result)), compiled)
 

@@ -7,7 +7,7 @@ from dataclasses import replace
 from itertools import islice
 from random import Random
 
-from ...models.semantics import Cut, Outcome, State, System
+from ...models.semantics import Cut, Outcome, State, Step, System
 from ..core import ANY, Result
 from ..core.vacuity import describe_idle
 from ..core.warning import WarningKind, select_warnings
@@ -40,23 +40,23 @@ def explain_pruned_steps(result: Result, compiled: CompiledProblem) -> Result:
 
 def _find_pruned(system: System, steps: Collection[str], bounds: Collection[str]) -> dict[str, str]:
     found: dict[str, str] = {}
-    for title, tried in islice(_attempts_on_walks(system), MAX_ATTEMPTS):
-        if isinstance(tried, Cut) and title in steps and tried.bound in bounds:
-            found.setdefault(title, tried.bound)
+    for _, step, tried in islice(attempts_on_walks(system), MAX_ATTEMPTS):
+        if isinstance(tried, Cut) and step.title in steps and tried.bound in bounds:
+            found.setdefault(step.title, tried.bound)
             if len(found) == len(steps):
                 break
     return found
 
 
-def _attempts_on_walks(system: System) -> Iterator[tuple[str, object]]:
-    """Yield the title and outcome of every step from the states of endless walks, which favour no kind of step."""
+def attempts_on_walks(system: System) -> Iterator[tuple[State | None, Step, object]]:
+    """Yield each state of endless walks with every step from it and its outcome. The walks favour no kind of step."""
     random = Random(0)
     while True:
         state: State | None = None
         for _ in range(WALK_STEPS):
             successors: dict[str, list[State]] = {}
             for step, tried in system.attempts(state):
-                yield step.title, tried
+                yield state, step, tried
                 if isinstance(tried, Outcome) and tried.state != state and system.within(tried.state):
                     successors.setdefault(step.title, []).append(tried.state)
             if not successors:

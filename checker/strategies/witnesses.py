@@ -28,6 +28,7 @@ from ..core import (
     explain_no_transitions,
     symmetry_of,
 )
+from ..core.fault_model import fault_titles
 from ..core.vacuity import ALL_VACUOUS, MAX_INCREASE, describe_idle, describe_vacuous
 from ..ir.roles import message_only_bounds
 from .probes import Probe, Targets, exhaustive_probes, pursue
@@ -48,7 +49,7 @@ def confirm_witnesses(result: Result, compiled: CompiledProblem, options: Option
     given, system = compiled.problem, concrete.problem.system
     if result.verdict is Verdict.HOLDS and (reason := explain_no_transitions(system, depth=1)):
         return decide(result, [Doubt(reason, is_vacuity=True)])
-    steps = [name for name in system.step_names() if result.actions.get(name)]
+    steps = [name for name in (*system.step_names(), *fault_titles(system)) if result.actions.get(name)]
     exercised = [p.name for p in given.evaluator.properties if p.witness and result.properties[p.name] is Verdict.HOLDS]
     targets = Targets(steps, exercised)
     probes = SHORT_WALKS, *exhaustive_probes(result.engine), LONG_WALKS

@@ -1,0 +1,75 @@
+"""Warn about the faults that the counts of steps cannot vouch for.
+
+Two faults of one kind share a title, and a Byzantine fault has no step of its own. Seeded walks look for each.
+"""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from dataclasses import replace
+from itertools import islice
+
+from ...models.language import Byzantine, ModelError, RestoredDisk
+from ...models.language.faults import Fault
+from ...models.semantics import Kind, Outcome, PropertyFailed, State, Step, System
+from ..core import Result, Verdict
+from ..core.fault_model import is_allowed
+from ..core.vacuity import describe_idle
+from ..core.warning import WarningKind, select_warnings
+from .bounds import Bounds
+from .problem import CompiledProblem
+from .pruned_steps import attempts_on_walks
+
+MAX_ATTEMPTS = 20_000
+"""The number of steps to try at each set of bounds."""
+
+
+def warn_about_idle_faults(result: Result, compiled: CompiledProblem) -> Result:
+    """Return a passing result with a warning for each such fault that has a budget, but that no walk shows."""
+    given, faults = compiled.problem.system, compiled.program.faults
+    titles = [each.title for each in faults]
+    reported = {each.subject for each in select_warnings(result.warnings, WarningKind.IDLE_STEP)}
+    hidden = [n for n, each in enumerate(faults) if isinstance(each, Byzantine) or titles.count(each.title) > 1]
+    if result.verdict is not Verdict.HOLDS or result.beginning or not hidden:
+        return result
+    bounds = Bounds.of(compiled.program, given.protocol)
+    searched = [bounds.of_search(result)]
+    if result.coverage is not None:
+        searched.append(bounds.widen())
+    allowed, seen = set[int](), set[int]()
+    for parameters in searched:
+        wanted = {n for n in hidden if titles[n] not in reported and is_allowed(faults[n], given, parameters)} - seen
+        allowed |= wanted
+        with suppress(ModelError, PropertyFailed):  # the model need not support wider bounds
+            seen |= _find(System(type(given.protocol)(**parameters), given.without), wanted) if wanted else set()
+    return replace(result, warnings=(*result.warnings, *(_describe(faults[n], n) for n in sorted(allowed - seen))))
+
+
+def _find(system: System, wanted: set[int]) -> set[int]:
+    found = set[int]()
+    for state, step, tried in islice(attempts_on_walks(system), MAX_ATTEMPTS):
+        if state is not None and isinstance(tried, Outcome):
+            found.update([number for number in wanted - found if _shows(system, number, state, step, tried.state)])
+            if found == wanted:
+                break
+    return found
+
+
+def _shows(system: System, number: int, before: State, step: Step, after: State) -> bool:
+    """Return whether a step is due to the fault with this index."""
+    fault = type(system.protocol).faults[number]
+    if isinstance(fault, Byzantine):
+        liars = system.faulty(before).intersection(system.shape.members(fault.of))
+        if step.envelope is not None and system.is_forged(before, step.envelope):
+            return step.envelope.source in liars
+        return bool(liars) and not system.is_dependable(before, step)
+    if isinstance(fault, RestoredDisk):  # the backup spends the budget
+        return step.kind is Kind.CRASH and step.name == fault.title and step.process in system.shape.members(fault.of)
+    return bool(before.faults[number] != after.faults[number])
+
+
+def _describe(fault: Fault, number: int) -> str:
+    name = f"faults[{number}] ({type(fault).__name__})"
+    if isinstance(fault, Byzantine):
+        return describe_idle(name, "may only keep processes silent: no sampled step accepted a message that it forged")
+    return describe_idle(name, "may never occur: no sampled step was due to it")
