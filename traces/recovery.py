@@ -60,22 +60,23 @@ def _describe_certainty(stuck: Stuck) -> str:
 
 
 def _describe_dead_end(stuck: Stuck) -> Reason:
+    bindings = list_changed_fields(stuck.system.system, stuck.system.decode(stuck.dead_end[0]), stuck.down)
+    return Reason("recovery stalls in a state such as this", "", 0, bindings)
+
+
+def list_changed_fields(system: System, state: State, down: Sequence[object]) -> tuple[tuple[str, str], ...]:
     """List the fields of the live processes that differ from their initial values."""
-    system, state = stuck.system.system, stuck.system.decode(stuck.dead_end[0])
     owners = [("shared", system.shape.fields, state.shared, system.shape.initial)]
     for ref, values in zip(system.refs, state.processes, strict=True):
         shape = system.shape.shapes[ref.cluster]
         owners += (
-            []
-            if ref in stuck.down or ref in system.faulty(state)
-            else [(str(ref), shape.fields, values, shape.initial)]
+            [] if ref in down or ref in system.faulty(state) else [(str(ref), shape.fields, values, shape.initial)]
         )
     changed = {
         name: ", ".join(f"{f.name}={show(value)}" for f, value, blank in zip(*parts, strict=True) if value != blank)
         for name, *parts in owners
     }
-    bindings = tuple((name, text or "its initial state") for name, text in changed.items() if text or name != "shared")
-    return Reason("recovery stalls in a state such as this", "", 0, bindings)
+    return tuple((name, text or "its initial state") for name, text in changed.items() if text or name != "shared")
 
 
 def _explain_goal(stuck: Stuck) -> Iterator[Reason]:

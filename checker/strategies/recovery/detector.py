@@ -8,6 +8,7 @@ from ....models.semantics import PropertyFailed, State
 from ....models.semantics.recovery import RecoveryChecker, Undecided
 from ...core import LimitExceeded, Stop, StopReason
 from ...runtime.deadline import Deadline
+from .undecided import describe_state
 
 SHORT_RUN = 20
 """The divisor of the minimum work for a time budget that is too short for it."""
@@ -35,6 +36,8 @@ class StuckDetector:
 
     def __init__(self) -> None:
         self.undecided: set[tuple[object, ...]] = set()
+        self.example = ""
+        """The first undecided state, as text."""
         self.failure: PropertyFailed | None = None
 
     @property
@@ -49,7 +52,8 @@ class StuckDetector:
         except PropertyFailed as failed:
             self.failure = failed
             return True
-        except Undecided:
+        except Undecided as undecided:
+            self.example = self.example or describe_state(checker.system, state, undecided.down)
             self.undecided.add(state.processes)
         if self.has_given_up:
             raise LimitExceeded(Stop("too many states are undecided", StopReason.STATES))

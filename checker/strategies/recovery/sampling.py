@@ -36,6 +36,8 @@ class Sample(NamedTuple):
     stop: Stop = COMPLETED
     needed: frozenset[str] = frozenset()
     """The silent bounds without whose increase some state did not recover."""
+    example: str = ""
+    """An undecided state, as text."""
 
 
 class Sampler:
@@ -66,7 +68,8 @@ class Sampler:
             raise ModelFailed(self._found, self._detector.failure.cause, self._name)
         states = sum(each.applied for each in self._checkers)
         needed = frozenset(name for each in self._checkers for name in each.needed)
-        return Sample(self._found, states, len(self._detector.undecided), self._is_short, stop, needed)
+        detector = self._detector
+        return Sample(self._found, states, len(detector.undecided), self._is_short, stop, needed, detector.example)
 
     def _sample(self) -> None:
         work = idle = 0

@@ -11,6 +11,7 @@ from ....models.language.recovery import RecoveryGoal
 from ....models.semantics import State, System
 from ....models.semantics.recovery import RecoveryChecker, RecoveryScope
 from ....traces.recovery import recovery_checker
+from ....traces.show import pluralise
 from ...core import (
     COMPLETED,
     Doubt,
@@ -36,6 +37,7 @@ from ...runtime.deadline import Deadline
 from ..scheduler import Series, alone
 from .detector import Effort, StuckDetector
 from .sampling import Sample, Sampler
+from .undecided import advise
 
 EXHAUSTIVE_WORK = 30_000
 """Recovery steps after which automatic bounds stop enumerating start states. A count makes the result reproducible."""
@@ -125,6 +127,7 @@ class StuckSearch:
     def _summarise(self, enumeration: Result) -> _Enumerated:
         given, is_short = self._given, self._is_spent and self._given.work < EXHAUSTIVE_WORK
         checked = Sample(None, given.applied, len(self._detector.undecided), is_short, needed=frozenset(given.needed))
+        checked = checked._replace(example=self._detector.example)
         return _Enumerated(self._outcome_of(enumeration), checked, self._is_spent)
 
     def _outcome_of(self, enumeration: Result) -> Sample | None:
@@ -170,8 +173,10 @@ class StuckSearch:
             return decide(result.with_violations([Violation(name, "stuck", trace, is_shortest)]))
         result = replace(result, properties={name: Verdict.HOLDS})
         if undecided:
-            reason = f"no recovery to {name} was found in {undecided} states, nor could it be ruled out"
-            return decide(result, [Doubt(f"{reason}; try --recovery with a smaller cluster")])
+            reason = f"no recovery to {name} was found in {pluralise(undecided, 'state')}, nor could it be ruled out"
+            advice = advise(self._problem.system.protocol, is_sampled=not enumerated.checked.undecided)
+            example = enumerated.checked.example or sample.example
+            return decide(replace(result, warnings=(*fallbacks, example)), [Doubt(f"{reason}; {advice}")])
         if stop:
             return decide(result, [Doubt(f"{stop} before the recovery check finished")])
         if not (states or sample.states):

@@ -116,7 +116,7 @@ class RecoveryChecker:
                     undecided.append(down)
             suspects = undecided[::-1]  # fewer live processes have fewer states
         if suspects:
-            raise Undecided
+            raise Undecided(suspects[0])
         return None
 
     def _confirm(self, state: State, down: Down, budget: int) -> Stuck | None:

@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterable, Iterator
 from random import Random
 
 from ..traversal import BreadthFirst
+from .predicates import Down
 from .system import Move, Node, Queue, RecoverySystem
 
 Point = tuple[Node, Queue]
@@ -20,7 +21,11 @@ DIVE_STEPS = 150
 
 
 class Undecided(Exception):
-    """A search used up its state budget before it found the goal or ruled it out."""
+    """A search used up its state budget before it found the goal or ruled it out, while `down` stayed down."""
+
+    def __init__(self, down: Down = ()) -> None:
+        super().__init__(down)
+        self.down = down
 
 
 class RecoverySearch:
