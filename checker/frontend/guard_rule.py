@@ -15,6 +15,7 @@ from .. import ir
 from ..ir.callgraph import direct_callees, fields_written, walk_reachable
 from ..ir.features import HEARD, heard_class, hearing_functions
 from ..ir.monotonicity import CONSTANT, DOWN, UP, Trend, TrendAnalysis, join
+from ..ir.quorums import countable
 from ..ir.routes import sending_clusters
 from ..ir.signs import Signs
 from .effects import Effect, describe_effect
@@ -97,7 +98,8 @@ class _GuardRule(TrendAnalysis):
         """Report an operation that fails for the senders of some cluster."""
         match node:
             case ir.Majority():
-                foreign = operands[1].clusters - {self._cluster}
+                senders = operands[1].clusters
+                foreign = senders - (countable(self.program) if len(senders) == 1 else set()) - {self._cluster}
             case ir.MapItem(value=ir.Expr(type=ir.MapT(key=ir.RefT() as key) as whole)):
                 foreign = operands[1].clusters - symmetric_names(self.program, key)
                 foreign = frozenset() if isinstance(whole, ir.DictT) else foreign

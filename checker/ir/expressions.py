@@ -64,7 +64,7 @@ class Peers(Expr):
 
 
 class Majority(Expr):
-    """The quorum rule of `Process`: more than half of the owner's own cluster."""
+    """The quorum rule of `Process`: more than half of the members' cluster, the owner's own or a countable one."""
 
     owner: Expr
     members: Expr

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from ...models.language import Process
+from ...models.language.quorums import countable_clusters
 from .callgraph import reachable_functions
 from .expressions import (
     Arithmetic,
@@ -23,12 +24,20 @@ from .expressions import (
     RecordItem,
     SeqOf,
     Sum,
+    Widen,
 )
+from .features import HEARD, heard_class
 from .fits import parts
 from .frozen import Node
 from .program import Program
+from .routes import sending_clusters
 from .types import Int, ProcessT, RecordT, RefT, SeqT, SetT, SymbolT, Type
 from .walk import walk
+
+
+def countable(program: Program) -> frozenset[str]:
+    """Return the clusters of which any process may test a majority."""
+    return countable_clusters({each.name: each.process.classes[0] for each in program.clusters})
 
 
 def majority_groups(program: Program) -> set[str]:
@@ -68,7 +77,9 @@ def _clusters_in(program: Program, nodes: Iterable[Node]) -> set[str]:
     classes: list[type] = []
     for node in nodes:
         match node:
-            case Majority(owner=owner) | Peers(owner=owner) if isinstance(owner.type, ProcessT):
+            case Majority(owner=Expr(type=ProcessT() as owners), members=members):
+                classes += _voters(program, owners, members)
+            case Peers(owner=owner) if isinstance(owner.type, ProcessT):
                 classes += owner.type.classes
             case Members(type=SetT(item=RefT(cls=cls))):
                 classes.append(cls)
@@ -79,6 +90,20 @@ def _clusters_in(program: Program, nodes: Iterable[Node]) -> set[str]:
         for cluster in program.clusters
         if any(issubclass(each, tuple(classes)) for each in cluster.process.classes)
     }
+
+
+def _voters(program: Program, owners: ProcessT, members: Expr) -> Iterable[type]:
+    """Return the classes that `is_quorum` counts: the caller's, unless a type or the senders of a message differ."""
+    while isinstance(members, Widen):
+        members = members.value
+    classes = {each.name: each.process.classes[0] for each in program.clusters}
+    own = {name for name, cls in classes.items() if cls in owners.classes}
+    names = set[str]()
+    if isinstance(members, HEARD):
+        names.update(*(sending_clusters(program, heard_class(members).cls, name) for name in own))
+    elif isinstance(members.type, SetT) and isinstance(members.type.item, RefT):
+        names.update(name for name, cls in classes.items() if issubclass(cls, members.type.item.cls))
+    return [classes[name] for name in names] if names and own.isdisjoint(names) else owners.classes
 
 
 def _majority_operands(program: Program) -> Iterator[Node]:

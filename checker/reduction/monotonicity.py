@@ -13,6 +13,7 @@ from ..ir.callgraph import reachable_functions
 from ..ir.features import functions_with
 from ..ir.monotonicity import CONSTANT, Context, Trend, TrendAnalysis, join
 from ..ir.monotonicity import Monotonicity as Monotonicity
+from ..ir.quorums import countable
 from ..ir.signs import Signs
 
 NETWORK_READS = (ir.UnderWay, ir.Sent)
@@ -103,7 +104,8 @@ class _FailureAnalysis(_NetworkAnalysis):
             case ir.MapItem(value=ir.Expr(type=ir.MapT(key=keys)), key=key):
                 return not possible_names(self.program, function, key) <= symmetric_names(self.program, keys)
             case ir.Majority(owner=owner, members=members):
-                return (
-                    len(symmetric_names(self.program, owner.type) | possible_names(self.program, function, members)) > 1
-                )
+                counted = possible_names(self.program, function, members)
+                if not counted <= countable(self.program):
+                    counted |= symmetric_names(self.program, owner.type)
+                return len(counted) > 1
         return False

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, field
 from typing import Any, ClassVar, Self, TypeVar
 
@@ -39,7 +39,8 @@ def _refuse_to_hear(kind: type, message: Any, where: Where | None) -> frozenset[
 class ProcessContext:
     """The run-time context of a process: identity, peers, parameters, and the current step's sends and disconnects.
 
-    `lost_writes` and `can_lose_writes` are as in `DiskFields`.
+    `lost_writes` and `can_lose_writes` are as in `DiskFields`. `countable` has the clusters, besides its own, whose
+    members it may pass to `is_quorum`.
     """
 
     id: Ref[Any]
@@ -54,6 +55,7 @@ class ProcessContext:
     on_sync: Callable[[], object] = bool
     forward: Callable[..., object] = bool
     lost_writes: str | None = None
+    countable: Collection[str] = ()
     can_lose_writes: bool = False
 
 
@@ -106,19 +108,27 @@ class Process:
         return frozenset(self._seat.members(of))
 
     def is_quorum(self, members: Any) -> bool:
-        """Return whether `members` is a quorum: by default, a majority of this process's cluster.
+        """Return whether `members` is a quorum: by default, a majority of the cluster that they belong to.
 
-        `members` is a set or frozenset of identities. An override may annotate it as either.
+        `members` is a set or frozenset of identities. An override may annotate it as either. An empty set is no quorum.
 
-        Raises: `ModelError` if a member belongs to another cluster.
+        Raises: `ModelError` if the members belong to several clusters, or to another one that shares its class.
         """
-        if not members <= self._seat.cluster:
-            raise ModelError(
-                "foreign-quorum",
-                f"{self.id} calls is_quorum with processes of another cluster",
-                instead="override is_quorum, and compare with self.members(...)",
-            )
-        return 2 * len(members) > len(self._seat.cluster)
+        if members <= self._seat.cluster:
+            return 2 * len(members) > len(self._seat.cluster)
+        cluster, *others = sorted({each.cluster for each in members})
+        if others:
+            what = f"is_quorum is given processes of several clusters: {', '.join([cluster, *others])}"
+        elif cluster not in self._seat.countable:
+            what = f"is_quorum is given processes of {cluster}, but another cluster has processes of the same class"
+        else:
+            return bool(2 * len(members) > self._seat.parameters[cluster])
+        raise ModelError(
+            "foreign-quorum",
+            what,
+            because="it is unclear of which processes a majority is meant",
+            instead="count one cluster, as in ids & self.members(Voter); or override is_quorum",
+        )
 
     def send(self, to: Ref[Any], m: object) -> None:
         """Send the message `m` to the process `to`. Sending to None is a model error."""

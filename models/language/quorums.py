@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from typing import Any, TypeVar, overload
 
 from .errors import ModelError
@@ -11,6 +11,18 @@ from .records import MESSAGES
 from .values import Ref
 
 M = TypeVar("M")
+
+
+def countable_clusters(classes: Mapping[str, type]) -> frozenset[str]:
+    """Return the clusters of which any process may test a majority, given the class of each.
+
+    If two clusters have the same class, or a class and its subclass, a majority could mean one of them or both.
+    """
+    return frozenset(
+        name
+        for name, cls in classes.items()
+        if sum(issubclass(cls, other) or issubclass(other, cls) for other in classes.values()) == 1
+    )
 
 
 @overload

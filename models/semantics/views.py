@@ -10,6 +10,7 @@ from ..language import Cluster, Process, Protocol, Ref
 from ..language.forwarding import forwarding_guards
 from ..language.hints import expand_aliases
 from ..language.process import ProcessContext, Where
+from ..language.quorums import countable_clusters
 from .cardinality import require_enumerable
 from .domains import IdentityDomain
 from .inbox import Inbox
@@ -71,6 +72,7 @@ class View:
         process = object.__new__(self._shape.classes[ref.cluster])
         cluster = frozenset(r for r in self._shape.refs if r.cluster == ref.cluster)
         process._seat = ProcessContext(ref, cluster, self._shape.members, self._shape.protocol.parameters)
+        process._seat.countable = countable_clusters(self._shape.classes)
         process._seat.is_down = partial(self._is_shown_down, ref)
         process._seat.is_faulty = partial(self._is_shown_faulty, ref)
         disk = self._shape.shapes[ref.cluster].disk

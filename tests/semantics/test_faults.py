@@ -368,19 +368,19 @@ def test_between_crashes_still_checks_other_steps() -> None:
 
 
 class Asking(Process):
-    """Calls `is_quorum` with members of another cluster."""
+    """Calls `is_quorum` with members of two clusters."""
 
     done: bool = durable(False)
 
     @action
     def ask(self) -> None:
-        self.done = self.is_quorum(self.members(Node))
+        self.done = self.is_quorum(self.members(Process))
 
 
 class Mistaken(Plain):
     askers: Cluster[Asking] = cluster(1)
 
 
-def test_quorum_of_another_cluster_is_a_model_error() -> None:
-    with raises_code("foreign-quorum", "askers[0]"):
+def test_quorum_of_two_clusters_is_a_model_error() -> None:
+    with raises_code("foreign-quorum", "askers, nodes"):
         check(Mistaken(), deadlock=True)

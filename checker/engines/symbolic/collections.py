@@ -14,6 +14,7 @@ from ....models.language import MessageSet
 from ... import ir
 from ...ir import types as t
 from ...ir.fits import item_of
+from ...ir.quorums import countable
 from . import counting, groups
 from . import values as v
 from .algebra import (
@@ -153,8 +154,18 @@ def _domain(f: SymbolicFrame, e: ir.Domain | ir.Members) -> Value:
 
 def _majority(f: SymbolicFrame, e: ir.Majority) -> Formula:
     actor, members = f.value(e.owner), f.value(e.members)
-    name = groups.cluster_of(actor)
-    f.fail_unless(neg(any_member(members, lambda ref: neg(groups.is_in(ref, [name])))))
+    allowed = sorted({groups.cluster_of(actor), *countable(f.context.program)})
+    # The identities of a cluster of any size have their own sort, so only those that may occur can be looked up.
+    names = [name for name in allowed if any_member(members, partial(groups.is_in, clusters=[name])) is not False]
+    f.fail_unless(any_of(_is_within(members, name) for name in names or allowed))
+    return any_of(_has_majority(f, members, name) for name in names)
+
+
+def _is_within(members: v.Set, name: str) -> Formula:
+    return neg(any_member(members, lambda ref: neg(groups.is_in(ref, [name]))))
+
+
+def _has_majority(f: SymbolicFrame, members: v.Set, name: str) -> Formula:
     if name in f.context.any_clusters:
         return as_majority(name, members)
     cluster = f.context.cluster(name)

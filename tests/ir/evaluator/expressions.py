@@ -146,7 +146,7 @@ def _peers(f: EvaluatorFrame, e: ir.Peers) -> Any:
 
 def _majority(f: EvaluatorFrame, e: ir.Majority) -> bool:
     actor, members = f.value(e.owner), f.value(e.members)
-    return 2 * len(members) > len(actor.world.cluster(actor.ref.cluster))
+    return 2 * len(members) > len(actor.world.cluster(next(iter(members), actor.ref).cluster))
 
 
 def _members(f: EvaluatorFrame, e: ir.Members) -> Any:

@@ -8,6 +8,7 @@ from functools import partial
 from types import MappingProxyType
 
 from ..... import ir
+from .....ir.quorums import countable
 from ...layout.bitsets import BitSet, bit_cells, make_bit_set
 from ...layout.faults import CrashLayout
 from ...layout.reps import ArrayRep, PaddedArrayRep, Scalar
@@ -183,18 +184,17 @@ def _majority(f: InlineFrame, e: ir.Majority) -> Value:
     owner, members = materialise(f, f.value(e.owner)), f.value(e.members)
     assert isinstance(owner.rep, ProcessPointer)
     process = f.writer.let(owner.cells[1])
-    if not isinstance(members, ConstValue):
-        members = materialise(f, members)
-        own = [logical_and(f.context.is_in(c, process), _all_in_cluster(f, members, c)) for c in owner.rep.clusters]
-        f.writer.stop_unless(
-            logical_or(*own) if len(own) > 1 else _all_in_cluster(f, members, owner.rep.clusters[0]), FAILED
-        )
-    sizes = [len(f.context.numbers[c]) for c in owner.rep.clusters]
-    whole: Cell = sizes[-1]
-    if len(set(sizes)) > 1:
-        of = [len(f.context.numbers[r.cluster]) for r in f.context.system.refs]
-        whole = f.context.lookup(of, process)
-    return make_bool(compare(whole, "<", multiply(length(f, members), 2)))
+    if isinstance(members, ConstValue) and not members.value:
+        return make_bool(0)
+    members, anyone = materialise(f, members), countable(f.context.program)
+    counted: dict[str, Cell] = {}
+    for cluster in (each for each in f.context.numbers if each in anyone or each in owner.rep.clusters):
+        is_allowed = 1 if cluster in anyone or len(owner.rep.clusters) == 1 else f.context.is_in(cluster, process)
+        counted[cluster] = f.writer.let(logical_and(is_allowed, _all_in_cluster(f, members, cluster)))
+    f.writer.stop_unless(logical_or(*counted.values()), FAILED)
+    votes = f.writer.let(multiply(length(f, members), 2))
+    majorities = (logical_and(test, compare(len(f.context.numbers[c]), "<", votes)) for c, test in counted.items())
+    return make_bool(logical_or(*majorities))
 
 
 def _all_in_cluster(f: InlineFrame, members: Flat, cluster: str) -> Cell:
