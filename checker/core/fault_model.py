@@ -12,7 +12,7 @@ from .coverage import ANY, Parameters
 
 
 def is_allowed(fault: Fault, system: System, parameters: Parameters) -> bool:
-    """Return whether a fault has a budget at these bounds, and the system leaves out none of the steps that it needs."""
+    """Return whether a fault has a budget at these bounds, and the system has the steps that it needs."""
     if not system.takes(fault.title) or (isinstance(fault, RestoredDisk) and not system.takes(Kind.BACKUP.value)):
         return False
     budget = fault.at_most if isinstance(fault, Byzantine) else fault.times

@@ -5,10 +5,37 @@ import pytest
 from quorate.checker import check
 from quorate.checker.core.fault_model import describe_faults
 from quorate.checker.reporting import brief, result_json, text
+from quorate.models.language import Cluster, Crash, Process, Protocol, action, cluster, durable, sync
 from quorate.models.raft import Raft
 from quorate.models.semantics import System
 
 from ..traces.faulty_toys import CarefulVoter, Echoes, RestoredVotes, Votes
+
+
+class Writer(Process):
+    is_saved: bool = durable(False)
+
+    @action
+    def save(self) -> None:
+        self.is_saved = True
+        sync(self)
+
+
+class Archivist(Writer):
+    pass
+
+
+class Reader(Process):
+    pass
+
+
+class Library(Protocol):
+    writers: Cluster[Writer] = cluster(1)
+    archivists: Cluster[Archivist] = cluster(1)
+    readers: Cluster[Reader] = cluster(1)
+    of_archivists: int = 0
+    of_readers: int = 0
+    faults = (Crash("of_archivists", of=Archivist), Crash("of_readers", of=Reader))
 
 
 @pytest.mark.parametrize(
@@ -19,6 +46,14 @@ from ..traces.faulty_toys import CarefulVoter, Echoes, RestoredVotes, Votes
         (lambda: System(Votes()), ["may cut a step short"]),
         (lambda: System(Votes(), ["crash"]), ["not checked"]),
         (lambda: System(RestoredVotes()), ["from a backup", "only where is_cold", "not checked"]),
+        (lambda: System(RestoredVotes(), ["backup"]), ["not checked"]),
+        (lambda: System(Echoes(f=0)), []),
+        (lambda: System(Library()), ["sync points: not checked"]),
+        (lambda: System(Library(of_readers=1)), ["sync points: not checked"]),
+        (
+            lambda: System(Library(of_readers=1, of_archivists=1)),
+            ["crash of archivists may", "of writers: not"],
+        ),
     ],
 )
 def test_only_the_faults_that_apply_are_described(system, expected):

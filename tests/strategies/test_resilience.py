@@ -1,16 +1,27 @@
 """Automatic bounds raise a Byzantine cluster only together with its faulty members."""
 
+from itertools import islice
+from random import Random
+from typing import Annotated
+
 import pytest
 
+from quorate.checker import check
 from quorate.checker.core.runs import Search, Walks
+from quorate.checker.pipeline.execute import run_check
+from quorate.checker.pipeline.request import CheckRequest
+from quorate.checker.strategies.auto_bounds.long_walks import LongWalks
 from quorate.checker.strategies.auto_bounds.series import follow
+from quorate.checker.workflows.cost.bounds import CostBounds
 from quorate.models.byzantine.tendermint import Tendermint
 from quorate.models.language import (
     Byzantine,
     Cluster,
+    Crash,
     MessageSet,
     Process,
     Protocol,
+    Range,
     action,
     cluster,
     derived,
@@ -18,12 +29,14 @@ from quorate.models.language import (
     fits,
     heard,
     invariant,
+    is_faulty,
     message,
     parameter,
+    recovery_goal,
     require,
 )
 
-from .plans import bounds_of, ended, plan, runs_of
+from .plans import bounds_of, ended, keep_only, plan, query_of, runs_of
 
 
 @message
@@ -75,6 +88,55 @@ class Unrelated(Plain):
     faults = (Byzantine(at_most="liars", of=Voter),)
 
 
+class Rotating(Voter):
+    turn: Annotated[int, Range(0, "f + 1")] = durable(0)
+
+    @action
+    def rotate(self) -> None:
+        self.turn += 1
+
+
+class InRange(Plain):
+    voters: Cluster[Rotating] = cluster(4)
+
+
+class DerivedInRange(InRange):
+    f: int = derived("(voters - 1) // 3")
+
+
+class InBudget(Plain):
+    faults = (*Plain.faults, Crash(times="f"))
+
+
+class Renamed(AnySize):
+    voters: Cluster[Rotating] = cluster(4)
+    liars: int = derived("f")
+    faults = (Byzantine(at_most="liars", of=Voter),)
+
+
+class OneMore(InRange):
+    faults = (Byzantine(at_most="f + 1", of=Voter),)
+
+
+class NoneYet(AnySize):
+    voters: Cluster[Voter] = cluster(3)
+    f: int = 0
+
+
+class NoneEver(Plain):
+    voters: Cluster[Voter] = cluster(2)
+    f: int = 0
+
+
+class Guest(Process):
+    pass
+
+
+class Shared(Derived):
+    guests: Cluster[Guest] = cluster(1)
+    faults = (*Plain.faults, Byzantine(at_most="f", of=Guest))
+
+
 @pytest.mark.parametrize(
     ("protocol", "expected"),
     [
@@ -86,13 +148,85 @@ class Unrelated(Plain):
         (Derived(f=2), {(4, 2)}),
         (Literal(), {(4, 1)}),
         (Unrelated(), {(4, 1)}),
+        (InRange(), {(4, 1), (7, 2)}),
+        (DerivedInRange(), {(4, 1), (7, 2)}),
+        (InBudget(), {(4, 1), (7, 2)}),
+        (Renamed(), {(4, 1), (5, 1), (7, 2)}),
+        (OneMore(), {(4, 1)}),
+        (NoneYet(), {(3, 0), (4, 0), (4, 1)}),
+        (NoneYet(voters=4), {(4, 0), (5, 0), (4, 1)}),
+        (NoneEver(), {(2, 0)}),
+        (Derived(voters=3), {(3, 0), (4, 1)}),
+        (Shared(), {(4, 1)}),
     ],
 )
 def test_required_runs_have_only_sizes_that_the_thresholds_are_meant_for(protocol, expected):
     bounds = bounds_of(protocol)
     tried = [run.parameters for run in plan(protocol).runs] + [bounds.widen(2), bounds.widen_to_even()]
     tried += [bounds.increase(bounds.given, name) for name in bounds.order]
+    tried += islice(bounds.widenings(Random(0)), 20)
+    tried += [LongWalks(query_of(protocol), bounds, 0)._with_sizes_of(each) for each in tried]
     assert {(each["voters"], each["f"]) for each in tried} == expected
+    assert "f" not in bounds.scope().only_pruning
+
+
+@pytest.mark.parametrize("protocol", [InRange(), InBudget()])
+def test_cost_keeps_the_number_of_faulty_processes(protocol):
+    bounds = CostBounds(protocol)
+    assert {each.parameters["f"] for each in (*bounds.protocols(2), bounds.widen(protocol, 2))} == {1}
+
+
+class Impatient(Rotating):
+    @action
+    def conclude(self) -> None:
+        require(len(heard(self, Yes())) > len(self.members(Voter)) - self.f)
+        self.is_sure = True
+
+
+class Unanimous(Plain):
+    voters: Cluster[Impatient] = cluster(2)
+
+    @recovery_goal()
+    def concludes(self) -> bool:
+        return all(voter.is_sure or is_faulty(voter) for voter in self.voters)
+
+
+class WithHeadroom(Unanimous):
+    @recovery_goal(headroom=("f",))
+    def concludes(self) -> bool:
+        return super().concludes()
+
+
+class Lenient(Voter):
+    spare: int = parameter("spare")
+    missed: Annotated[int, Range(0, "spare")] = durable(0)
+
+    @action
+    def miss(self) -> None:
+        self.missed += 1
+
+    @action
+    def conclude(self) -> None:
+        require(len(heard(self, Yes())) > len(self.members(Voter)) - self.spare)
+        self.is_sure = True
+
+
+class DerivedThreshold(Unanimous):
+    voters: Cluster[Lenient] = cluster(2)
+    spare: int = derived("f")
+
+
+@pytest.mark.parametrize("model", [Unanimous, WithHeadroom, DerivedThreshold])
+def test_recovery_does_not_shrink_a_quorum(model):
+    result = check(model(), recovery=True, exactly=True, engine="reference")
+    assert result.violation.kind == "stuck"
+
+
+def test_a_pass_without_a_faulty_process_says_so(monkeypatch):
+    keep_only(monkeypatch, lambda run: False)
+    result = run_check(NoneEver(), CheckRequest())
+    assert (bool(result), result.faults, result.coverage.complete) == (True, (), False)
+    assert any("no process was Byzantine" in each for each in result.warnings)
 
 
 def test_a_larger_cluster_does_not_cover_a_smaller_one():

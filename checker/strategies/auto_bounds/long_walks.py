@@ -12,10 +12,10 @@ from dataclasses import replace
 from functools import cached_property
 from itertools import count
 
-from ....models.semantics import System
-from ....models.semantics.properties import properties
 from ....models.language.faults import byzantine_parameters
 from ....models.language.parameters import without_derived
+from ....models.semantics import System
+from ....models.semantics.properties import properties
 from ....traces import Trace
 from ....traces.branches import Arm
 from ....traces.show import format_bounds, format_source_path
