@@ -9,7 +9,7 @@ from .coverage import ANY, Coverage, Parameters, PartialSearch, RunSummary
 from .result import Result, Verdict
 from .runs import Frontier, Log, Outcome, Scope, Search, Walks, covers, is_within, reached_by
 from .vacuity import describe_idle, idle_steps
-from .warning import WarningKind, drop_warnings
+from .warning import WarningKind, drop_warnings, select_warnings
 
 LEADER_CHANGE = "change of leader"
 """The purpose of the search that a result prefers even if it had to lower another bound."""
@@ -80,7 +80,8 @@ def merge_usage(result: Result, log: Log) -> Result:
     # a fault may have a budget only in other runs
     counts = {name: 0 for each in (result, *log.results) for name in each.actions} | taken
     idle = idle_steps(counts)
-    unreported = [name for name in idle if name not in result.actions and not result.beginning]
+    known = {*result.actions, *(each.subject for each in select_warnings(result.warnings, WarningKind.IDLE_STEP))}
+    unreported = [name for name in idle if name not in known and not result.beginning]
     warnings = drop_warnings(result.warnings, WarningKind.IDLE_STEP, counts.keys() - idle)
     warnings += tuple(map(describe_idle, unreported))
     return replace(

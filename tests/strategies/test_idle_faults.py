@@ -154,9 +154,8 @@ def _few_attempts(monkeypatch):
 
 def idle(result):
     assert result
-    return {
-        each.subject for each in select_warnings(result.warnings, WarningKind.IDLE_STEP) if "s." not in each.subject
-    }
+    subjects = (each.subject for each in select_warnings(result.warnings, WarningKind.IDLE_STEP))
+    return {each for each in subjects if "." not in each}
 
 
 CASES = [
