@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 
 from ...models.language import Byzantine, Crash, RestoredDisk
 from ...models.language.arithmetic import evaluate_bound
@@ -11,9 +11,9 @@ from ...models.semantics import Kind, System
 from .coverage import ANY, Parameters
 
 
-def is_allowed(fault: Fault, system: System, parameters: Parameters) -> bool:
-    """Return whether a fault has a budget at these bounds, and the system has the steps that it needs."""
-    if not system.takes(fault.title) or (isinstance(fault, RestoredDisk) and not system.takes(Kind.BACKUP.value)):
+def is_allowed(fault: Fault, parameters: Parameters, without: Collection[str] = ()) -> bool:
+    """Return whether a fault has a budget at these bounds, and needs none of the steps in `without`."""
+    if fault.title in without or (isinstance(fault, RestoredDisk) and Kind.BACKUP.value in without):
         return False
     budget = fault.at_most if isinstance(fault, Byzantine) else fault.times
     counted = {name: 1 if value is ANY else value for name, value in parameters.items()}
@@ -22,8 +22,8 @@ def is_allowed(fault: Fault, system: System, parameters: Parameters) -> bool:
 
 def allowed_faults(system: System, searched: Sequence[Parameters] = ()) -> list[Fault]:
     """Return the faults that are allowed at any of the `searched` bounds, by default at those of the system."""
-    bounds = searched or [system.protocol.parameters]
-    return [fault for fault in type(system.protocol).faults if any(is_allowed(fault, system, each) for each in bounds)]
+    faults, bounds = type(system.protocol).faults, searched or [system.protocol.parameters]
+    return [fault for fault in faults if any(is_allowed(fault, each, system.without) for each in bounds)]
 
 
 def fault_titles(system: System) -> Iterator[str]:

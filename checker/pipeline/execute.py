@@ -111,7 +111,8 @@ def _check_safety(
     if plan.request.never is None and phase.search is plan.main:
         result = require_progress(result, plan.protocol, partial(_probe, plan, result.any_messages), plan.ignored)
     if phase.search is plan.main:
-        result = warn_about_idle_faults(require_fair_assumptions(plan, compiled, result), compiled)
+        result = require_fair_assumptions(plan, compiled, result)
+        result = warn_about_idle_faults(result, compiled.program, plan.protocol)
     warnings = (*result.warnings, *list_caveats(plan, compiled.program, result, widest))
     return PhaseResult(phase, replace(result, warnings=warnings, follow_up=follow_up_arguments(plan, result)), compiled)
 

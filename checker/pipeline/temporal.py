@@ -13,6 +13,7 @@ from ..core import Doubt, Limits, Options, Parameters, Progress, Result, TracePr
 from ..core.warning import WarningKind, drop_warnings
 from ..frontend import compile_model
 from ..strategies.bounds import Bounds
+from ..strategies.idle_faults import warn_about_idle_faults
 from ..strategies.problem import build_problem
 from .budget import temporal_budget
 from .caveats import list_caveats
@@ -56,6 +57,7 @@ def check_temporal_properties(
         return replace(result, warnings=drop_warnings(result.warnings, WarningKind.IDLE_STEP, result.actions))
     if result.verdict is Verdict.HOLDS and Verdict.HOLDS not in result.properties.values():
         result = decide(result, [Doubt("every property is vacuous")])
+    result = warn_about_idle_faults(result, program, planned.protocol)
     caveats = list_caveats(replace(planned, safety=None), program, result, result)
     return replace(result, warnings=(*result.warnings, *caveats))
 

@@ -5,44 +5,69 @@ Two faults of one kind share a title, and a Byzantine fault has no step of its o
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
 from itertools import islice
 
-from ...models.language import Byzantine, ModelError, RestoredDisk
-from ...models.language.faults import Fault
+from ...models.language import Byzantine, ModelError, Protocol, RestoredDisk
+from ...models.language.arithmetic import names_in
+from ...models.language.faults import Fault, byzantine_parameters
+from ...models.language.protocol import explicit_parameters
 from ...models.semantics import Kind, Outcome, PropertyFailed, State, Step, System
 from ..core import Result, Verdict
 from ..core.fault_model import is_allowed
 from ..core.vacuity import describe_idle
 from ..core.warning import WarningKind, select_warnings
+from ..ir import Program
 from .bounds import Bounds
-from .problem import CompiledProblem
 from .pruned_steps import attempts_on_walks
 
 MAX_ATTEMPTS = 20_000
 """The number of steps to try at each set of bounds."""
 
 
-def warn_about_idle_faults(result: Result, compiled: CompiledProblem) -> Result:
-    """Return a passing result with a warning for each such fault that has a budget, but that no walk shows."""
-    given, faults = compiled.problem.system, compiled.program.faults
+def warn_about_idle_faults(result: Result, program: Program, protocol: Protocol) -> Result:
+    """Return a passing result with a warning for each such fault that the check did not exercise."""
+    if result.verdict is not Verdict.HOLDS or result.beginning:
+        return result
+    warnings = *_never_raised(result, protocol), *_never_seen(result, program, protocol)
+    return replace(result, warnings=(*result.warnings, *warnings))
+
+
+def _never_raised(result: Result, protocol: Protocol) -> Iterator[str]:
+    """Yield a warning for each Byzantine fault whose default of no faulty process automatic bounds could not raise."""
+    if result.coverage is None or byzantine_parameters(type(protocol)) & explicit_parameters(protocol):
+        return
+    for fault in (each for each in type(protocol).faults if isinstance(each, Byzantine) and names_in(each.at_most)):
+        if not any(is_allowed(fault, run.parameters) for run in result.coverage.runs):
+            yield (
+                f"no process was Byzantine: {fault.at_most} is 0, and no cluster size is known to suit more; "
+                "relate it to the size in a @fits constraint, or set both with -p"
+            )
+
+
+def _never_seen(result: Result, program: Program, protocol: Protocol) -> list[str]:
+    """Return a warning for each fault that has a budget, but that no walk shows."""
+    faults = program.faults
     titles = [each.title for each in faults]
     reported = {each.subject for each in select_warnings(result.warnings, WarningKind.IDLE_STEP)}
     hidden = [n for n, each in enumerate(faults) if isinstance(each, Byzantine) or titles.count(each.title) > 1]
-    if result.verdict is not Verdict.HOLDS or result.beginning or not hidden:
-        return result
-    bounds = Bounds.of(compiled.program, given.protocol)
+    if not hidden:
+        return []
+    bounds = Bounds.of(program, protocol)
     searched = [bounds.of_search(result)]
     if result.coverage is not None:
         searched.append(bounds.widen())
     allowed, seen = set[int](), set[int]()
     for parameters in searched:
-        wanted = {n for n in hidden if titles[n] not in reported and is_allowed(faults[n], given, parameters)} - seen
+        wanted = {n for n in hidden if titles[n] not in reported and is_allowed(faults[n], parameters, result.without)}
         allowed |= wanted
         with suppress(ModelError, PropertyFailed):  # the model need not support wider bounds
-            seen |= _find(System(type(given.protocol)(**parameters), given.without), wanted) if wanted else set()
-    return replace(result, warnings=(*result.warnings, *(_describe(faults[n], n) for n in sorted(allowed - seen))))
+            seen |= (
+                _find(System(type(protocol)(**parameters), result.without), wanted - seen) if wanted - seen else set()
+            )
+    return [_describe(faults[n], n) for n in sorted(allowed - seen)]
 
 
 def _find(system: System, wanted: set[int]) -> set[int]:

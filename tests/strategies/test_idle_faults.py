@@ -21,9 +21,11 @@ from quorate.models.language import (
     Protocol,
     Range,
     RestoredDisk,
+    WeakFairness,
     action,
     cluster,
     durable,
+    eventually,
     heard,
     invariant,
     message,
@@ -190,6 +192,19 @@ def test_a_fault_that_is_left_out_is_not_reported(without, expected):
     result = check(Forbidden(), engine="reference", without=without)
     assert idle(result) == expected
     assert {line.partition(":")[0] for line in result.faults} == expected
+
+
+class Eventual(Twins):
+    fairness = (WeakFairness("pingers.ping"),)
+
+    @eventually
+    def is_sent(self) -> bool:
+        return all(each.has_sent for each in self.pingers)
+
+
+def test_a_temporal_check_alone_reports_them_too():
+    result = check(Eventual(), properties=["is_sent"], engine="reference")
+    assert idle(result) == {"faults[1] (Crash)", "faults[2] (RestoredDisk)"}
 
 
 class Later(Pings):

@@ -7,10 +7,6 @@ import time
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
-from ....models.language import Byzantine
-from ....models.language.arithmetic import names_in
-from ....models.language.faults import byzantine_parameters
-from ....models.language.protocol import explicit_parameters
 from ....traces import Trace
 from ....traces.show import format_bounds
 from ...core import (
@@ -26,7 +22,7 @@ from ...core import (
     decide,
 )
 from ...core.claims import build_coverage, main_search
-from ...core.fault_model import describe_faults, is_allowed
+from ...core.fault_model import describe_faults
 from ...core.runs import Log, Outcome, Run, Search, Walks
 from ...core.warning import TaggedWarning, WarningKind
 from ...runtime.deadline import Deadline
@@ -225,7 +221,6 @@ class AutomaticCheck:
         if result and may_pass and result.engine == "native":
             warnings += self._long.warnings(log.outcomes)
         if result:
-            warnings += _warn_if_all_correct(compiled, log)
             searched = [result.parameters, *(each.parameters for each in log.results if each.exhaustive)]
             result = replace(result, faults=tuple(describe_faults(compiled.problem.system, searched)))
         initial = [each for each in log.outcomes if isinstance(each.run, Search) and each.run.is_initial]
@@ -276,20 +271,6 @@ def search_with_automatic_bounds(
         result = check(replace(query, symmetry=False))
         result = replace(result, warnings=(*result.warnings, warning))
     return replace(result, elapsed_seconds=time.monotonic() - since)
-
-
-def _warn_if_all_correct(compiled: CompiledProblem, log: Log) -> Iterator[str]:
-    """Yield a warning for each Byzantine fault whose default of no faulty process was never raised."""
-    system = compiled.problem.system
-    counts = byzantine_parameters(type(system.protocol))
-    if system.first is not None or counts & explicit_parameters(system.protocol):
-        return
-    for fault in (each for each in compiled.program.faults if isinstance(each, Byzantine)):
-        if names_in(fault.at_most) and not any(is_allowed(fault, system, each.parameters) for each in log.results):
-            yield (
-                f"no process was Byzantine: {fault.at_most} is 0, and no cluster size is known to suit more; "
-                "relate it to the size in a @fits constraint, or set both with -p"
-            )
 
 
 def _rank(outcome: Outcome) -> tuple[bool, bool]:
