@@ -63,10 +63,9 @@ def _never_seen(result: Result, program: Program, protocol: Protocol) -> list[st
     for parameters in searched:
         wanted = {n for n in hidden if titles[n] not in reported and is_allowed(faults[n], parameters, result.without)}
         allowed |= wanted
-        with suppress(ModelError, PropertyFailed):  # the model need not support wider bounds
-            seen |= (
-                _find(System(type(protocol)(**parameters), result.without), wanted - seen) if wanted - seen else set()
-            )
+        if wanted - seen:
+            with suppress(ModelError, PropertyFailed):  # the model need not support wider bounds
+                seen |= _find(System(type(protocol)(**parameters), result.without), wanted - seen)
     return [_describe(faults[n], n) for n in sorted(allowed - seen)]
 
 
