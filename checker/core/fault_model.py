@@ -54,7 +54,7 @@ def describe_faults(system: System, searched: Sequence[Parameters] = ()) -> Iter
 
 
 def _describe_syncs(system: System, faults: Sequence[Fault]) -> Iterator[str]:
-    syncing = {cluster for cluster, shape in system.shape.shapes.items() if shape.syncs}
+    syncing = system.shape.facts.syncing
     crashes = (fault for fault in faults if isinstance(fault, Crash) and fault.title == Crash.title)
     checked = syncing & {ref.cluster for fault in crashes for ref in system.shape.members(fault.of)}
     if checked:

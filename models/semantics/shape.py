@@ -95,7 +95,6 @@ class ProcessShape:
             for n in methods_with_role(cls, MethodRole.RECEIVE)
             for each in _handlers(cls, n, resolver)
         }
-        self.syncs = _builtins_used(cls)[1]
         self.restart = next(iter(methods_with_role(cls, MethodRole.RESTART)), None)
         self.restart_parameters = parameters_of(cls, self.restart, resolver) if self.restart else ()
         self.accepts = {kind: handler.message for kind, handler in self.handlers.items()}
