@@ -2,17 +2,37 @@
 
 from __future__ import annotations
 
+import hashlib
 import sys
 from typing import Any
 
+from ...models.language import Byzantine, LostDisk, RestoredDisk
 from ..core import Options, Problem
 from ..engines.native.engine import NativeModel
 from ..ir import Program
 from ..ir.digest import semantic_digest, value_digest
+from ..ir.features import heard_classes, syncing_functions
+from ..runtime.cache import source_digest
 from .checkpoint_equivalents import as_released
 
 ENCODING_VERSION = 1
 """Version of how values become cells and of the choice of symmetry representatives. A change needs a migration."""
+
+SEMANTICS_REVISION = 2
+"""Raised when the steps of the models in `has_revised_semantics` change although their IR does not."""
+
+MEANING = ("model", "semantics", "design rules", "unhandled messages")
+"""The entries of an identity that describe the model, as opposed to the options."""
+
+
+def has_revised_semantics(program: Program) -> bool:
+    """Return whether a program has sync points or forged messages, whose steps differ between releases."""
+    return bool(syncing_functions(program)) or any(isinstance(fault, Byzantine) for fault in program.faults)
+
+
+def installed_release() -> str:
+    """Return a digest of quorate's source. Unlike the version number, it differs between any two releases."""
+    return hashlib.sha256(b"".join(map(source_digest, ("checker", "invariants", "models")))).hexdigest()[:16]
 
 
 def search_identity(program: Program, problem: Problem, options: Options, any_messages: bool) -> dict[str, str]:
@@ -28,7 +48,18 @@ def search_identity(program: Program, problem: Problem, options: Options, any_me
         "deadlock": "on" if options.deadlock else "off",
         "all": "on" if options.go_on else "off",
     }
-    return identity | ({"hash seed": str(options.hash_seed)} if options.hash_seed else {})
+    # These entries are present only where they matter, so that other stored checkpoints still match.
+    if options.hash_seed:
+        identity["hash seed"] = str(options.hash_seed)
+    if has_revised_semantics(program):
+        identity["semantics"] = str(SEMANTICS_REVISION)
+    if any(isinstance(fault, LostDisk | RestoredDisk) for fault in program.faults):
+        # The entry is kept if it is empty: a checkpoint without one may have had rules that exempt these faults.
+        rules = [each.name for each in problem.evaluator.properties if each.is_rule and each.on_step]
+        identity["design rules"] = ", ".join(rules)
+    if program.hears and not heard_classes(program):
+        identity["unhandled messages"] = "allowed"
+    return identity
 
 
 def layout_identity(program: Program, model: NativeModel) -> str:

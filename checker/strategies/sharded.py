@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import tempfile
-from collections.abc import Mapping
 from contextlib import AbstractContextManager, nullcontext
 from dataclasses import replace
 from functools import partial
@@ -15,11 +14,9 @@ from ..engines.distributed import Checkpoints, LocalShardGroup, ShardedExplorer,
 from ..engines.distributed.checkpoints import unusable_folder_error
 from ..engines.distributed.cluster.connection import Placement, require_reachable
 from ..engines.distributed.cluster.proxy import RayProxy
-from ..engines.distributed.manifest import SCHEMA_1, Manifest
 from ..engines.native.engine import NativeModel
-from ..ir import Program
-from .checkpoint_identity import layout_identity, search_identity
-from .checkpoint_upgrade import MIGRATION_WARNING, upgrade_identity
+from .checkpoint_identity import installed_release, layout_identity, search_identity
+from .checkpoint_upgrade import MIGRATION_WARNING, UPGRADE_WARNING, judge_stored
 from .exhaustive import Engine, make_reference_explorer, run_on_engine
 from .problem import CompiledProblem
 from .unbounded_network import check_unbounded_with_fallback, has_messages
@@ -35,7 +32,6 @@ def explore_sharded(
     factory, disk = _shard_factory(scale, options), _prepare_disk(scale)
     options = replace(options, sharded=True, brief=bool(scale.cluster))
     with _open_checkpoints(scale, original, options, any_messages) as checkpoints:
-        warnings = (MIGRATION_WARNING,) if checkpoints and checkpoints.unverified else ()
 
         def run(compiled: CompiledProblem, bounded: str = "") -> Result:
             def native(model: NativeModel, options: Options) -> ShardedExplorer:
@@ -44,7 +40,7 @@ def explore_sharded(
                 return ShardedExplorer(model, options, factory, checkpoints, disk)
 
             result = run_on_engine("native", compiled, options, make_reference_explorer, native).result()
-            return replace(result, warnings=(*result.warnings, *warnings))
+            return replace(result, warnings=(*result.warnings, *_migration_warnings(checkpoints)))
 
         fallback_reason = checkpoints.bounded if checkpoints else ""
         return check_unbounded_with_fallback(original, run, options, fallback_reason) if any_messages else run(original)
@@ -71,16 +67,17 @@ def _open_checkpoints(
     identity = search_identity(
         original.program, original.problem, options, any_messages and has_messages(original.program)
     )
-    upgrade = partial(_stored_identity, original.program, identity)
-    return Checkpoints.opened(Path(scale.checkpoint), identity, resume=scale.resume, upgrade=upgrade)
+    upgrade = partial(judge_stored, original.program, identity)
+    folder = Path(scale.checkpoint)
+    return Checkpoints.opened(folder, identity, resume=scale.resume, upgrade=upgrade, release=installed_release())
 
 
-def _stored_identity(program: Program, current: Mapping[str, str], stored: Manifest) -> tuple[Mapping[str, str], bool]:
-    is_old = stored.schema == SCHEMA_1
-    identity, trusted = upgrade_identity(program, current, stored.asked) if is_old else (stored.asked, True)
-    if identity.get("messages") == "any" and not stored.bounded:  # this search uses symmetry with or without the flag
-        identity = {**identity, "symmetry": current["symmetry"]}
-    return identity, trusted
+def _migration_warnings(checkpoints: Checkpoints | None) -> tuple[str, ...]:
+    if checkpoints is None or not checkpoints.is_recomputed:
+        return ()
+    if checkpoints.archive:
+        return (UPGRADE_WARNING.format(folder=checkpoints.archive),)
+    return (MIGRATION_WARNING,)
 
 
 def _shard_factory(scale: Scale, options: Options) -> ShardGroupFactory:

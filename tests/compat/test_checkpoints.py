@@ -1,16 +1,15 @@
-"""Stored checkpoints resume, and those of a changed model are refused."""
+"""Stored checkpoints resume. Those of a changed model are refused, or computed again after an upgrade."""
 
 import json
 import shutil
-from importlib import import_module
+from functools import partial
 from pathlib import Path
 
 import pytest
 
 from quorate.checker.engines.distributed import manifest
-from quorate.checker.frontend import compile_model
-from quorate.checker.strategies import checkpoint_identity, checkpoint_upgrade
-from quorate.checker.strategies.checkpoint_upgrade import BUNDLED, MIGRATION_WARNING, default_digest, text_digest
+from quorate.checker.strategies import checkpoint_identity, sharded
+from quorate.checker.strategies.checkpoint_upgrade import MIGRATION_WARNING
 
 from .record import CHECKPOINTS, DEPTH, HERE, run
 
@@ -45,7 +44,8 @@ def test_a_stored_checkpoint_resumes(release, name, work):
     expected = restore(release, name)
     result = resume(name)
     assert expected.items() <= result.items()
-    assert (MIGRATION_WARNING in result["warnings"]) == (release == FORMAT_1 and name in ("lock", "candidate", "lease"))
+    assert (MIGRATION_WARNING in result["warnings"]) == (release == FORMAT_1 and name == "lock")
+    assert any("another release" in each for each in result["warnings"]) == (release == FORMAT_1 and name != "lock")
     assert manifest.read(manifest.list_manifests(Path("saved"))[-1]).schema == manifest.SCHEMA
 
 
@@ -100,16 +100,19 @@ def test_a_changed_message_domain_with_the_same_layout_is_refused(edit):
     assert_refused("lock")
 
 
-def test_a_changed_candidate_is_refused(edit):
-    restore(FORMAT_1, "candidate")
+@pytest.mark.parametrize("release", [FORMAT_1, "ac185b8"])
+def test_a_changed_candidate_uses_no_stored_state(release, edit):
+    """An edit of a candidate cannot be told from a change of the bundled code that it extends."""
+    restore(release, "candidate")
+    before = stored_files(Path("saved"))
     edit("patient.py", "== 0", ">= 0")
-    assert_refused("candidate")
-
-
-def test_a_candidate_resumes_after_a_private_name_in_the_library_changes(work, monkeypatch):
-    expected, show = restore(FORMAT_1, "candidate"), checkpoint_upgrade.show
-    monkeypatch.setattr(checkpoint_upgrade, "show", lambda program: show(program).replace("def _", "def _renamed_"))
-    assert expected.items() <= resume("candidate").items()
+    assert resume("candidate", "--max-depth 2")["resumed_depth"] is None
+    assert resume("candidate", "--max-depth 3")["resumed_depth"] == 2
+    result = resume("candidate")
+    fresh = json.loads(run(f"{CHECKPOINTS['candidate']} --checkpoint fresh --format json").stdout)
+    assert result["distinct_states"] == fresh["distinct_states"]
+    [archive] = Path("saved").glob("earlier-*")
+    assert stored_files(archive) == before
 
 
 @pytest.mark.parametrize("options", ["-p crashes=1", "--symmetry", "--deadlock", "--all", "--without clients.ask"])
@@ -131,9 +134,104 @@ def test_a_later_format_is_refused(work):
     assert_refused("lock")
 
 
-@pytest.mark.parametrize("name", BUNDLED)
-def test_a_bundled_protocol_keeps_its_digests(name):
-    """See "Compatibility" in CONTRIBUTING.md if this fails."""
-    module, *digests = BUNDLED[name]
-    program = compile_model(getattr(import_module(f"quorate.models.{module}"), name))
-    assert [text_digest(program), default_digest(program)] == digests
+def stored_files(folder):
+    return {each.name: each.read_bytes() for each in folder.glob("*-*.*") if each.suffix in (".json", ".states")}
+
+
+def write_checkpoint(monkeypatch, release, options=""):
+    """Search `fickle.py` to the end in the name of another release, and return the exit status."""
+    with monkeypatch.context() as patch:
+        patch.setattr(sharded, "installed_release", lambda: release)
+        if not release:
+            patch.setattr(checkpoint_identity, "has_revised_semantics", lambda program: False)
+        return run(f"check fickle.py --exactly --threads 1 --checkpoint saved {options}").exit_code
+
+
+def assert_computed_again(options=""):
+    """Resume `fickle.py`, compare it with a new search, and return the result."""
+    before, command = stored_files(Path("saved")), f"check fickle.py --exactly --threads 1 --format json {options}"
+    result = json.loads(run(f"{command} --checkpoint saved --resume").stdout)
+    expected = json.loads(run(f"{command} --checkpoint fresh").stdout)
+    assert (result["verdict"], result["distinct_states"]) == (expected["verdict"], expected["distinct_states"])
+    assert any("another release" in each for each in result["warnings"])
+    kept = stored_files(next(Path("saved").glob("earlier-*"), Path("saved")))
+    assert before.items() <= kept.items()
+    return result
+
+
+FICKLE = """
+from __future__ import annotations
+from typing import Annotated
+from quorate.models.language import *
+
+class Counter(Process):
+    count: Annotated[int, Range(0, 3)] = durable(0)
+
+    @action
+    def add(self) -> None:
+        require(self.count < 2)
+        self.count += 1
+
+class Fickle(Protocol):
+    counters: Cluster[Counter] = cluster(2)
+    faults = ()
+
+    @step_invariant
+    def never_falls(self, after: Fickle) -> bool:
+        return all(old.count <= new.count for old, new in zip(self.counters, after.counters))
+"""
+
+
+@pytest.fixture
+def fickle(work, edit):
+    (work / "fickle.py").write_text(FICKLE)
+    return partial(edit, "fickle.py")
+
+
+@pytest.mark.parametrize(
+    ("new", "verdict"),
+    [("< 1)", "holds"), ("< 3)", "holds"), ("< 2)\n        assert self.count == 0", "violated")],
+    ids=["fewer levels", "more levels", "violation"],
+)
+def test_a_model_whose_meaning_differs_in_another_release_is_computed_again(new, verdict, fickle, monkeypatch):
+    assert write_checkpoint(monkeypatch, "another") == 0
+    fickle("< 2)", new)
+    assert assert_computed_again()["verdict"] == verdict
+    again = json.loads(run("check fickle.py --exactly --checkpoint saved --resume --format json").stdout)
+    assert again["verdict"] == verdict
+    assert verdict == "violated" or not any("another release" in each for each in again["warnings"])
+
+
+def test_another_layout_in_another_release_is_computed_again(fickle, monkeypatch):
+    write_checkpoint(monkeypatch, "another")
+    monkeypatch.setattr(checkpoint_identity, "ENCODING_VERSION", -1)
+    assert_computed_again()
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [("+= 1", "+= 1\n        sync(self)"), ("faults = ()", "faults = (Byzantine(),)")],
+    ids=["sync", "byzantine"],
+)
+def test_revised_semantics_are_computed_again_although_the_digest_is_equal(old, new, fickle, monkeypatch):
+    fickle(old, new)
+    assert write_checkpoint(monkeypatch, "") == 0
+    assert_computed_again()
+
+
+@pytest.mark.parametrize("options", ["-p counters=1", "--deadlock", "--symmetry"])
+def test_other_options_are_refused_after_an_upgrade(options, fickle, monkeypatch):
+    write_checkpoint(monkeypatch, "another")
+    fickle("< 2)", "< 3)")
+    before = stored_files(Path("saved"))
+    assert "[other-checkpoint]" in run(f"check fickle.py --exactly --checkpoint saved --resume {options}").stderr
+    assert stored_files(Path("saved")) == before
+
+
+def test_a_verdict_is_not_reused_after_a_design_rule_becomes_a_guarantee(fickle):
+    fickle("faults = ()", "faults = (LostDisk(promised=True),)")
+    fickle("    @step_invariant\n", "    @step_invariant\n    @design_rule\n")
+    assert run("check fickle.py --exactly --checkpoint saved").exit_code == 0
+    fickle("    @design_rule\n", "")
+    done = run("check fickle.py --exactly --checkpoint saved --resume")
+    assert (done.exit_code, "design rules was never_falls" in done.stderr) == (2, True), done.output

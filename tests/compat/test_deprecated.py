@@ -5,9 +5,10 @@ import pytest
 from quorate.checker import check
 from quorate.checker.frontend import compile_model
 from quorate.checker.loading.importing import import_file
-from quorate.checker.strategies.checkpoint_upgrade import default_digest
 from quorate.models.language import ModelError
 from quorate.traces import Replay
+
+from .test_digests import default_digest
 
 HEADER = """
 from __future__ import annotations

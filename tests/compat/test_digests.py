@@ -1,9 +1,12 @@
-"""Everyday expressions keep the digests that checkpoints of users' models store."""
+"""Bundled protocols and everyday expressions keep the digests that checkpoints store."""
+
+from importlib import import_module
 
 import pytest
 
 from quorate.checker.frontend import compile_model
 from quorate.checker.ir.digest import semantic_digest
+from quorate.checker.strategies.checkpoint_equivalents import as_released
 
 from ..frontend.test_everyday import source_of
 from ..native.lowering import load
@@ -20,3 +23,64 @@ RELEASED = {
 @pytest.mark.parametrize(("step", "digest"), RELEASED.items())
 def test_digest_is_that_of_the_third_release(step, digest, tmp_path):
     assert semantic_digest(compile_model(load(tmp_path, source_of(f"{step}\n")).Model()), ()) == digest
+
+
+BUNDLED = {
+    "registers.abd:ABD": "de3a104eaeb2334440dd4de4b89ded04",
+    "classic.alternating_bit:AlternatingBit": "f1fff2dba616f36374d1b84038dc9e45",
+    "registers.chain:Chain": "405c4db90e9f3cd7c2fcd73dd7eb73c7",
+    "classic.chang_roberts:ChangRoberts": "9d078f35ce347ada27011029e0a007d2",
+    "raft.check_quorum:CheckQuorumRaft": "6817ddfe6366b932832938dc00b1d0f4",
+    "raft.clients:ClientsRaft": "8d5a3c9a45a12de653ab27c34bc6c534",
+    "classic.consensus:Consensus": "2f4bbd6ea43cd4dc351a6ad297782bb5",
+    "classic.die_hard:DieHard": "22947df69608f5942cc3744c6447f647",
+    "raft.disk:DiskRaft": "a6145599f8e84db0411a93a187044415",
+    "classic.ewd840:EWD840": "0cb6bf7cd1eaaf208a0a85fad4069dd4",
+    "zab.election:Election": "c46fc49b9a2c93e858a502cb83718e97",
+    "raft.etcd:EtcdRaft": "6a7e077cd42d894315f5cd4bcc721c1c",
+    "paxos.fast_paxos:FastPaxos": "936f708171a864ada83a974231c7cd5b",
+    "paxos.flexible_paxos:FlexiblePaxos": "be42be3bce20d4af54785cdbf42d0fc2",
+    "raft.joint:JointRaft": "24b97c83c67e744ac7572963e8c62426",
+    "raft.learners:LearnersRaft": "70f9511405e3c77d4406a4964b0df02f",
+    "raft.lease:LeaseRaft": "1aa02ca0af8974ba03040f1a9a45ca2e",
+    "raft.membership:MembershipRaft": "18c180d37bd27c45e4c1388fc8fe5a58",
+    "paxos.multi_paxos:MultiPaxos": "891e3b62c3d65983b80b43693f4066f5",
+    "paxos.multi_paxos_trimming:MultiPaxosTrimming": "e63abc960e75a78bee2297b86f767214",
+    "paxos.paxos:Paxos": "ae5e844b950d65cc133b9bab5d8ee120",
+    "paxos.paxos_sets:PaxosSets": "d745b89cd6feb9f895cf9ca3148f1270",
+    "classic.peterson:Peterson": "941c8321a918fa16a1a7e1c45fb86cee",
+    "raft.pre_vote:PreVoteRaft": "19476488c5307d902b3643f9ee271167",
+    "raft.raft:Raft": "3ce1474d5ea72c87bae1b7a33b935280",
+    "raft.compaction:RaftCompaction": "7faa2f9225f128314958ba2208959ab0",
+    "raft.reads:ReadIndexRaft": "dcf45c5c6225769aae2b07f6ba2f2cdc",
+    "raft.sessions:SessionRaft": "61aee0bed9885569355c04739e85562f",
+    "classic.simple:Simple": "4d5fad91c2468b7adebd29edfd3fd67b",
+    "raft.steady:SteadyRaft": "2932caef5e6737ae21ef83c2684665cb",
+    "raft.steady_transfer:SteadyTransferRaft": "cf9077e5214100c0632f27ecc00696bc",
+    "toys:ToyPaxos": "1cfa16a1675fc4031a6a1b0d7351764a",
+    "toys:ToyRaft": "549ed767a7efe8909a88e4c1e78ebffc",
+    "classic.transaction_commit:TransactionCommit": "65bd71b2d9b0da710ab0ebd1fba91169",
+    "raft.transfer:TransferRaft": "b5bdbd1a5f7152f5248e1bc0dedb491e",
+    "two_phase_commit:TwoPhaseCommit": "79a6613c64d15c69bad5e061e8cc2380",
+    "two_phase_sites:TwoPhaseSites": "ca76fba91dcedb54d9869f6f113996bf",
+    "viewstamped.viewstamped:ViewstampedReplication": "4a5646840f999faec99e68ebf2f40c0f",
+    "viewstamped.viewstamped_stable_view:ViewstampedStableView": "efd025d202e5b170e75eb95218ead2fe",
+    "viewstamped.viewstamped_transfer:ViewstampedTransfer": "e7f4c9208c5175e75b190af084dcfd08",
+    "classic.voting:Voting": "5e0918c6ef16f42b337cfed7d45dca0c",
+    "zab.zab:Zab": "aaa86932cdeb9117ccd02e7538d651b3",
+    "zab.coarse:ZabCoarse": "8ab7cc2b1e3c6ad86270b900b527096a",
+    "zab.sync:ZabSync": "001d5e0280e844925cdbc178924e1557",
+}
+
+
+def default_digest(program):
+    """Return the semantic digest of a program with the properties of a default check."""
+    checked = [each.name for each in (*program.invariants, *program.step_invariants)]
+    return semantic_digest(as_released(program), checked)
+
+
+@pytest.mark.parametrize("model", BUNDLED)
+def test_a_bundled_protocol_keeps_its_digest(model):
+    """See "Compatibility" in CONTRIBUTING.md if this fails."""
+    module, name = model.split(":")
+    assert default_digest(compile_model(getattr(import_module(f"quorate.models.{module}"), name))) == BUNDLED[model]

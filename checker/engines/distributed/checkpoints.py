@@ -9,13 +9,13 @@ import socket
 import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import ExitStack, closing, contextmanager, suppress
-from dataclasses import replace
 from pathlib import Path
+from typing import NamedTuple
 
 from ....models.language import ModelError
 from ..native.layout.network import SlotOverflow
 from . import journal, manifest
-from .files import translate_io_errors
+from .files import sync_folder, translate_io_errors
 from .history import SearchHistory
 from .manifest import Manifest
 from .ownership import LOCK, MIGRATION, RESERVE, RESERVED_BYTES, list_journals, list_own_manifests, require_own_files
@@ -24,10 +24,19 @@ from .rows import Rows
 INTERVAL_SECONDS = 5.0
 """Minimum time between checkpoints. Each costs only one manifest write."""
 
-Upgrade = Callable[[Manifest], tuple[Mapping[str, str], bool]]
-"""Return the identity of a stored search in the terms of this one, and whether the stored states can be trusted."""
 
-_SAMPLES = 16
+class StoredSearch(NamedTuple):
+    """The identity of a stored search in the terms of this one, and whether its states can be used as they are.
+
+    With `may_be_outdated`, the release that wrote it may have had other states or another layout for the same model.
+    """
+
+    identity: Mapping[str, str]
+    trusted: bool
+    may_be_outdated: bool
+
+
+Upgrade = Callable[[Manifest], StoredSearch]
 
 
 class Checkpoints:
@@ -36,23 +45,28 @@ class Checkpoints:
     `bounded` is as in `Manifest`, `depth` is the depth of the last checkpoint, and `layout` identifies the state
     layout.
 
-    An untrusted format 1 checkpoint is `unverified`: its levels are recomputed and compared. It stays on disk until the
-    search catches up, and `verified_depth` is then its depth.
+    An untrusted checkpoint is `unverified`: its levels are computed again. It stays on disk until the search catches
+    up, and `verified_depth` is then its depth. If the model should mean the same, the levels must have the same sizes,
+    and the old files are then deleted. Otherwise they move to the subfolder `archive`, as the cause may be an edit.
     """
 
-    def __init__(self, folder: Path, identity: Mapping[str, str]) -> None:
+    def __init__(self, folder: Path, identity: Mapping[str, str], release: str) -> None:
         self.folder = folder
         self.bounded = self.layout = ""
         self.depth = self.verified_depth = 0
         self.unverified: Manifest | None = None
+        self.is_recomputed = False
+        self.archive: Path | None = None
         self._identity = identity
+        self._release = release
         self._stored: Manifest | None = None
+        self._may_be_outdated = False
         self._due = 0.0
 
     @classmethod
     @contextmanager
     def opened(
-        cls, folder: Path, identity: Mapping[str, str], *, resume: bool, upgrade: Upgrade
+        cls, folder: Path, identity: Mapping[str, str], *, resume: bool, upgrade: Upgrade, release: str = ""
     ) -> Iterator[Checkpoints]:
         """Lock and load `folder`. Raises: `ModelError` if it is unavailable or its contents are incompatible."""
         if resume and not os.path.isdir(folder):
@@ -62,7 +76,7 @@ class Checkpoints:
             if manifests and not resume:
                 instead = "add --resume to continue from it, or choose another folder"
                 raise ModelError("checkpoint-exists", f"{folder} already contains a checkpoint", instead=instead)
-            checkpoints = cls(folder, identity)
+            checkpoints = cls(folder, identity, release)
             if manifests:
                 checkpoints._load(manifest.read(manifests[-1]), upgrade)
             try:
@@ -72,16 +86,25 @@ class Checkpoints:
                     (folder / RESERVE).unlink()
 
     def _load(self, stored: Manifest, upgrade: Upgrade) -> None:
-        identity, trusted = upgrade(stored)
+        identity, trusted, self._may_be_outdated = upgrade(stored)
         manifest.require_same(self.folder, identity, self._identity)
         self.bounded, self.depth = stored.bounded, stored.ledger.depth
         if trusted:
             self._stored = stored
             return
-        self.unverified = stored
+        self._recompute(stored)
+        if self.archive:  # the other release's reason for a fallback may be gone
+            self.bounded = self._stored.bounded if self._stored else ""
+
+    def _recompute(self, stored: Manifest) -> None:
+        """Set a checkpoint aside, and continue an interrupted migration of it if there is one."""
+        self.unverified, self.is_recomputed, self._stored = stored, True, None
+        if self._may_be_outdated:
+            self.archive = self.folder / f"earlier-{manifest.digest([stored.asked, stored.ledger.as_data()])[:8]}"
         if (self.folder / MIGRATION).exists():
             migration = manifest.read(self.folder / MIGRATION)
-            self._stored = migration if migration.asked == self._identity else None
+            if migration.asked == self._identity and migration.release == self._release:
+                self._stored = migration
 
     def begin(self, fresh: SearchHistory, initial: Rows) -> SearchHistory:
         """Return the history to continue from: the stored one for the first search, otherwise `fresh`.
@@ -94,10 +117,16 @@ class Checkpoints:
         if self._stored and self._stored.schema == manifest.SCHEMA_1:
             self._adopt(ledger, fresh.code, initial)
         if ledger.code != fresh.code or ledger.slots != fresh.slots:
-            raise manifest.mismatch_error(self.folder, "its state layout or its initial states differ")
-        if self.unverified and bool(self.unverified.bounded) != bool(self.bounded):
-            self.unverified = None  # This search replaces one that turned out to need a bound on messages.
+            if not (self._stored and self._may_be_outdated):
+                raise manifest.mismatch_error(self.folder, "its state layout or its initial states differ")
+            if self.unverified:
+                self._stored = None
+            else:
+                self._recompute(self._stored)
+            return self.begin(fresh, initial)
         with translate_io_errors(self.folder):
+            if self.unverified and not self.archive and bool(self.unverified.bounded) != bool(self.bounded):
+                self.unverified = None  # This search replaces one that turned out to need a bound on messages.
             self._tidy(ledger)
             (self.folder / RESERVE).write_bytes(bytes(RESERVED_BYTES))
         self._stored, self.depth = None, ledger.depth
@@ -110,12 +139,6 @@ class Checkpoints:
             first = [rows for level in ledger.levels[:1] for each in level.segments for rows in reader.states(each)]
             if {row.tobytes() for rows in first for row in rows} == {row.tobytes() for row in initial}:
                 ledger.code = code
-            # Vacuity witnesses that were added later have seen no stored state, so offer them some.
-            for depth, level in list(enumerate(ledger.levels))[-_SAMPLES:]:
-                rows = next((rows for each in level.segments for rows in reader.frontier(each)), initial[:0])
-                samples = {f"sample {i}": row.tolist() for i, row in enumerate(rows[:: len(rows) // _SAMPLES + 1])}
-                tally = replace(level.tally, witnesses={**level.tally.witnesses, **samples})
-                ledger.levels[depth] = level._replace(tally=tally)
 
     def _tidy(self, ledger: SearchHistory) -> None:
         """Delete unfinished levels and abandoned searches."""
@@ -135,7 +158,7 @@ class Checkpoints:
 
     def save(self, ledger: SearchHistory, *, last: bool = False) -> None:
         """Write a checkpoint if one is due or this is the `last`. Raises `ResourceExhausted` and `ModelError`."""
-        current = Manifest(self._identity, self.bounded, ledger)
+        current = Manifest(self._identity, self.bounded, ledger, release=self._release)
         with translate_io_errors(self.folder):
             if last:
                 (self.folder / RESERVE).unlink(missing_ok=True)
@@ -152,16 +175,25 @@ class Checkpoints:
         depth = len(current.ledger.levels)
         then, now = old.levels[depth - 1], current.ledger.levels[-1]
         # A level with a violation may be incomplete.
-        if then.frontier != now.frontier and not (then.tally.suspect or now.tally.suspect):
+        if not self.archive and then.frontier != now.frontier and not (then.tally.suspect or now.tally.suspect):
             self._tidy(SearchHistory("", 0))
             why = f"it has {then.frontier:,} states at depth {depth}, and this model has {now.frontier:,}"
             raise manifest.mismatch_error(self.folder, why)
-        if depth == len(old.levels):
-            manifest.write(self.folder, current)
-            self.unverified, self.verified_depth = None, old.depth
+        if depth == len(old.levels) or (self.archive and not now.frontier):
             journals = {self.folder / each.file for each in old.segments} & set(list_journals(self.folder))
+            if self.archive:
+                self._move_to(self.archive, journals)
+            manifest.write(self.folder, current)
+            self.unverified, self.verified_depth = None, min(old.depth, current.ledger.depth)
             for path in (*list_own_manifests(self.folder)[:-1], *journals, self.folder / MIGRATION):
                 path.unlink(missing_ok=True)
+
+    def _move_to(self, archive: Path, journals: set[Path]) -> None:
+        """Move the unverified checkpoint. Its newest manifest goes last, so that a killed run repeats the rest."""
+        archive.mkdir(exist_ok=True)
+        for path in (*journals, *list_own_manifests(self.folder)):
+            path.replace(archive / path.name)
+        sync_folder(archive)
 
 
 def lock_holder(folder: Path) -> str:

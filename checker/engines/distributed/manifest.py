@@ -24,12 +24,14 @@ class Manifest(NamedTuple):
     """Contents of a manifest file. The field names are its JSON keys.
 
     `asked` holds every input that affects the result. `bounded` is the reason for a fallback to bounded messages.
+    `release` identifies the code that wrote the manifest, and is empty before 0.3.0.
     """
 
     asked: Mapping[str, str]
     bounded: str
     ledger: SearchHistory
     schema: str = SCHEMA
+    release: str = ""
 
 
 def digest(data: object) -> str:
@@ -61,7 +63,8 @@ def read(path: Path) -> Manifest:
         what = f"{path} has the format {data.get('schema')}, and this quorate reads up to {SCHEMA}"
         raise ModelError("other-checkpoint", what, instead="upgrade quorate")
     try:
-        return Manifest(dict(data["asked"]), data["bounded"], SearchHistory.of_data(data["ledger"]), data["schema"])
+        ledger = SearchHistory.of_data(data["ledger"])
+        return Manifest(dict(data["asked"]), data["bounded"], ledger, data["schema"], data.get("release", ""))
     except (KeyError, TypeError, ValueError) as error:
         raise damage_error(path, f"it is not a manifest: {error!r}") from error
 
