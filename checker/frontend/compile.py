@@ -56,7 +56,7 @@ from .scope import CompilationAborted
 from .signatures import check_messages
 from .source import SourceIndex, is_bundled_file, name_place
 from .symbols import SymbolTable, defining_class, find_method
-from .symmetry import check_identities, record_asymmetries
+from .symmetry import check_identities, check_skips, record_asymmetries
 from .types import Annotations, origin_of
 from .usage import overridden_methods, record_usage
 
@@ -157,7 +157,7 @@ CHECKS = (
         check_quorums,
         check_parameter_constraints,
     ),
-    *(check_members, check_ghosts, check_guards, check_identities, check_order_free),
+    *(check_members, check_ghosts, check_guards, check_identities, check_order_free, check_skips),
     *(check_flags, check_proof_histories, check_premises),
 )
 """Whole-program checks, which run on the functions that have been type-checked."""

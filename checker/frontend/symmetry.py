@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from functools import cache
 
 from ...models.language import ModelError
 from .. import ir
 from .constants import names_in
 from .errors import make_error
 from .identities import possible_names, symmetric_names
-from .iteration_order.analysis import OrderAnalysis, analyse_function, find_dependences
+from .iteration_order.analysis import OrderAnalysis, analyse_function, find_dependences, source_text
+from .iteration_order.orderings import is_unordered
 from .iteration_order.skipping import find_skips
 
 
@@ -22,6 +24,20 @@ def record_asymmetries(program: ir.Program) -> ir.Program:
 
 
 def _find_asymmetries(program: ir.Program) -> Iterator[ir.Asymmetry]:
+    yield from _find_distinctions(program)
+    analyses: dict[str, OrderAnalysis] = {}
+    for skip in find_skips(program):
+        inference = analyse_function(program, skip.function, analyses).inference
+        why = f"their order may decide whether line {skip.failure.place.line} fails"
+        for source in inference.ordering(skip.iterable).sources:
+            names = inference.names(source)
+            if isinstance(source.type, ir.BagT):  # values come in the order of their keys
+                names |= {name for key in _key_types(program, source) for name in symmetric_names(program, key)}
+            yield from (each.replaced(hides_failure=True) for each in _notices(skip.iterable.place, names, why))
+
+
+def _find_distinctions(program: ir.Program) -> Iterator[ir.Asymmetry]:
+    """Yield the uses that let a step compute something else for one member than for another."""
     fields = [*program.shared, *(f for p in program.processes for f in p.fields)]
     function = None
     for node in ir.walk(*fields, *program.functions.values()):
@@ -42,22 +58,41 @@ def _find_asymmetries(program: ir.Program) -> Iterator[ir.Asymmetry]:
             if not dependence.unordered
             else ()
         )
+
+
+def check_skips(program: ir.Program) -> Iterator[ModelError]:
+    """Report the iterations over a set or map whose order decides whether a step fails or is disabled."""
     analyses: dict[str, OrderAnalysis] = {}
-    for skip in find_skips(program):
-        inference = analyse_function(program, skip.function, analyses).inference
-        why = f"their order may decide whether line {skip.failure.place.line} fails"
-        for source in inference.ordering(skip.iterable).sources:
-            names = inference.names(source)
-            if isinstance(source.type, ir.BagT):  # values come in the order of their keys
-                names |= _key_names(program, source)
-            yield from (each.replaced(hides_failure=True) for each in _notices(skip.iterable.place, names, why))
+    distinguished = cache(lambda: {each.name for each in _find_distinctions(program)})
+    for skip in find_skips(program, trusts_parameters=True):
+        is_guard = isinstance(skip.failure, ir.Require)
+        for source in filter(
+            is_unordered, analyse_function(program, skip.function, analyses).iterated[id(skip.iterable)]
+        ):
+            # A search without symmetry has a state for each order of interchangeable members, so it finds the failure.
+            name = _ordering_members(program, source)
+            if is_guard or not name or name in distinguished():
+                operation = "the guard" if is_guard else "an operation that may fail"
+                advice = (
+                    f"an item can end the iteration before another reaches {operation} on line "
+                    f"{skip.failure.place.line}: check all items in a separate loop first, or iterate over sorted(...)"
+                )
+                yield make_error("order-dependent", skip.iterable.place, iterable=source_text(source), advice=advice)
 
 
-def _key_names(program: ir.Program, view: ir.Expr) -> frozenset[str]:
-    """Return the clusters and symbol classes in the keys of the map behind a view, or of any map if it is unknown."""
+def _ordering_members(program: ir.Program, source: ir.Expr) -> str:
+    """Return the one cluster or symbol class whose members are the items of a set or the keys of a map, or ""."""
+    keys = _key_types(program, source) if isinstance(source.type, ir.BagT) else ir.parts(source.type)[:1]
+    names = {name for key in keys for name in symmetric_names(program, key)}
+    if len(names) == 1 and all(isinstance(key, ir.RefT | ir.SymbolT) for key in keys):
+        return names.pop()
+    return ""
+
+
+def _key_types(program: ir.Program, view: ir.Expr) -> list[ir.Type]:
+    """Return the key type of the map behind a view, or of every map if it is unknown."""
     nodes = ir.walk(*program.functions.values()) if isinstance(view, ir.Local | ir.Call) else ir.walk(view)
-    maps = (node.value.type for node in nodes if isinstance(node, ir.MapValues | ir.MapPairs))
-    return frozenset(name for each in maps for name in symmetric_names(program, ir.parts(each)[0]))
+    return [ir.parts(node.value.type)[0] for node in nodes if isinstance(node, ir.MapValues | ir.MapPairs)]
 
 
 def _notices(place: ir.Place, names: frozenset[str], why: str) -> Iterator[ir.Asymmetry]:

@@ -416,7 +416,7 @@ class _Scope(NamedTuple):
     def _logic(self, expr: ir.Logic) -> Trend:
         is_and = expr.op is ir.LogicOp.AND
         match expr.items:
-            case [ir.Quantified() as every, ir.Quantified() as wanted] if is_and and _evaluates_all(every, wanted):
+            case [ir.Quantified() as every, ir.Quantified() as wanted] if is_and and evaluates_all(every, wanted):
                 self.trend(every)
                 return self._replace(analysis=_Unobserved(self.analysis))._operand(wanted)
         value, scope = CONSTANT, self
@@ -495,11 +495,16 @@ class _Unobserved(TrendAnalysis):
         return self._original.source(expr)
 
 
-def _evaluates_all(first: ir.Quantified, second: ir.Quantified) -> bool:
+def evaluates_all(first: ir.Quantified, second: ir.Quantified) -> bool:
     """Return whether a quantifier only evaluates every item of another, as in the translation of `any([...])`."""
-    match first:
-        case ir.Quantified(quantifier=ir.Quantifier.ALL, body=ir.Logic(op=ir.LogicOp.OR, items=[body, last])):
-            return _is_literal(last, True) and (body, first.generators) == (second.body, second.generators)
+    return is_always_true(first) and (ir.children(first.body)[0], first.generators) == (second.body, second.generators)
+
+
+def is_always_true(quantifier: ir.Quantified) -> bool:
+    """Return whether a quantifier is `all(... or True ...)`, which stops at no item."""
+    match quantifier:
+        case ir.Quantified(quantifier=ir.Quantifier.ALL, body=ir.Logic(op=ir.LogicOp.OR, items=[_, last])):
+            return _is_literal(last, True)
     return False
 
 

@@ -65,6 +65,7 @@ class OrderAnalysis:
     """The order-dependence analysis of one function.
 
     Returning a sequence in cluster order is harmless by itself. `returned` records the ordering for callers.
+    `iterated` has the collections that order each iterable, by its `id`.
     """
 
     program: ir.Program
@@ -72,6 +73,7 @@ class OrderAnalysis:
     analyses: dict[str, OrderAnalysis]
     found: list[OrderDependence] = field(default_factory=list)
     returned: Ordering = field(default_factory=Ordering)
+    iterated: dict[int, tuple[ir.Expr, ...]] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
         def listed(name: str) -> Ordering:
@@ -151,7 +153,7 @@ class OrderAnalysis:
 
     def _loop(self, loop: ir.For, known: set[str]) -> None:
         already = len(self.found)
-        self.expr(loop.iterable, True)
+        self._iterable(loop.iterable)
         reported = [each.collection for each in self.found[already:]]
         sources = [source for source in self.inference.ordering(loop.iterable).sources if source not in reported]
         places = (
@@ -163,6 +165,10 @@ class OrderAnalysis:
             for source in sources:
                 self.report(place, source, advice)
         self.block(loop.body, known | set(pattern_names(loop.target)))
+
+    def _iterable(self, iterable: ir.Expr) -> None:
+        self.expr(iterable, True)
+        self.iterated[id(iterable)] = self.inference.ordering(iterable).sources
 
     def _resolved(self, loop: ir.For) -> ir.For:
         """Replace a loop's variable iterable by its only value, which may show that the items differ."""
@@ -183,7 +189,7 @@ class OrderAnalysis:
             self._check_ties(expr, expr.key)
         for child in ir.children(expr):
             if isinstance(child, ir.Generator):
-                self.expr(child.iterable, True)
+                self._iterable(child.iterable)
                 for test in child.conditions:
                     self.expr(test)
             elif isinstance(child, ir.Expr):

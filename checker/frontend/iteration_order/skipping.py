@@ -6,6 +6,7 @@ test on the way to it shows otherwise.
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
@@ -13,34 +14,45 @@ from ....models.language import Map
 from ....models.language.memo import once_per_check
 from ... import ir
 from ...ir.callgraph import fields_written, walk_reachable
+from ...ir.monotonicity import evaluates_all, is_always_true
 from ...ir.signs import Signs
-from ..evaluation import may_fail
-from .loops import assigned_locals, find_exits
+from ..evaluation import free_variables, may_fail
+from .loops import assigned_locals, find_exits, pattern_names
 from .updates import extreme_arguments, is_same, strip
 
 Facts = tuple[tuple[ir.Expr, bool], ...]
 """The tests on the way to a point, with their outcomes."""
 
-Fatal = bool | None
-"""The value of a condition that is certain to violate a property or an assertion, if there is one."""
+
+class Ending(NamedTuple):
+    """The value of a condition that is certain to cause a violation or, without `fails`, to disable the step."""
+
+    value: bool
+    fails: bool = True
+
+
+Fatal = Ending | None
 
 
 class Skip(NamedTuple):
-    """An iteration in a function that may stop before it reaches `failure`."""
+    """An iteration in a function that may stop before it reaches `failure`, which can also be a guard."""
 
     function: str
     iterable: ir.Expr
     failure: ir.Node
 
 
-def find_skips(program: ir.Program) -> list[Skip]:
-    """Return the iterations of the steps and invariants that can skip a failure without a violation of their own."""
-    analysis = _SkipAnalysis(program)
+def find_skips(program: ir.Program, *, trusts_parameters: bool = False) -> list[Skip]:
+    """Return the iterations of the steps and invariants that can skip a failure or guard with another outcome.
+
+    With `trusts_parameters`, a division by a parameter does not count.
+    """
+    analysis = _SkipAnalysis(program, trusts_parameters=trusts_parameters)
     conditions = [each.function for each in program.assumptions] + [each.function for each in program.fault_conditions]
     for name in (*program.steps, *program.histories, *program.constraints, *conditions):
         analysis.function(name, None)
     for each in (*program.invariants, *program.step_invariants):
-        analysis.function(each.function, False)
+        analysis.function(each.function, Ending(False))
     return analysis.found
 
 
@@ -55,8 +67,9 @@ def find_failures(program: ir.Program, function: ir.Function, signs: Signs | Non
 class _SkipAnalysis:
     """A traversal whose methods return the operations that may fail."""
 
-    def __init__(self, program: ir.Program, signs: Signs | None = None) -> None:
+    def __init__(self, program: ir.Program, signs: Signs | None = None, trusts_parameters: bool = False) -> None:
         self._signs = signs
+        self._trusts_parameters = trusts_parameters
         self.found: list[Skip] = []
         self._program = program
         self._failures: dict[tuple[str, Fatal], list[ir.Node]] = {}
@@ -81,7 +94,9 @@ class _SkipAnalysis:
             later = self._unchanged(facts, stmt) if stmt is not body[-1] or isinstance(stmt, ir.For) else ()
             match stmt:
                 case ir.If(test=test, then=then, other=other):
-                    decisive = True if _is_fatal(then, fatal) else False if _is_fatal(other, fatal) else None
+                    decisive = (
+                        Ending(True) if _is_fatal(then, fatal) else Ending(False) if _is_fatal(other, fatal) else None
+                    )
                     failures += self._expr(test, facts, decisive)
                     for outcome, branch, rest in ((True, then, other), (False, other, then)):
                         known = self._unchanged((*facts, *_implied(test, outcome)), test)
@@ -91,7 +106,7 @@ class _SkipAnalysis:
                     failures += self._expr(stmt.iterable, facts) + self._loop(stmt, later, fatal)
                 case ir.Require(condition=test) | ir.Assert(condition=test):
                     is_assertion = isinstance(stmt, ir.Assert)
-                    failures += [*self._expr(test, facts, False if is_assertion else None), *[stmt] * is_assertion]
+                    failures += [*self._expr(test, facts, Ending(False, is_assertion)), *[stmt] * is_assertion]
                     later = self._unchanged((*facts, *_implied(test, True)), test)
                 case _:
                     failures += self._operands(stmt, facts, fatal if isinstance(stmt, ir.Return) else None)
@@ -99,15 +114,39 @@ class _SkipAnalysis:
         return failures
 
     def _loop(self, loop: ir.For, facts: Facts, fatal: Fatal) -> list[ir.Node]:
-        failures = self._block(loop.body, (*facts, *_membership(loop)), fatal)
-        if failures and (
-            any(not _is_fatal([end.node], fatal) for end in find_exits(loop.body)) or self._has_guard(*loop.body)
-        ):
-            self.found += [Skip(self._current, loop.iterable, each) for each in failures[:1]]
+        facts = (*facts, *_membership(loop))
+        failures = self._block(loop.body, facts, fatal)
+        if not failures:
+            return failures
+        # The statements before the first that uses the item do the same whichever item comes first.
+        variables, body = assigned_locals([loop.replaced(body=())]), loop.body
+        count = next((i for i, stmt in enumerate(body) if variables & free_variables(stmt)), len(body))
+        start, rest = body[:count], body[count:]
+        if self._guards(*rest) or any(not _is_fatal([end.node], fatal) for end in find_exits(rest)):
+            varying = variables | assigned_locals(ir.walk(*rest))
+            settled = self._block(start, facts, fatal)
+            settled += self._settled(_leading_operands(rest), varying, self._unchanged(facts, *start))
+            self._note(loop.iterable, failures, settled)
         return failures
 
-    def _has_guard(self, *nodes: ir.Node) -> bool:
-        return any(isinstance(node, ir.Require) for node in walk_reachable(self._program, *nodes))
+    def _guards(self, *nodes: ir.Node) -> list[ir.Node]:
+        return [node for node in walk_reachable(self._program, *nodes) if isinstance(node, ir.Require)]
+
+    def _settled(self, operands: Sequence[ir.Expr], varying: frozenset[str], facts: Facts) -> list[ir.Node]:
+        """Return the failures of these expressions that the first iteration has whatever its item is."""
+        failures: list[ir.Node] = []
+        noted = len(self.found)
+        for operand in operands:
+            if self._guards(operand):
+                break
+            failures += [each for part in _constant_parts(operand, varying) for each in self._expr(part, facts)]
+        del self.found[noted:]  # they were noted with their context
+        return failures
+
+    def _note(self, iterable: ir.Expr, failures: Sequence[ir.Node], settled: Sequence[ir.Node] = ()) -> None:
+        """Record the first of the failures that an iteration can skip. A helper's is listed once for each call."""
+        skipped = Counter(map(id, failures)) - Counter(map(id, settled))
+        self.found += [Skip(self._current, iterable, each) for each in failures if skipped[id(each)]][:1]
 
     def _unchanged(self, facts: Facts, *nodes: ir.Node) -> Facts:
         """Return the facts that still hold after these nodes."""
@@ -125,11 +164,16 @@ class _SkipAnalysis:
         failures: list[ir.Node] = []
         match expr:
             case ir.Not(value=value):
-                return self._expr(value, facts, None if fatal is None else not fatal)
+                return self._expr(value, facts, fatal._replace(value=not fatal.value) if fatal else None)
+            case ir.Logic(op=ir.LogicOp.AND, items=[ir.Quantified() as every, ir.Quantified() as wanted]) if (
+                evaluates_all(every, wanted)
+            ):
+                return self._expr(every, facts)
             case ir.Logic(op=op, items=items):
                 decisive = op is ir.LogicOp.OR
                 for item in items:
-                    failures += self._expr(item, facts, fatal if fatal == decisive or item is items[-1] else None)
+                    decides = item is items[-1] or (fatal is not None and fatal.value == decisive)
+                    failures += self._expr(item, facts, fatal if decides else None)
                     facts = (*facts, *_implied(item, not decisive))
                 return failures
             case ir.Conditional(test=test, then=then, other=other):
@@ -139,6 +183,8 @@ class _SkipAnalysis:
                 return self._expr(condition, _independent(facts, frozenset({target.name}), False))
             case ir.Call(functions=functions):
                 failures += [failure for name in functions for failure in self.function(name, fatal)]
+            case ir.Arithmetic(right=ir.Parameter()) if self._trusts_parameters:
+                pass
             case _ if (may_fail([expr]) and not _is_safe(expr, facts)) or self._rarely_fails(expr, facts):
                 failures.append(expr)
         if hasattr(expr, "generators"):
@@ -172,21 +218,56 @@ class _SkipAnalysis:
         self, expr: ir.Expr, clauses: Sequence[ir.Generator], facts: Facts, fatal: Fatal
     ) -> list[ir.Node]:
         failures: list[ir.Node] = []
-        starts = []  # the number of failures outside each clause
+        outer = facts
+        starts = []  # the number of failures outside each clause, and the facts at its start
         for clause in clauses:
             failures += self._expr(clause.iterable, facts)
-            starts.append(len(failures))
             facts = (*_independent(facts, assigned_locals([clause]), False), *_membership(clause))
+            starts.append((len(failures), facts))
             for test in clause.conditions:
                 failures += self._expr(test, facts)
                 facts = (*facts, *_implied(test, True))
-        if not isinstance(expr, ir.Quantified):
-            return failures + self._operands(expr, facts)
-        stops_fatally = fatal == (expr.quantifier is ir.Quantifier.ANY)
-        failures += self._operands(expr, facts, fatal if stops_fatally else None)
-        for clause, start in () if stops_fatally else zip(clauses, starts, strict=True):
-            self.found += [Skip(self._current, clause.iterable, each) for each in failures[start : start + 1]]
-        return failures
+        stops, ending = False, None
+        if isinstance(expr, ir.Quantified) and not is_always_true(expr):
+            stops = True
+            if fatal and fatal.value == (expr.quantifier is ir.Quantifier.ANY):
+                ending = fatal
+        default = getattr(expr, "default", None)
+        results = [each for each in ir.children(expr) if isinstance(each, ir.Expr) and each is not default]
+        failures += [failure for each in results for failure in self._expr(each, facts, ending)]
+        for number, (clause, (start, known)) in enumerate(zip(clauses, starts, strict=True)):
+            later = (part for each in clauses[number + 1 :] for part in (each.iterable, *each.conditions))
+            parts = [*clause.conditions, *later, *results]
+            guards = self._guards(*parts) if stops or failures[start:] else []
+            if guards and stops and (ending is None or ending.fails):
+                self._note(clause.iterable, guards)
+            elif failures[start:] and (guards or (stops and not (ending and ending.fails))):
+                settled = self._settled(parts[:1], frozenset(pattern_names(clause.target)), known)
+                self._note(clause.iterable, failures[start:], settled)
+        return failures + (self._expr(default, outer) if default else [])
+
+
+def _leading_operands(body: Sequence[ir.Stmt]) -> list[ir.Expr]:
+    """Return the operands of a block's statements, up to the first that may decide what runs next."""
+    operands: list[ir.Expr] = []
+    for stmt in body:
+        operands += (child for child in ir.children(stmt) if isinstance(child, ir.Expr))
+        if not isinstance(stmt, ir.Assign):
+            break
+    return operands
+
+
+def _constant_parts(expr: ir.Expr, varying: frozenset[str]) -> Iterator[ir.Expr]:
+    """Yield the largest parts of an expression that are always evaluated and read none of these variables."""
+    if varying.isdisjoint(free_variables(expr)):
+        yield expr
+        return
+    operands: Sequence[ir.Node] = ir.children(expr)
+    if isinstance(expr, ir.Logic | ir.Conditional | ir.HeardWhere):
+        operands = operands[:1]
+    elif clauses := getattr(expr, "generators", ()):
+        operands = [clauses[0].iterable]
+    yield from (part for each in operands if isinstance(each, ir.Expr) for part in _constant_parts(each, varying))
 
 
 def _independent(facts: Facts, names: frozenset[str], drops_calls: bool) -> Facts:
@@ -206,7 +287,7 @@ def _is_fatal(body: Sequence[ir.Stmt], fatal: Fatal) -> bool:
     """Return whether a block does nothing but cause a violation."""
     match body:
         case [ir.Return(value=ir.Literal(value=bool(value)))]:
-            return value == fatal
+            return fatal == Ending(value)
         case [ir.Assert(condition=ir.Literal(value=False))]:
             return True
     return False
@@ -223,11 +304,39 @@ def _implied(test: ir.Expr, outcome: bool) -> Iterator[tuple[ir.Expr, bool]]:
 
 
 def _membership(loop: ir.For | ir.Generator) -> Facts:
-    """Return the fact that a loop's variable is an item of its iterable."""
-    place, source = loop.place, loop.iterable
-    member = ir.Contains(place, ir.Bool(), ir.Local(place, loop.target.type, loop.target.name), source)
-    is_shadowed = any(isinstance(node, ir.Local) and node.name == loop.target.name for node in ir.walk(source))
-    return () if is_shadowed else ((member, True),)
+    """Return the facts that a loop's variable is an item of its iterable, and a key of the dicts that it comes from."""
+    place, source, target = loop.place, loop.iterable, loop.target
+    if not free_variables(source).isdisjoint(pattern_names(target)):
+        return ()
+    facts = [(ir.Contains(place, ir.Bool(), ir.Local(place, target.type, target.name), source), True)]
+    first = target.items[0] if target.items else target
+    key = ir.Local(place, first.type, first.name)
+    for table in _key_sources(source, bool(target.items)):
+        assert isinstance(table.type, ir.MapT)
+        stored = ir.MapItem(place, table.type.value, table, key)
+        facts.append((ir.Contains(place, ir.Bool(), key, table), True))
+        if isinstance(table.type, ir.DictT):
+            facts.append((ir.Equal(place, ir.Bool(), stored, ir.Literal(place, stored.type, None)), False))
+    return tuple(facts)
+
+
+def _key_sources(source: ir.Expr, are_pairs: bool) -> Iterator[ir.Expr]:
+    """Yield the dicts that have every item of a collection, or the first of every pair, as a key."""
+    match source := strip(source):
+        case ir.SetOperation(op=ir.SetOp.INTERSECTION, left=left, right=right):
+            yield from (*_key_sources(left, are_pairs), *_key_sources(right, are_pairs))
+        case ir.SetOperation(op=ir.SetOp.DIFFERENCE, left=inner) | ir.ToSet(value=inner) | ir.ToSeq(value=inner):
+            yield from _key_sources(inner, are_pairs)
+        case ir.SetOf(body=body, generators=[clause]) | ir.SeqOf(body=body, generators=[clause]):
+            if are_pairs:
+                body = body.items[0] if isinstance(body, ir.MakeTuple) and body.items else source
+            first = clause.target.items[0] if clause.target.items else clause.target
+            if not (isinstance(body, ir.Local) and body.name == first.name):
+                return
+            if isinstance(clause.iterable, ir.MapPairs) and clause.conditions and first.name == "key$":
+                yield clause.iterable.value  # a view of a dict
+            else:
+                yield from _key_sources(clause.iterable, bool(clause.target.items))
 
 
 def _is_safe(operation: ir.Expr, facts: Facts) -> bool:
@@ -235,6 +344,8 @@ def _is_safe(operation: ir.Expr, facts: Facts) -> bool:
     match operation:
         case ir.Unwrap(value=value):
             return any(_shows_presence(test, outcome, value) for test, outcome in facts)
+        case ir.Arithmetic(right=divisor):
+            return any(_shows_nonzero(test, outcome, divisor) for test, outcome in facts)
         case ir.MapItem(value=ir.Expr(type=ir.MapT(key=keys)) as whole, key=key):
             return _is_covered(key.type, keys) or _is_tested(key, whole, facts)
         case ir.SeqItem(value=whole, index=index):
@@ -275,6 +386,17 @@ def _shows_presence(test: ir.Expr, outcome: bool, value: ir.Expr) -> bool:
             return not outcome and is_same(left, value)
         case ir.IsInstance(value=tested):
             return outcome and is_same(tested, value)
+    return False
+
+
+def _shows_nonzero(test: ir.Expr, outcome: bool, value: ir.Expr) -> bool:
+    match test:
+        case ir.Equal(left=left, right=ir.Literal(value=0)) if not outcome:
+            return is_same(left, value)
+    for low, high, gap in _inequalities(test, outcome):
+        lower, below = _linear(low)
+        if lower is None and below + gap > 0 and is_same(high, value):
+            return True
     return False
 
 

@@ -1,0 +1,213 @@
+"""Fuzz the rule on iteration order: `python -m tests.fuzz.orders --help`.
+
+The generator writes steps with guards, failures and early exits in iterations over a set or dict. Each one that the
+front end accepts then runs in CPython with every order of the items, and must have the same outcome.
+"""
+
+import argparse
+import itertools
+import re
+import sys
+import tempfile
+from collections import Counter
+from pathlib import Path
+from random import Random
+from textwrap import indent
+
+from quorate.checker.frontend import compile_model
+from quorate.models.language import ModelError
+from quorate.models.language.decorators import Disabled
+from quorate.models.language.memo import unchanging_models
+
+from ..native.lowering import load
+
+HEADER = """\
+from __future__ import annotations
+from typing import Annotated
+from quorate.models.language import *
+Small = Annotated[int, Range(0, 2)]
+class Node(Process):
+    flag: bool = durable(False)
+    maybe: Small | None = durable(None)
+    log: Annotated[tuple[Small, ...], AtMost(2)] = durable(())
+    items: frozenset[Small] = durable(frozenset())
+    table: dict[Small, Small] = durable({})
+    def guarded(self, x: int) -> int:
+        require(x != 1)
+        return x
+    def checked(self, x: int) -> int:
+        assert x != 2
+        return x
+"""
+FOOTER = """\
+class Model(Protocol):
+    nodes: Cluster[Node] = cluster(1)
+"""
+
+# A row is `kind weight source`, and `|` starts a new line.
+GRAMMAR = """
+int 8 x
+int 4 1
+int 1 self.log[x]
+int 1 self.log[0]
+int 1 self.table[x]
+int .5 self.table.get(x, 0)
+int 1 present(self.table.get(x))
+int .5 present(self.maybe)
+int .5 (self.maybe + 0)
+int .5 (2 // x)
+int 1 self.guarded(x)
+int 1 self.checked(x)
+int .5 (<int> + <int>)
+int .5 (<int> if <bool> else <int>)
+bool 8 (<int> > <int>)
+bool 2 self.flag
+bool 1 (x in self.table)
+bool 1 (x < len(self.log))
+bool 2 (<bool> and <bool>)
+bool 2 (<bool> or <bool>)
+bool 1 (not <bool>)
+bool .5 any(y > <int> for y in self.items)
+items 3 for x in self.items
+items 1 for x in self.table
+items 1 for x in self.table.values()
+items .5 for _, x in self.table.items()
+items .5 for x in list(self.items)
+items .5 for x in (<int> for x in self.items)
+clause 3 <items>
+clause 1 <items> if <bool>
+clause .5 <items> for z in range(<int>)
+clause .5 for z in range(2) <items>
+whole 3 any(<bool> <clause>)
+whole 3 all(<bool> <clause>)
+whole .5 any([<bool> <clause>])
+whole .5 all([<bool> <clause>])
+whole 1 (sum(<int> <clause>) > 1)
+whole .5 (len({<int> <clause>}) > 1)
+whole .5 (len({x: <int> for x in self.items}) > 1)
+whole .5 (max((<int> <clause>), default=0) > 1)
+whole .5 (only((x <clause>), default=0) > 0)
+whole .5 (next((1 <clause>), 0) > 0)
+whole .5 (1 in (<int> <clause>))
+whole .5 self.items.isdisjoint(<int> <clause>)
+whole .5 (sorted(self.items, key=lambda x: (<int>, x)) == [0])
+whole .5 (max(self.items, key=lambda x: (<int>, x), default=0) > 0)
+whole 1 (not <whole>)
+whole .5 (<whole> and self.flag)
+whole .5 (<whole> or self.flag)
+stmt 4 require(<bool>)
+stmt 3 assert <bool>
+stmt 1 n = <int>
+stmt 1 if <bool>:|    raise ValueError
+stmt 1 if <bool>:|    continue
+stmt 1 if <bool>:|    break
+stmt 1 if <bool>:|    return
+stmt 2 if <bool>:|<block>
+step 3 <items>:|<block>
+step 2 require(<whole>)
+step 1 assert <whole>
+step 1 self.flag = <whole>
+step .5 if <whole>:|    raise ValueError
+step .5 if <whole>:|    require(False)
+"""
+ROWS = [line.split(None, 2) for line in GRAMMAR.splitlines() if line]
+STEPS_PER_MODEL = 20
+
+
+def expand(random, kind, depth=0):
+    if kind == "block":
+        return indent("\n".join(expand(random, "stmt", depth) for _ in range(random.randint(1, 3))), "    ")
+    rows = [row for row in ROWS if row[0] == kind]
+    if depth > 3:
+        rows = [row for row in rows if f"<{kind}>" not in row[2] and "<block>" not in row[2]]
+    ((_, _, source),) = random.choices(rows, [float(row[1]) for row in rows])
+    return re.sub(r"<(\w+)>", lambda hole: expand(random, hole[1], depth + 1), source.replace("|", "\n"))
+
+
+def as_action(name, body):
+    return indent(f"@action\ndef {name}(self) -> None:\n{indent(body, '    ')}\n", "    ")
+
+
+class OrderedSet(frozenset):
+    """A set that iterates in the order in which it was given its items."""
+
+    def __init__(self, items):
+        self.order = items
+
+    def __iter__(self):
+        return iter(self.order)
+
+
+def outcome(module, name, fields):
+    node = module.Node.__new__(module.Node)
+    vars(node).update(fields)
+    try:
+        getattr(node, name)()
+    except Disabled:
+        return "disabled"
+    except Exception:
+        return "failed"
+    return node.flag
+
+
+def depends_on_order(module, name, random):
+    """Return whether two orders of the same set or dict give a step different outcomes in some random state."""
+    for _ in range(60):
+        members, keys = (random.sample(range(3), random.randint(1, 3)) for _ in range(2))
+        values = {key: random.randrange(3) for key in keys}
+        log = tuple(random.choices(range(3), k=random.randrange(3)))
+        rest = {"flag": random.random() < 0.5, "maybe": random.choice([None, 0, 2]), "log": log}
+        orders = itertools.product(itertools.permutations(members), itertools.permutations(values.items()))
+        states = ({**rest, "items": OrderedSet(first), "table": dict(second)} for first, second in orders)
+        if len({outcome(module, name, fields) for fields in states}) > 1:
+            return True
+    return False
+
+
+def classify(bodies, folder, random):
+    """Return the verdict of the front end and the actual behaviour of each step."""
+    steps = [as_action(f"step{i}", body) for i, body in enumerate(bodies)]
+    module = load(folder, "".join([HEADER, *steps, FOOTER]))
+    try:
+        with unchanging_models():
+            compile_model(module.Model)
+        errors = []
+    except ModelError as error:
+        errors = [error, *getattr(error, "others", ())]
+    results, first = [], HEADER.count("\n") + 1
+    for number, source in enumerate(steps):
+        lines = range(first, first := first + source.count("\n"))
+        codes = {each.code for each in errors if each.place.line in lines}
+        verdict = "accepted" if not codes else "refused" if codes == {"order-dependent"} else "invalid"
+        behaviour = "dependent" if depends_on_order(module, f"step{number}", random) else "independent"
+        results.append(f"{verdict} {behaviour}")
+    del sys.modules[module.__name__]
+    return results
+
+
+def try_model(seed, folder):
+    """Return each generated step with its classification."""
+    random = Random(seed)
+    bodies = [expand(random, "step") for _ in range(STEPS_PER_MODEL)]
+    return list(zip(bodies, classify(bodies, folder, random), strict=True))
+
+
+def main():
+    parser = argparse.ArgumentParser(description="Check the rule on the order of sets and dicts by brute force.")
+    parser.add_argument("--models", type=int, default=200, help=f"each has {STEPS_PER_MODEL} steps (default: 200)")
+    parser.add_argument("--seed", type=int, default=0, help="the seed of the first model")
+    parser.add_argument("--show", default="accepted dependent", help="the steps to print (default: %(default)s)")
+    options, total = parser.parse_args(), Counter()
+    with tempfile.TemporaryDirectory() as folder:
+        for seed in range(options.seed, options.seed + options.models):
+            for source, result in try_model(seed, Path(folder)):
+                total[result] += 1
+                if result == options.show:
+                    print(f"# seed {seed}\n{source}", flush=True)
+    for name, count in sorted(total.items()):
+        print(f"{count:9,}  {name}")
+    return 1 if total["accepted dependent"] else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
