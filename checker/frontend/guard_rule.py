@@ -22,6 +22,7 @@ from .effects import Effect, describe_effect
 from .errors import make_error
 from .identities import symmetric_names
 from .iteration_order.analysis import source_text
+from .iteration_order.loops import assigned_locals
 from .iteration_order.skipping import find_failures
 from .totality import Totality
 
@@ -44,8 +45,8 @@ class _GuardRule(TrendAnalysis):
     """The check of one step of the processes in a cluster."""
 
     def __init__(self, program: ir.Program, cluster: str, step: ir.Function, hearing: frozenset[str]) -> None:
-        asks = (i for i, stmt in enumerate(step.body) if _hears(stmt) or not hearing.isdisjoint(direct_callees(stmt)))
-        super().__init__(program, Signs(program, step.name, fields_written(program, *step.body[: max(asks) + 1])))
+        changed = fields_written(program, *_up_to_last_use(step.body, hearing))
+        super().__init__(program, Signs(program, step.name, changed))
         self.errors: list[ModelError] = []
         self.totality = Totality(program, self.signs)
         self._cluster = cluster
@@ -115,17 +116,27 @@ class _GuardRule(TrendAnalysis):
         if not control and not any(deciding):
             return
         # A failure that more messages can prevent would go unnoticed, so even an unlikely one counts.
-        is_hidden = any(deciding) or not control.rises()
-        key = function.name, is_hidden
+        is_strict = any(deciding) or not control.rises() or isinstance(node, ir.SeqItem)
+        key = function.name, is_strict
         if key not in self._partial:
-            self._partial[key] = set(map(id, find_failures(self.program, function, self.signs if is_hidden else None)))
+            self._partial[key] = set(map(id, find_failures(self.program, function, self.signs if is_strict else None)))
         is_partial = id(node) in self._partial[key] or isinstance(node, ir.Nth)
         if is_partial and (any(deciding) or not self.totality.shows(function, node, join(operands).clusters)):
             self.errors.append(make_error("heard-may-fail", node.place, use=_quote(node)))
 
 
-def _hears(node: ir.Node) -> bool:
-    return any(isinstance(each, HEARD) for each in ir.walk(node))
+def _up_to_last_use(body: Sequence[ir.Stmt], hearing: frozenset[str]) -> Sequence[ir.Stmt]:
+    """Return a step's statements up to the last one that the answer of `heard` can affect."""
+    affected, count = set[str](), 0
+    for number, stmt in enumerate(body, 1):
+        nodes = list(ir.walk(stmt))
+        asks = any(isinstance(each, HEARD) for each in nodes) or not hearing.isdisjoint(direct_callees(stmt))
+        if asks or any(isinstance(each, ir.Local) and each.name in affected for each in nodes):
+            if any(isinstance(each, ir.Return) for each in nodes):
+                return body
+            affected |= assigned_locals(each for each in nodes if isinstance(each, ir.Stmt))
+            count = number
+    return body[:count]
 
 
 def _quote(node: ir.Node) -> str:

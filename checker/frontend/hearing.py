@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+from collections.abc import Iterator
 
 from ...models.language import MessageSet, Process
 from ...models.language.disks import disk_fields
@@ -10,7 +11,9 @@ from .. import ir
 from . import build
 from .arguments import check_arguments, split_key
 from .attributes import wrap_method
+from .effects import Effect
 from .erasure import NEVER_LOST
+from .evaluation import may_fail, with_callees
 from .operators import lower_condition
 from .scope import LocalScope
 from .static import resolve_static, unsupported_error
@@ -41,7 +44,7 @@ def lower_heard(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> ir.E
     if message is None:
         return ir.HeardWhere(place, senders, owner, *_pattern(scope, node, records[0], where if is_pattern else None))
     if not records[1:]:
-        return ir.Heard(place, senders, owner, message)
+        return _unless_none(scope, node.args[1], ir.Heard(place, senders, owner, message))
     if scope.has_effects(message):
         raise unsupported_error(
             scope, node, "hearing the result of a helper that has a side effect and several classes"
@@ -51,6 +54,44 @@ def lower_heard(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> ir.E
         own = ir.Heard(place, senders, owner, ir.Recast(message.place, record, message))
         result = ir.Conditional(place, senders, ir.IsInstance(place, ir.Bool(), message, (record.cls,)), own, result)
     return result
+
+
+def _unless_none(scope: LocalScope, written: ast.expr, query: ir.Heard) -> ir.Expr:
+    """Make a query answer nobody if its message has None in a field that is not optional, as Python does."""
+    values = [_given_value(scope, written, each) for each in _field_values(query.message)]
+    tests = [build.is_present(given) for given, is_unwrapped in values if is_unwrapped]
+    nodes = list(with_callees(scope.compiler.functions, *(given for given, _ in values)))
+    if not tests or any(isinstance(each, Effect) and not isinstance(each, ir.Require | ir.Assert) for each in nodes):
+        return query  # an effect cannot be repeated, so None remains a failure, which the reference engine decides
+    place = build.fresh(query.place)
+    if may_fail(nodes) or any(isinstance(each, ir.Require) for each in nodes):
+        # Python evaluates every field, even after one that is None.
+        evaluated = build.make_tuple(place, ir.Literal(place, ir.Bool(), True), *(given for given, _ in values))
+        tests.insert(0, ir.TupleItem(place, ir.Bool(), evaluated, 0))
+    test = ir.Logic(place, ir.Bool(), ir.LogicOp.AND, tuple(tests)) if tests[1:] else tests[0]
+    return ir.Conditional(place, query.type, test, query, ir.MakeSet(place, query.type, ()))
+
+
+def _field_values(value: ir.Expr) -> Iterator[ir.Expr]:
+    """Yield the expressions that a message is assembled from, also inside nested records and displays."""
+    inner = value
+    while isinstance(inner, ir.Widen | ir.Recast):
+        inner = inner.value
+    if isinstance(inner, ir.MakeRecord | ir.MakeTuple | ir.MakeSeq | ir.MakeSet):
+        for item in inner.items:
+            yield from _field_values(item)
+    else:
+        yield inner
+
+
+def _given_value(scope: LocalScope, written: ast.expr, value: ir.Expr) -> tuple[ir.Expr, bool]:
+    """Return a field's value as Python has it, and whether only the type of the field made it lose its None."""
+    if isinstance(value, ir.Unwrap):
+        for node in ast.walk(written):
+            if isinstance(node, ast.expr) and scope.place(node) == value.place:
+                is_optional = isinstance(scope.expr(node).type, ir.OptionalT)
+                return (value.value, True) if is_optional else (value, False)
+    return value, False
 
 
 def _pattern(

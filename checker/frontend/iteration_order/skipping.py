@@ -383,10 +383,15 @@ def _has_partial_maps(program: ir.Program) -> bool:
 def _shows_presence(test: ir.Expr, outcome: bool, value: ir.Expr) -> bool:
     match test:
         case ir.Equal(left=left, right=ir.Literal(value=None)):
-            return not outcome and is_same(left, value)
+            return not outcome and is_same(_without_casts(left), _without_casts(value))
         case ir.IsInstance(value=tested):
-            return outcome and is_same(tested, value)
+            return outcome and is_same(_without_casts(tested), _without_casts(value))
     return False
+
+
+def _without_casts(node: ir.Node) -> ir.Node:
+    """Remove the narrowing to some classes of a union, which differs between a test and the code after it."""
+    return _without_casts(node.value) if isinstance(node, ir.Recast) else ir.map_children(node, _without_casts)
 
 
 def _shows_nonzero(test: ir.Expr, outcome: bool, value: ir.Expr) -> bool:
