@@ -120,6 +120,9 @@ def _validate(data: Json) -> dict[str, Any]:
     worst = best_match(islice(errors, 100))  # a damaged file can have millions
     if worst is not None:
         raise TraceError(_describe_error(worst), at=_build_pointer(worst.absolute_path))
+    for name, value in data["parameters"].items():
+        if isinstance(value, float):  # the schema counts 4.0 as an integer
+            data["parameters"][name] = int(value)
     _require_numbers(data)
     _require_assumption(data)
     _require_loop(data)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import Literal, NamedTuple, Protocol
 
@@ -70,6 +71,11 @@ class Reason:
             return self.expression
         ambiguous = re.search(r"\b(is|not|and|or)\b", self.expression)
         return f"{f'({self.expression})' if ambiguous else self.expression} is {str(self.value).lower()}"
+
+
+def find_sentence(reasons: Iterable[Reason]) -> str:
+    """Return the sentence of the `@explanation` behind some reasons, or an empty string."""
+    return next((each.sentence for each in reasons if each.sentence), "")
 
 
 class Execution(Protocol):

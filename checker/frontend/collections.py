@@ -12,8 +12,12 @@ from . import build, dicts
 from .aliasing.origins import Operation
 from .arguments import check_arguments, check_not_starred
 from .compare import as_key, check_comparable, check_positions
+from .comprehensions import lower_generator
 from .convert import convert
 from .errors import suggest_name
+from .evaluation import deferred_parts, may_fail, with_callees
+from .generators import rename_variables
+from .iteration_order.orderings import is_unordered
 from .operators import combine_sets
 from .scope import LocalScope, WideningNeeded
 from .static import bound_to_dict, unsupported_error
@@ -118,12 +122,34 @@ def _members_of_all(sets: ast.Starred, lacking: ast.expr | None) -> ast.expr:
     return build.at(ast.SetComp(member, clauses), sets)
 
 
+def _as_quantifier(scope: LocalScope, node: ast.Call, owner: ir.Expr, test: ast.cmpop) -> ir.Expr | None:
+    """Translate a method that stops at the deciding item to `all`, if an arbitrary order could hide a failure."""
+    given, functions = _argument(scope, node), scope.compiler.functions
+    if not (isinstance(given, ast.GeneratorExp) and isinstance(node.func, ast.Attribute)):
+        return None
+    items = lower_generator(scope, given)
+    is_ordered = not any(isinstance(each, ir.Generator) and is_unordered(each.iterable) for each in ir.walk(items))
+    if is_ordered or not may_fail(with_callees(functions, *deferred_parts(items))):
+        return None
+    if scope.has_effects(owner):
+        raise unsupported_error(scope, node, "a generator before an operand with a side effect")
+    tests = rename_variables(given)
+    tests.elt = build.compare(tests.elt, test, node.func.value, given)
+    # Python evaluates the set once, even if there are no items.
+    parts = build.make_tuple(scope.place(node), owner, scope.expr(build.call("all", node, tests)))
+    return ir.TupleItem(scope.place(node), ir.Bool(), parts, 1)
+
+
 def _inclusion(op: ir.OrderOp, scope: LocalScope, node: ast.Call, owner: ir.Expr) -> ir.Expr:
+    if op is ir.OrderOp.GREATER_EQUAL and (lazy := _as_quantifier(scope, node, owner, ast.In())):
+        return lazy
     other, joined = _other_set(scope, node, owner, _argument(scope, node))
     return ir.Order(scope.place(node), ir.Bool(), op, *(convert(side, joined) or side for side in (owner, other)))
 
 
 def _disjoint(scope: LocalScope, node: ast.Call, owner: ir.Expr) -> ir.Expr:
+    if lazy := _as_quantifier(scope, node, owner, ast.NotIn()):
+        return lazy
     place = scope.place(node)
     other, _ = _other_set(scope, node, owner, _argument(scope, node))
     common = combine_sets(scope, node, owner, ir.SetOp.INTERSECTION, other)

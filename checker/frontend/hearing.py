@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import ast
-from collections.abc import Iterator
 
 from ...models.language import MessageSet, Process
 from ...models.language.disks import disk_fields
@@ -11,14 +10,13 @@ from .. import ir
 from . import build
 from .arguments import check_arguments, split_key
 from .attributes import wrap_method
-from .effects import Effect
 from .erasure import NEVER_LOST
-from .evaluation import may_fail, with_callees
 from .operators import lower_condition
 from .scope import LocalScope
 from .static import resolve_static, unsupported_error
 
 _CANDIDATE = "message$"
+_ASSEMBLED = (ir.MakeRecord, ir.MakeTuple, ir.MakeSeq, ir.MakeSet, ir.Widen, ir.Recast)
 
 
 def lower_heard(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> ir.Expr:
@@ -57,41 +55,45 @@ def lower_heard(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> ir.E
 
 
 def _unless_none(scope: LocalScope, written: ast.expr, query: ir.Heard) -> ir.Expr:
-    """Make a query answer nobody if its message has None in a field that is not optional, as Python does."""
-    values = [_given_value(scope, written, each) for each in _field_values(query.message)]
-    tests = [build.is_present(given) for given, is_unwrapped in values if is_unwrapped]
-    nodes = list(with_callees(scope.compiler.functions, *(given for given, _ in values)))
-    if not tests or any(isinstance(each, Effect) and not isinstance(each, ir.Require | ir.Assert) for each in nodes):
-        return query  # an effect cannot be repeated, so None remains a failure, which the reference engine decides
+    """Make a query answer nobody if its message has None in a field that is not optional, as Python does.
+
+    The query moves to a generated method, so that the values of all fields are still evaluated once and in order.
+    """
     place = build.fresh(query.place)
-    if may_fail(nodes) or any(isinstance(each, ir.Require) for each in nodes):
-        # Python evaluates every field, even after one that is None.
-        evaluated = build.make_tuple(place, ir.Literal(place, ir.Bool(), True), *(given for given, _ in values))
-        tests.insert(0, ir.TupleItem(place, ir.Bool(), evaluated, 0))
+    parameters: list[ir.Variable] = []
+    arguments: list[ir.Expr] = []
+    tests: list[ir.Expr] = []
+
+    def with_parameters(value: ir.Expr) -> ir.Expr:
+        if isinstance(value, ir.Literal):
+            return value
+        if isinstance(value, _ASSEMBLED):
+            return ir.map_children(value, with_parameters)
+        given = _optional_argument(scope, written, value) or value
+        variable = ir.Local(value.place, given.type, f"field{len(parameters)}$")
+        parameters.append(ir.Variable(value.place, variable.name, variable.type))
+        arguments.append(given)
+        if given is value:
+            return variable
+        tests.append(build.is_present(variable))
+        return ir.Unwrap(value.place, value.type, variable)
+
+    message = with_parameters(query.message)
+    if not tests or not isinstance(query.owner, ir.Self):
+        return query
     test = ir.Logic(place, ir.Bool(), ir.LogicOp.AND, tuple(tests)) if tests[1:] else tests[0]
-    return ir.Conditional(place, query.type, test, query, ir.MakeSet(place, query.type, ()))
+    result = ir.Conditional(place, query.type, test, query.replaced(message=message), ir.MakeSet(place, query.type, ()))
+    method = wrap_method(scope, "heard", query.owner.type, result, *parameters)
+    return ir.Call(query.place, query.type, (method.name,), query.owner, tuple(arguments))
 
 
-def _field_values(value: ir.Expr) -> Iterator[ir.Expr]:
-    """Yield the expressions that a message is assembled from, also inside nested records and displays."""
-    inner = value
-    while isinstance(inner, ir.Widen | ir.Recast):
-        inner = inner.value
-    if isinstance(inner, ir.MakeRecord | ir.MakeTuple | ir.MakeSeq | ir.MakeSet):
-        for item in inner.items:
-            yield from _field_values(item)
-    else:
-        yield inner
-
-
-def _given_value(scope: LocalScope, written: ast.expr, value: ir.Expr) -> tuple[ir.Expr, bool]:
-    """Return a field's value as Python has it, and whether only the type of the field made it lose its None."""
+def _optional_argument(scope: LocalScope, written: ast.expr, value: ir.Expr) -> ir.Expr | None:
+    """Return the optional that was unwrapped only to fit a field. A lookup in a dict unwraps too, but does fail."""
     if isinstance(value, ir.Unwrap):
         for node in ast.walk(written):
             if isinstance(node, ast.expr) and scope.place(node) == value.place:
-                is_optional = isinstance(scope.expr(node).type, ir.OptionalT)
-                return (value.value, True) if is_optional else (value, False)
-    return value, False
+                return value.value if isinstance(scope.expr(node).type, ir.OptionalT) else None
+    return None
 
 
 def _pattern(

@@ -61,21 +61,21 @@ def _find_distinctions(program: ir.Program) -> Iterator[ir.Asymmetry]:
 
 
 def check_skips(program: ir.Program) -> Iterator[ModelError]:
-    """Report the iterations over a set or map whose order decides whether a step fails or is disabled."""
+    """Report the iterations over a set or map whose order decides whether a step or invariant fails."""
     analyses: dict[str, OrderAnalysis] = {}
     distinguished = cache(lambda: {each.name for each in _find_distinctions(program)})
+    iterations: dict[int, int] = {}
     for skip in find_skips(program, trusts_parameters=True):
-        is_guard = isinstance(skip.failure, ir.Require)
-        for source in filter(
-            is_unordered, analyse_function(program, skip.function, analyses).iterated[id(skip.iterable)]
-        ):
+        sources = analyse_function(program, skip.function, analyses).iterated[id(skip.iterable)]
+        for source in filter(is_unordered, sources):
             # A search without symmetry has a state for each order of interchangeable members, so it finds the failure.
+            # Two iterations would need different orders in one state.
+            is_second = iterations.setdefault(id(skip.failure), id(source)) != id(source)
             name = _ordering_members(program, source)
-            if is_guard or not name or name in distinguished():
-                operation = "the guard" if is_guard else "an operation that may fail"
+            if is_second or not name or name in distinguished():
                 advice = (
-                    f"an item can end the iteration before another reaches {operation} on line "
-                    f"{skip.failure.place.line}: check all items in a separate loop first, or iterate over sorted(...)"
+                    "iterate over sorted(...), or check every item in a separate loop first: one item can end this "
+                    f"iteration before another reaches line {skip.failure.place.line}, which may fail"
                 )
                 yield make_error("order-dependent", skip.iterable.place, iterable=source_text(source), advice=advice)
 

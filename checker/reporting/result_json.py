@@ -7,6 +7,7 @@ from dataclasses import asdict
 from typing import Any
 
 from ...traces import write
+from ...traces.moments import find_sentence
 from ..core import Coverage, Parameters, PartialSearch, Result, StartState, Violation
 from ..core.temporal import TemporalCoverage
 from ..loading.parameters import parameter_to_json
@@ -87,9 +88,10 @@ def _guarantees(result: Result) -> dict[str, Any]:
 def _violation(violation: Violation) -> dict[str, Any]:
     header = {"property": violation.name, "kind": violation.kind}
     if violation.found is None:
-        return header | {"length": None, "shortest": False, "trace": None}
+        return header | {"length": None, "shortest": False, "explanation": None, "trace": None}
     shown = {"length": violation.length, "shortest": violation.shortest}
-    return header | shown | {"trace": json.loads(write(violation.trace))}
+    explanation = find_sentence(violation.trace.why) or None
+    return header | shown | {"explanation": explanation, "trace": json.loads(write(violation.trace))}
 
 
 def _coverage(coverage: Coverage) -> dict[str, Any]:

@@ -5,10 +5,11 @@ from __future__ import annotations
 import hashlib
 import os
 from collections.abc import Mapping
+from pathlib import Path
 
-from ... import invariants, models
 from ...models.language import LostDisk, RestoredDisk
 from ...models.semantics.retransmissions import declared_retransmissions
+from ..core.source_files import PACKAGE_ROOT
 from ..engines.distributed.checkpoints import StoredSearch
 from ..engines.distributed.manifest import SCHEMA_1, Manifest
 from ..ir import Program
@@ -39,6 +40,8 @@ def judge_stored(program: Program, current: Mapping[str, str], stored: Manifest)
             identity["model"] = current["model"]
     if identity.get("messages") == "any" and not stored.bounded:  # this search uses symmetry with or without the flag
         identity["symmetry"] = current["symmetry"]
+        if stored.release != installed_release() and any(each.hides_failure for each in program.notices):
+            trusted, may_be_outdated = False, True  # that release may have used a symmetry that hides a failure
     if not may_be_outdated or identity == current:
         return StoredSearch(identity, trusted, may_be_outdated)
     return StoredSearch(_with_current_meaning(program, identity, current), False, True)
@@ -65,9 +68,9 @@ def _upgrade_may_matter(program: Program, stored: Manifest) -> bool:
     if stored.release:
         return stored.release != installed_release()
     # The releases that did not record themselves translate a user's own code as this one does, with these exceptions.
-    bundled = tuple(os.path.dirname(package.__file__ or "") + os.sep for package in (models, invariants))
+    files = {Path(each.place.file).resolve() for each in program.functions.values()}
     return (
-        any(each.place.file.startswith(bundled) for each in program.functions.values())
+        any(file.is_relative_to(PACKAGE_ROOT / package) for file in files for package in ("models", "invariants"))
         or bool(declared_retransmissions(program.cls))
         or any(isinstance(fault, LostDisk | RestoredDisk) for fault in program.faults)
         or program.hears

@@ -104,12 +104,28 @@ def test_invariant_may_skip_a_failure_only_when_it_is_violated(invariant, is_sym
     assert (not compile_model(disks(tmp_path, invariant=invariant)).asymmetric) == is_symmetric
 
 
+MEMBERS = "{d.id for d in self.disks}"
+
+
+@pytest.mark.parametrize(
+    "step",
+    [
+        f"self.done = any(self.disks[i].blocks[rank(i)] for i in {MEMBERS})",
+        f"self.done = any(self.disks[i].blocks[0] for i in {MEMBERS} for j in {MEMBERS} if i != j)",
+    ],
+    ids=["ranked", "nested"],
+)
+def test_set_of_members_is_refused_if_no_other_state_has_the_other_order(step, tmp_path):
+    with pytest.raises(ModelError, match="order-dependent"):
+        compile_model(disks(tmp_path, step))
+
+
 def test_assertion_after_a_guard_is_found_with_symmetry(tmp_path):
     assert check(disks(tmp_path, GUARD_THEN_ASSERTION)(), engine="reference", symmetry=True).violations
 
 
 def test_step_that_fails_only_in_an_image_fails_the_self_check(tmp_path, monkeypatch):
-    monkeypatch.setattr("quorate.checker.frontend.symmetry.find_skips", lambda program: [])
+    monkeypatch.setattr("quorate.checker.frontend.symmetry.find_skips", lambda program, **options: [])
     with pytest.raises(NotSymmetric):
         check(disks(tmp_path, GUARD_THEN_ASSERTION)(), engine="reference", symmetry=True)
 

@@ -58,6 +58,7 @@ bool .5 True
 bool .5 False
 bool .7 (self.log[0] == 1)
 bool .7 (r in <set> or self.log[0] == 1)
+bool .5 (self.signed < len(self.log) and self.log[self.signed] == 1)
 bool .3 (self.maybe is not None and self.maybe > 0)
 int 3 n
 int 3 len(<set>)
@@ -73,6 +74,7 @@ weight .2 (-1)
 set 3 s
 set 3 heard(self, Vote(i))
 set 1 heard(self, Vote(self.signed))
+set .5 heard(self, Vote(self.maybe))
 set 1 heard(self, Vote, where=lambda m: m.round >= i)
 set .7 self.known
 set .5 self.peers
@@ -219,6 +221,10 @@ class StepGenerator:
             kind = self.random.choice(["bool", "bool", "int", "set"])
             guard = GUARDS[kind].format(self.helper(kind))
         elif self.focus:
+            if (
+                self.focus == "n" and self.random.random() < 0.5
+            ):  # a field may leave its range between `heard` and the guard
+                lines.append("self.small -= 1")
             lines.append(self.expand("stmt", 2, "own 1 pass"))
             guard = GUARDS[dict(zip("bns", TYPES, strict=True))[self.focus]].format(self.focus)
         else:

@@ -7,9 +7,11 @@ from pathlib import Path
 
 import pytest
 
+from quorate.checker import check
 from quorate.checker.reporting.formats.attribution import locate_violation, repository_path
 from quorate.traces import ASSUMED, Moment, Trace
 
+from ..native.lowering import load
 from .cases import result_of
 
 MODELS = Path(__file__).parents[2] / "models"
@@ -62,3 +64,39 @@ def test_paths_are_relative_to_the_repository_root(tmp_path: Path, monkeypatch: 
     assert repository_path("eager.py") == "protocols/raft/eager.py"
     assert repository_path(str(tmp_path.parent / "eager.py")) == (tmp_path.parent / "eager.py").as_posix()
     assert repository_path(str(MODELS / "raft" / "core.py")) == "quorate/models/raft/core.py"
+
+
+EARLY_REPLY = """
+from quorate.models.language import *
+@message
+class Saved:
+    pass
+class Reader(Process):
+    is_told: bool = durable(False)
+    @receive
+    def on_saved(self, m: Saved) -> None:
+        self.is_told = True
+class Writer(Process):
+    is_saved: bool = durable(False)
+    @action
+    def save(self) -> None:
+        self.is_saved = True
+        self.broadcast(Saved(), to=Reader)
+        sync(self)
+class Model(Protocol):
+    readers: Cluster[Reader] = cluster(1)
+    writers: Cluster[Writer] = cluster(1)
+    network = MessageSet()
+    faults = (Crash(of=Writer),)
+    @invariant
+    def told_the_truth(self) -> bool:
+        return all(writer.is_saved or not reader.is_told for reader in self.readers for writer in self.writers)
+"""
+
+
+def test_a_reply_before_its_sync_is_attributed_to_the_sync(tmp_path: Path) -> None:
+    trace = check(load(tmp_path, EARLY_REPLY).Model(), engine="reference").violations[0].trace
+    place = locate_violation(trace)
+    assert trace.moments[-1].step.name == "on_saved"
+    assert place
+    assert EARLY_REPLY.splitlines()[place.line - 1].strip() == "sync(self)"

@@ -14,12 +14,14 @@ import pytest
 from jsonschema import Draft202012Validator
 from markdown_it import MarkdownIt
 
-from quorate.checker import Verdict
+from quorate.checker import Verdict, check
 from quorate.checker.reporting.formats import REPORTS, CaseOutcome, ReportCase, annotate
 from quorate.checker.reporting.formats.markdown import MAX_COMMENT_CHARS, render_markdown
 from quorate.checker.reporting.formats.truncation import elide_middle
+from quorate.checker.reporting.result_json import as_data
 from quorate.traces import Trace
 
+from ..traces.test_explanations import Seats
 from ..traces.toys import Ticks, walk
 from .cases import MODEL_ERROR, all_cases, case, holds, hostile, inconclusive, mutant, replayed, violated
 
@@ -259,3 +261,10 @@ def test_replayed_trace_reports_its_outcome() -> None:
     back = replayed(mutant("two-phase-commit-by-majority"))
     assert re.search(r"reproduced: commits_are_unanimous.* 6 ", annotate([back]))
     assert parse_junit([back])[0][1].get("name") == "commits_are_unanimous"
+
+
+def test_every_format_shows_the_explanation() -> None:
+    result = check(Seats(), properties=["by_helper"], engine="reference")
+    for name, render in {**REPORTS, "annotations": annotate}.items():
+        assert "seat 1 is taken" in render([case(result)]), name
+    assert as_data(result)["violation"]["explanation"] == "seat 1 is taken"

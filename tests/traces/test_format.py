@@ -39,6 +39,13 @@ def test_steps_round_trip(protocol: type[Protocol], seed: int) -> None:
     assert write(again) == write(trace)
 
 
+def test_a_parameter_may_be_written_as_a_whole_float(violation: Trace) -> None:
+    data = json.loads(write(violation))
+    written = data | {"parameters": {name: float(value) for name, value in data["parameters"].items()}}
+    assert data["parameters"]
+    assert repr(read_header(json.dumps(written)).parameters) == repr(data["parameters"])
+
+
 def test_violation_round_trips(violation: Trace) -> None:
     again = read(write(violation), violation.system)
     assert (again.kind, again.violated, again.why) == ("invariant", "one_leader", violation.why)

@@ -23,19 +23,12 @@ from .updates import extreme_arguments, is_same, strip
 Facts = tuple[tuple[ir.Expr, bool], ...]
 """The tests on the way to a point, with their outcomes."""
 
-
-class Ending(NamedTuple):
-    """The value of a condition that is certain to cause a violation or, without `fails`, to disable the step."""
-
-    value: bool
-    fails: bool = True
-
-
-Fatal = Ending | None
+Fatal = bool | None
+"""The value of a condition that is certain to violate a property or an assertion, if there is one."""
 
 
 class Skip(NamedTuple):
-    """An iteration in a function that may stop before it reaches `failure`, which can also be a guard."""
+    """An iteration in a function that may stop before it reaches `failure`."""
 
     function: str
     iterable: ir.Expr
@@ -43,7 +36,7 @@ class Skip(NamedTuple):
 
 
 def find_skips(program: ir.Program, *, trusts_parameters: bool = False) -> list[Skip]:
-    """Return the iterations of the steps and invariants that can skip a failure or guard with another outcome.
+    """Return the iterations of the steps and invariants that can skip a failure without a violation of their own.
 
     With `trusts_parameters`, a division by a parameter does not count.
     """
@@ -52,7 +45,7 @@ def find_skips(program: ir.Program, *, trusts_parameters: bool = False) -> list[
     for name in (*program.steps, *program.histories, *program.constraints, *conditions):
         analysis.function(name, None)
     for each in (*program.invariants, *program.step_invariants):
-        analysis.function(each.function, Ending(False))
+        analysis.function(each.function, False)
     return analysis.found
 
 
@@ -94,9 +87,7 @@ class _SkipAnalysis:
             later = self._unchanged(facts, stmt) if stmt is not body[-1] or isinstance(stmt, ir.For) else ()
             match stmt:
                 case ir.If(test=test, then=then, other=other):
-                    decisive = (
-                        Ending(True) if _is_fatal(then, fatal) else Ending(False) if _is_fatal(other, fatal) else None
-                    )
+                    decisive = True if _is_fatal(then, fatal) else False if _is_fatal(other, fatal) else None
                     failures += self._expr(test, facts, decisive)
                     for outcome, branch, rest in ((True, then, other), (False, other, then)):
                         known = self._unchanged((*facts, *_implied(test, outcome)), test)
@@ -106,7 +97,7 @@ class _SkipAnalysis:
                     failures += self._expr(stmt.iterable, facts) + self._loop(stmt, later, fatal)
                 case ir.Require(condition=test) | ir.Assert(condition=test):
                     is_assertion = isinstance(stmt, ir.Assert)
-                    failures += [*self._expr(test, facts, Ending(False, is_assertion)), *[stmt] * is_assertion]
+                    failures += [*self._expr(test, facts, False if is_assertion else None), *[stmt] * is_assertion]
                     later = self._unchanged((*facts, *_implied(test, True)), test)
                 case _:
                     failures += self._operands(stmt, facts, fatal if isinstance(stmt, ir.Return) else None)
@@ -122,22 +113,22 @@ class _SkipAnalysis:
         variables, body = assigned_locals([loop.replaced(body=())]), loop.body
         count = next((i for i, stmt in enumerate(body) if variables & free_variables(stmt)), len(body))
         start, rest = body[:count], body[count:]
-        if self._guards(*rest) or any(not _is_fatal([end.node], fatal) for end in find_exits(rest)):
+        if self._has_guard(*rest) or any(not _is_fatal([end.node], fatal) for end in find_exits(rest)):
             varying = variables | assigned_locals(ir.walk(*rest))
             settled = self._block(start, facts, fatal)
             settled += self._settled(_leading_operands(rest), varying, self._unchanged(facts, *start))
             self._note(loop.iterable, failures, settled)
         return failures
 
-    def _guards(self, *nodes: ir.Node) -> list[ir.Node]:
-        return [node for node in walk_reachable(self._program, *nodes) if isinstance(node, ir.Require)]
+    def _has_guard(self, *nodes: ir.Node) -> bool:
+        return any(isinstance(node, ir.Require) for node in walk_reachable(self._program, *nodes))
 
     def _settled(self, operands: Sequence[ir.Expr], varying: frozenset[str], facts: Facts) -> list[ir.Node]:
         """Return the failures of these expressions that the first iteration has whatever its item is."""
         failures: list[ir.Node] = []
         noted = len(self.found)
         for operand in operands:
-            if self._guards(operand):
+            if self._has_guard(operand):
                 break
             failures += [each for part in _constant_parts(operand, varying) for each in self._expr(part, facts)]
         del self.found[noted:]  # they were noted with their context
@@ -164,7 +155,7 @@ class _SkipAnalysis:
         failures: list[ir.Node] = []
         match expr:
             case ir.Not(value=value):
-                return self._expr(value, facts, fatal._replace(value=not fatal.value) if fatal else None)
+                return self._expr(value, facts, None if fatal is None else not fatal)
             case ir.Logic(op=ir.LogicOp.AND, items=[ir.Quantified() as every, ir.Quantified() as wanted]) if (
                 evaluates_all(every, wanted)
             ):
@@ -172,8 +163,7 @@ class _SkipAnalysis:
             case ir.Logic(op=op, items=items):
                 decisive = op is ir.LogicOp.OR
                 for item in items:
-                    decides = item is items[-1] or (fatal is not None and fatal.value == decisive)
-                    failures += self._expr(item, facts, fatal if decides else None)
+                    failures += self._expr(item, facts, fatal if fatal == decisive or item is items[-1] else None)
                     facts = (*facts, *_implied(item, not decisive))
                 return failures
             case ir.Conditional(test=test, then=then, other=other):
@@ -218,7 +208,6 @@ class _SkipAnalysis:
         self, expr: ir.Expr, clauses: Sequence[ir.Generator], facts: Facts, fatal: Fatal
     ) -> list[ir.Node]:
         failures: list[ir.Node] = []
-        outer = facts
         starts = []  # the number of failures outside each clause, and the facts at its start
         for clause in clauses:
             failures += self._expr(clause.iterable, facts)
@@ -227,24 +216,17 @@ class _SkipAnalysis:
             for test in clause.conditions:
                 failures += self._expr(test, facts)
                 facts = (*facts, *_implied(test, True))
-        stops, ending = False, None
-        if isinstance(expr, ir.Quantified) and not is_always_true(expr):
-            stops = True
-            if fatal and fatal.value == (expr.quantifier is ir.Quantifier.ANY):
-                ending = fatal
-        default = getattr(expr, "default", None)
-        results = [each for each in ir.children(expr) if isinstance(each, ir.Expr) and each is not default]
-        failures += [failure for each in results for failure in self._expr(each, facts, ending)]
+        if not isinstance(expr, ir.Quantified) or is_always_true(expr):
+            return failures + self._operands(expr, facts)
+        if fatal == (expr.quantifier is ir.Quantifier.ANY):
+            return failures + self._operands(expr, facts, fatal)
+        failures += self._operands(expr, facts)
         for number, (clause, (start, known)) in enumerate(zip(clauses, starts, strict=True)):
-            later = (part for each in clauses[number + 1 :] for part in (each.iterable, *each.conditions))
-            parts = [*clause.conditions, *later, *results]
-            guards = self._guards(*parts) if stops or failures[start:] else []
-            if guards and stops and (ending is None or ending.fails):
-                self._note(clause.iterable, guards)
-            elif failures[start:] and (guards or (stops and not (ending and ending.fails))):
-                settled = self._settled(parts[:1], frozenset(pattern_names(clause.target)), known)
+            if failures[start:]:
+                first, *_ = *clause.conditions, *(each.iterable for each in clauses[number + 1 :]), expr.body
+                settled = self._settled([first], frozenset(pattern_names(clause.target)), known)
                 self._note(clause.iterable, failures[start:], settled)
-        return failures + (self._expr(default, outer) if default else [])
+        return failures
 
 
 def _leading_operands(body: Sequence[ir.Stmt]) -> list[ir.Expr]:
@@ -287,7 +269,7 @@ def _is_fatal(body: Sequence[ir.Stmt], fatal: Fatal) -> bool:
     """Return whether a block does nothing but cause a violation."""
     match body:
         case [ir.Return(value=ir.Literal(value=bool(value)))]:
-            return fatal == Ending(value)
+            return value == fatal
         case [ir.Assert(condition=ir.Literal(value=False))]:
             return True
     return False

@@ -28,8 +28,9 @@ _RUN_A_METHOD = frozenset((Kind.INITIAL, Kind.ACTION, Kind.RECEIVE, Kind.DUPLICA
 def locate_violation(trace: Trace) -> Place | None:
     """Return the location of the user code responsible for a violation, relative to the repository root.
 
-    This is the latest user-defined step, or override that changed the effect of a bundled step. The fallbacks are the
-    class of the candidate change, then the last method of the bundled model.
+    This is the latest sync point at which a crash cut a step. Otherwise it is the latest user-defined step, or override
+    that changed the effect of a bundled step. The fallbacks are the class of the candidate change, then the last method
+    of the bundled model.
     """
     place = _BlameSearch(trace).place()
     return place and replace(place, file=repository_path(place.file))
@@ -74,9 +75,11 @@ class _BlameSearch:
         taken = range(1 if self._trace.from_anywhere else 0, len(self._trace.moments))
         numbers = taken[::-1]
         methods = [_method(self._trace.system, self._trace.moments[number].step) for number in numbers]
-        for number, method in zip(numbers, methods, strict=True):
+        # The steps after such a crash only show what it lost.
+        for number in numbers:
             if (cut := self._interrupted_at(number)) and _is_user_file(cut.file):
                 return cut
+        for number, method in zip(numbers, methods, strict=True):
             responsible = method if method and _is_user_method(method) else self._responsible_override(number)
             if responsible:
                 return _definition_line(responsible)

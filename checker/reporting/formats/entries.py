@@ -12,6 +12,7 @@ from ....models.language import ModelError, Place
 from ....traces import Trace
 from ....traces.formatting import format_encoded_step
 from ....traces.lasso import describe_loop
+from ....traces.moments import find_sentence
 from ....traces.show import pluralise, printable
 from ...core import ModelFailed, Result, Verdict, Violation
 from ...core.proof import Proof
@@ -36,6 +37,11 @@ class ReportEntry:
     def failed(self) -> bool:
         """Whether this is a violation or an error."""
         return self.outcome in (CaseOutcome.VIOLATED, CaseOutcome.ERROR)
+
+    @property
+    def explanation(self) -> str:
+        """The sentence of the violated property's `@explanation`, or an empty string."""
+        return printable(find_sentence(self.trace.why)) if self.trace else ""
 
     def steps(self) -> list[dict[str, Any]]:
         """Return the steps in trace-file form, starting with the initial state; empty without a trace."""

@@ -52,7 +52,7 @@ def _failure(case: ReportCase, entry: ReportEntry) -> Iterator[str]:
         yield from (f"{word} {text}" for word, text in advice.items() if text)
     elif entry.trace:
         yield f"last step: {entry.describe_steps()[-1]}"
-        yield from (f"because {cause.summary}" for cause in entry.trace.why[:1])
+        yield from (f"because {entry.explanation or cause.summary}" for cause in entry.trace.why[:1])
 
 
 def _inconclusive(case: ReportCase) -> Iterator[str]:

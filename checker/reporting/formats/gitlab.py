@@ -15,7 +15,7 @@ def gitlab(cases: Sequence[ReportCase]) -> str:
     """Render one issue per violation or error. Inconclusive cases show only in the job status."""
     issues = [
         {
-            "description": entry.message,
+            "description": f"{entry.message}: {entry.explanation}" if entry.explanation else entry.message,
             "check_name": entry.name,
             "fingerprint": fingerprint(case, entry),
             "severity": _SEVERITIES[entry.outcome],

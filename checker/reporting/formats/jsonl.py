@@ -36,6 +36,7 @@ def _property(entry: ReportEntry) -> dict[str, Any]:
         "name": entry.name,
         "outcome": entry.outcome.value,
         "said": entry.message,
+        "explanation": entry.explanation or None,
         "file": entry.place and entry.place.file,
         "line": entry.place and entry.place.line,
         "length": entry.trace and entry.trace.length,

@@ -127,7 +127,9 @@ def _explain(case: ReportCase, entry: ReportEntry) -> list[str]:
     """Return the error message or the explanation of the violation."""
     if isinstance(case.found, ModelError):
         return str(case.found).splitlines()
-    return [line.strip() for reason in (entry.trace.why if entry.trace else ()) for line in format_reason_lines(reason)]
+    reasons = entry.trace.why if entry.trace else ()
+    lines = [line.strip() for reason in reasons for line in format_reason_lines(reason)]
+    return [f"because {entry.explanation}", *lines] if entry.explanation else lines
 
 
 def inline_code(text: str) -> str:

@@ -78,10 +78,11 @@ def _result(case: ReportCase, entry: ReportEntry) -> dict[str, Any]:
     # Code scanning rejects a result without a location.
     place = entry.place or Place(case.name, 1)
     steps = list(_steps(entry.trace, entry.steps(), place)) if entry.trace else []
+    because = f"because {entry.explanation}\n" if entry.explanation else ""
     return {
         "ruleId": _rule(entry),
         "level": "error",
-        "message": _message(f"{entry.message}\nto reproduce: {case.command}"),
+        "message": _message(f"{entry.message}\n{because}to reproduce: {case.command}"),
         "locations": [{"physicalLocation": _physical(place)}],
         "partialFingerprints": {"counterexample/v1": fingerprint(case, entry)},
         **({"codeFlows": [{"threadFlows": [{"locations": steps}]}]} if steps else {}),

@@ -1,0 +1,57 @@
+"""Iterations whose order decides whether a step fails are refused. Each step also runs in CPython in every order."""
+
+from collections import Counter
+from random import Random
+
+from .orders import classify, try_model
+
+DEPENDENT = [
+    "for x in self.table.values():\n    require(x > 0)\n    assert x > 1",
+    "for x in self.items:\n    assert present(self.table.get(x)) == 0",
+    "for x, y in self.table.items():\n    if x == y:\n        raise ValueError\n    require(y > 0)",
+    "for x in self.table:\n    self.guarded(x)\n    self.checked(x)",
+    "for x in self.items:\n    require(x > 0)\n    assert self.flag",
+    "for x in self.items:\n    if self.log[x] == 0:\n        break",
+    "for x in self.items:\n    if x == 0:\n        continue\n    if self.table[x] == 0:\n        return",
+    "found = list(self.items)\nfor x in found:\n    require(self.log[x] > 0)",
+    "for x in (self.checked(y) for y in self.items):\n    require(x == 0)",
+    "require(all(self.log[x] > 0 for x in self.items))",
+    "self.flag = any(x > 0 or self.log[0] > 0 for x in self.items)",
+    "self.flag = self.items.isdisjoint(self.log[x] for x in self.table)",
+    "self.flag = self.items.issuperset(self.log[x] for x in self.table)",
+]
+
+INDEPENDENT = [
+    "for x in self.table:\n    require(self.table[x] > 0)",
+    "for x, y in self.table.items():\n    require(self.table[x] == y)",
+    "for x in self.items & self.table.keys():\n    require(self.table[x] > 0)",
+    "for x in self.items:\n    require(x < len(self.log) and self.log[x] > 0)",
+    "for x in self.items:\n    require(x > 0)\n    require(2 // x > 1)",
+    "for x in self.items:\n    require(self.flag)\n    assert x > 0",
+    "for x in self.items:\n    assert self.flag\n    require(x > 0)",
+    "for x in self.items:\n    n = x + 1\n    require(n > self.log[0])",
+    "for x in self.items:\n    assert x > 0\nfor y in self.items:\n    require(y > 1)",
+    "for x in sorted(self.items):\n    require(x > 0)\n    assert x > 1",
+    "found = list(self.items)\nfound.sort()\nfor x in found:\n    require(self.log[x] > 0)",
+    "require(any(x > self.log[0] for x in self.items))",
+    "require(any([self.log[x] > 0 for x in self.items]))",
+    "assert all(self.log[x] > 0 for x in self.items)",
+    "self.flag = self.items.isdisjoint(self.table[x] for x in self.table)",
+]
+
+
+def test_dependent_steps_are_refused(tmp_path):
+    results = classify(DEPENDENT, tmp_path, Random(0))
+    assert dict(zip(DEPENDENT, results, strict=True)) == dict.fromkeys(DEPENDENT, "refused dependent")
+
+
+def test_independent_steps_are_accepted(tmp_path):
+    results = classify(INDEPENDENT, tmp_path, Random(0))
+    assert dict(zip(INDEPENDENT, results, strict=True)) == dict.fromkeys(INDEPENDENT, "accepted independent")
+
+
+def test_accepted_random_steps_are_independent(tmp_path):
+    steps = [each for seed in range(6) for each in try_model(seed, tmp_path)]
+    assert not [source for source, result in steps if result == "accepted dependent"]
+    counts = Counter(result for _, result in steps)
+    assert min(counts["accepted independent"], counts["refused dependent"]) >= 12
