@@ -66,8 +66,10 @@ def check_skips(program: ir.Program) -> Iterator[ModelError]:
     distinguished = cache(lambda: {each.name for each in _find_distinctions(program)})
     iterations: dict[int, int] = {}
     for skip in find_skips(program, trusts_parameters=True):
-        sources = analyse_function(program, skip.function, analyses).iterated[id(skip.iterable)]
-        for source in filter(is_unordered, sources):
+        analysis = analyse_function(program, skip.function, analyses)
+        for source in filter(is_unordered, analysis.iterated[id(skip.iterable)]):
+            if any(each.collection is source for each in analysis.found):
+                continue  # `check_order_free` reports it
             # A search without symmetry has a state for each order of interchangeable members, so it finds the failure.
             # Two iterations would need different orders in one state.
             is_second = iterations.setdefault(id(skip.failure), id(source)) != id(source)
