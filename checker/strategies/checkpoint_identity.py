@@ -6,10 +6,10 @@ import hashlib
 import sys
 from typing import Any
 
-from ...models.language import Byzantine, LostDisk, RestoredDisk
+from ...models.language import Byzantine, LostDisk, Process, RestoredDisk
 from ..core import Options, Problem
 from ..engines.native.engine import NativeModel
-from ..ir import Program
+from ..ir import Program, RefT, Type, parts
 from ..ir.digest import semantic_digest, value_digest
 from ..ir.features import heard_classes, syncing_functions
 from ..runtime.cache import source_digest
@@ -26,8 +26,17 @@ MEANING = ("model", "semantics", "design rules", "unhandled messages")
 
 
 def has_revised_semantics(program: Program) -> bool:
-    """Return whether a program has sync points or forged messages, whose steps differ between releases."""
-    return bool(syncing_functions(program)) or any(isinstance(fault, Byzantine) for fault in program.faults)
+    """Return whether a program has sync points, forged messages or `Ref[Any]`, whose steps differ between releases."""
+    if syncing_functions(program) or any(isinstance(fault, Byzantine) for fault in program.faults):
+        return True
+    handlers = {each.function for process in program.processes for each in process.handlers}
+    chosen = (each for name in program.steps if name not in handlers for each in program.functions[name].parameters)
+    fields = (*program.shared, *(each for process in program.processes for each in process.fields))
+    return any(_has_any_ref(each.type) for each in (*chosen, *fields))
+
+
+def _has_any_ref(type_: Type) -> bool:
+    return type_ == RefT(Process) or any(map(_has_any_ref, parts(type_)))
 
 
 def installed_release() -> str:

@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from ...models.language import LostDisk, RestoredDisk
+from ...models.language.protocol import is_reassigned
 from ...models.semantics.retransmissions import declared_retransmissions
 from ..core.source_files import PACKAGE_ROOT
 from ..engines.distributed.checkpoints import StoredSearch
@@ -74,6 +75,7 @@ def _upgrade_may_matter(program: Program, stored: Manifest) -> bool:
         or bool(declared_retransmissions(program.cls))
         or any(isinstance(fault, LostDisk | RestoredDisk) for fault in program.faults)
         or program.hears
+        or is_reassigned(program.cls)
         or has_revised_semantics(program)
     )
 
