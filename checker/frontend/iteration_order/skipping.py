@@ -290,7 +290,8 @@ def _membership(loop: ir.For | ir.Generator) -> Facts:
     place, source, target = loop.place, loop.iterable, loop.target
     if not free_variables(source).isdisjoint(pattern_names(target)):
         return ()
-    facts = [(ir.Contains(place, ir.Bool(), ir.Local(place, target.type, target.name), source), True)]
+    member = ir.Contains(place, ir.Bool(), ir.Local(place, target.type, target.name), source)
+    facts: list[tuple[ir.Expr, bool]] = [(member, True)]
     first = target.items[0] if target.items else target
     key = ir.Local(place, first.type, first.name)
     for table in _key_sources(source, bool(target.items)):
