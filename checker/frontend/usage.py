@@ -40,6 +40,8 @@ def record_usage(program: ir.Program, compiler: FunctionCompiler) -> ir.Program:
                 assigns_items = True
 
     hears = bool(notes.hearing)
+    if not hears and compiler.errors:  # An error may have hidden the call.
+        hears = any(_calls(each, heard, sources) for each in list(sources.definitions))
     if not hears and notes.unhandled and isinstance(program.network, MessageSet):
         hears = any(_calls(each, heard, SourceIndex()) for each in overridden_methods(symbols))
     if any(isinstance(fault, Byzantine) for fault in program.faults):

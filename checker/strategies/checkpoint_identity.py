@@ -30,9 +30,10 @@ def has_revised_semantics(program: Program) -> bool:
     if syncing_functions(program) or any(isinstance(fault, Byzantine) for fault in program.faults):
         return True
     handlers = {each.function for process in program.processes for each in process.handlers}
-    chosen = (each for name in program.steps if name not in handlers for each in program.functions[name].parameters)
-    fields = (*program.shared, *(each for process in program.processes for each in process.fields))
-    return any(_has_any_ref(each.type) for each in (*chosen, *fields))
+    types = [each.type for name in set(program.steps) - handlers for each in program.functions[name].parameters]
+    types += [each.type for each in program.shared]
+    types += [each.type for process in program.processes for each in process.fields]
+    return any(map(_has_any_ref, types))
 
 
 def _has_any_ref(type_: Type) -> bool:
