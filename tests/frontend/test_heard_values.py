@@ -107,3 +107,8 @@ def test_a_guard_that_more_messages_can_break_is_refused(body, code, tmp_path):
 def test_a_pattern_may_narrow_an_optional_union(test, tmp_path):
     body = f"require(heard(self, Offer, where=lambda m: {test} and m.content.bit > 0))"
     assert check(model(tmp_path, body)(), engine="reference").violations
+
+
+def test_z3_is_inconclusive_about_none_in_a_message_that_was_built_earlier(tmp_path):
+    body = "m = Ack(self.unset, Entry(0))\nrequire(len(heard(self, m)) >= 0)"
+    assert "build a message inside heard(...)" in bmc(model(tmp_path, body)(), 1).reason

@@ -7,7 +7,17 @@ from dataclasses import dataclass, field, replace
 from ....models.language import Protocol
 from ....models.semantics import PropertyEvaluator, System
 from ... import ir
-from ...core import INTERRUPTED, Finding, Progress, Statistics, confirm_failure, confirm_violation, erase_loops
+from ...core import (
+    INTERRUPTED,
+    Finding,
+    Progress,
+    SelfCheckFailed,
+    Statistics,
+    confirm_failure,
+    confirm_violation,
+    erase_loops,
+)
+from ...ir.features import hearing_functions
 from ...runtime.pool import run_forked
 from ...runtime.stop import COMPLETED, Stop, StopReason
 from .bmc import BmcWitness, SolverUnknown, Unroller
@@ -50,8 +60,19 @@ class BmcSearch:
         """Confirm a counterexample on the reference engine and record the finding."""
         system, path = System(self.protocol), list(shown.states)
         if shown.fails or not path:
-            finding = confirm_failure(system, path[-1] if path else None)
+            try:
+                finding = confirm_failure(system, path[-1] if path else None)
+            except SelfCheckFailed:
+                self._reject_early_none()
+                raise
         else:
             after = path.pop()
             finding = confirm_violation(system, self.evaluator, path[-1] if path else None, after)
         self.findings.append(replace(finding, path=erase_loops(path)))
+
+    def _reject_early_none(self) -> None:
+        """Raise `SolverUnknown` if None may be put in a message before `heard` gets it, which only Z3 takes to fail."""
+        for name in sorted(hearing_functions(self.program)):
+            for node in ir.walk(*self.program.functions[name].body):
+                if isinstance(node, ir.Assign | ir.Call) and any(isinstance(n, ir.Unwrap) for n in ir.walk(node)):
+                    raise SolverUnknown(f"line {node.place.line} may use None; build a message inside heard(...)")
