@@ -1,10 +1,12 @@
 """The oracle for a split model. Nothing but a crash of the same process can happen between two parts of a step."""
 
-from itertools import product
+from functools import cached_property
+from itertools import compress, product
 from typing import NamedTuple
 
 from ..case import Case
-from ..oracle.language import marks, run_module
+from ..oracle.language import Fifo, marks, run_module
+from ..oracle.routes import calls
 from ..oracle.system import State, Step, System, attempt, marked
 from ..oracle.values import freeze, thaw
 from .splitting import split
@@ -47,14 +49,32 @@ class SplitSystem(System):
             yield from self._parts(state, step.marks, *step.result) if isinstance(step.result, Call) else [step]
 
     def _parts(self, start, kind, run, method, arguments):
+        certain = len(run.outbox)
         run = self._call(run, method, arguments)
         if not isinstance(run, Run) or self._get(run.state, run.number, "paused") is None:
             yield Step(kind, self._end(run))
             return
         for index, fault in () if self.is_recovering else enumerate(self.model.faults, 1):
             if _kind(fault) == "Crash" and start.budgets[index] and self._strikes(start, fault, run.number):
-                yield from self._crash(run._replace(state=_spend(run.state, index)), fault)
+                for some in self._departures(run.outbox[certain:]):
+                    yield from self._crash(
+                        Run(_spend(run.state, index), run.number, run.outbox[:certain] + some), fault
+                    )
         yield from self._parts(start, kind, run, self.owners[run.number].resume, ())
+
+    def _departures(self, outbox):
+        """Yield each selection of a part's messages that can have left before a crash. Its disconnects all count."""
+        disconnects = tuple(each for each in outbox if each.message is None)
+        outbox = [each for each in outbox if each.message is not None]
+        for kept in product([True, False], repeat=len(outbox)):
+            blocked, has_gap = set(), False
+            for each, is_kept in zip(outbox, kept, strict=True):
+                if not is_kept:
+                    blocked.add(each.to)
+                elif each.to in blocked:
+                    has_gap = True
+            if not (has_gap and isinstance(self.network, Fifo)):
+                yield (*disconnects, *compress(outbox, kept))
 
     def _crashes(self, state, index, fault):
         for number, cls in enumerate(self.classes.values()):
@@ -78,7 +98,7 @@ class SplitSystem(System):
         lost = ("volatile", "durable") if _kind(fault) == "LostDisk" else ("volatile",)
         fields = zip(self.storage[run.number].items(), self.initial.fields[run.number], strict=True)
         changes = {name: thaw(default) for (name, field), default in fields if field.kind in lost}
-        if _kind(fault) != "Crash" and self._records_losses():
+        if _kind(fault) != "Crash" and self._records_losses:
             changes["lost"] = True
         run = self._call(run, lambda process: vars(process).update(changes), ())
         if fault.stays_down:
@@ -89,8 +109,11 @@ class SplitSystem(System):
         else:
             yield Step(CRASH, self._end(run))
 
+    @cached_property
     def _records_losses(self):
-        """Return whether the product's states tell who lost writes. Generated properties ask only if they do."""
+        """Whether the product's states tell which processes lost writes."""
+        if calls(self.module.tree, "has_lost_writes"):
+            return True
         return any(_kind(f) == "RestoredDisk" or (_kind(f) == "LostDisk" and f.when) for f in self.model.faults)
 
     def _call(self, run, method, arguments):

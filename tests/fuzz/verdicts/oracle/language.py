@@ -1,5 +1,6 @@
 """A stand-in for the modelling language, in which declarations only record their arguments."""
 
+import ast
 import re
 from dataclasses import dataclass
 from functools import cache
@@ -55,6 +56,8 @@ class Cluster:
 
 
 class Sent(NamedTuple):
+    """A message. In an outbox, None in its place stands for a disconnect."""
+
     sender: Ref
     to: Ref
     message: object
@@ -71,10 +74,16 @@ class Process:
         return frozenset(ref for ref, cls in self._classes.items() if issubclass(cls, of))
 
     def is_quorum(self, members):
-        return 2 * len(members) > len(self.peers) + 1
+        clusters = {ref.cluster for ref in members}
+        if len(clusters) > 1:
+            raise ValueError("members of several clusters")
+        return 2 * len(members) > sum(ref.cluster in clusters for ref in self._classes)
 
     def send(self, to, m):
         self._outbox.append(Sent(self.id, to, m))
+
+    def disconnect(self, peer):
+        self.send(peer, None)
 
     def broadcast(self, m, to=None):
         for receiver in self.peers if to is None else self.members(to):
@@ -209,7 +218,8 @@ _NAMES = {
 
 
 def run_module(source):
-    """Execute a model's source with this module in place of quorate. Return its `Model` and its global `names`."""
+    """Execute a model's source with this module in place of quorate. Return its `Model`, `names` and `tree`."""
     names = {**_NAMES, "__name__": __name__}
-    exec(re.sub(r"(?m)^from quorate\S* import (\([^)]*\)|.*)", "", source), names)
-    return SimpleNamespace(Model=names["Model"], names=names)
+    tree = ast.parse(re.sub(r"(?m)^from quorate\S* import (\([^)]*\)|.*)", "", source))
+    exec(compile(tree, "<model>", "exec"), names)
+    return SimpleNamespace(Model=names["Model"], names=names, tree=tree)

@@ -73,7 +73,7 @@ class System:
     """A model at given parameters. During recovery there are no faults, histories or limits on the network."""
 
     def __init__(self, module, changes, is_recovering=False):
-        self.model, self.is_recovering = module.Model, is_recovering
+        self.module, self.model, self.is_recovering = module, module.Model, is_recovering
         numbers, self.sizes = default_parameters(self.model)
         self.parameters = {**numbers, **self.sizes, **changes}
         for name, rule in declared(self.model, "derived").items():
@@ -182,7 +182,11 @@ class System:
         return Step(marks(method), self._send(state, outbox) if outbox else state, bool(outbox))
 
     def _send(self, state, outbox):
-        network, is_fifo = list(state.network), isinstance(self.network, Fifo)
+        # The messages of a step use the new connection, even those that precede the disconnect.
+        broken = [{each.sender, each.to} for each in outbox if each.message is None]
+        outbox = [each for each in outbox if each.message is not None]
+        network = [each for each in state.network if {each.sender, each.to} not in broken]
+        is_fifo = isinstance(self.network, Fifo)
         copies, capacity = self.domains.bound(self.network.copies), self.domains.bound(self.network.capacity)
         for each in outbox:
             if copies is None or network.count(each) < copies:

@@ -5,7 +5,7 @@ from enum import Enum
 from functools import cache
 from itertools import combinations, product
 from types import NoneType, UnionType
-from typing import Annotated, Literal, Union, get_args, get_origin
+from typing import Annotated, Any, Literal, Union, get_args, get_origin
 
 from .language import AtMost, Declared, Map, Ref, Symbol
 
@@ -72,7 +72,7 @@ class Domains:
         if origin is Literal:
             return list(parts)
         if origin is Ref:
-            return [ref for ref, cls in self._classes.items() if issubclass(cls, parts[0])]
+            return [ref for ref, cls in self._classes.items() if parts[0] is Any or issubclass(cls, parts[0])]
         if origin is tuple:
             return list(product(*map(self.values, parts)))
         if origin is frozenset:

@@ -6,6 +6,7 @@ from typing import NamedTuple
 
 from ..case import Case
 from ..oracle.language import Byzantine, Sent, marks
+from ..oracle.routes import routes
 from ..oracle.system import State, Step, System, attempt, marked
 
 
@@ -28,7 +29,7 @@ class InboxSystem(System):
 
     def __init__(self, *arguments, **options):
         super().__init__(*arguments, **options)
-        self._lies, self._effects = cache(self._lies), cache(self._effects)
+        self._lies, self._effects, self.may_forge = cache(self._lies), cache(self._effects), cache(self.may_forge)
 
     @cached_property
     def initials(self):
@@ -54,15 +55,34 @@ class InboxSystem(System):
                 yield step._replace(result=result._replace(down=result.down - state.faulty) if is_state else result)
 
     def _forged(self, state):
-        for sender, to, m in self._lies(state.faulty):
-            if to not in state.down and (sender in state.side) == (to in state.side):
-                yield from self._handle(state, sender, to, m)
+        lies = [(each.sender, each) for each in self._lies(state.faulty) if self.may_forge(*each)]
+        for liar, (sender, to, m) in (*lies, *self._forwarded(state)):
+            if to not in state.down and (liar in state.side) == (to in state.side):
+                for handler, others in self._handlers(to, type(m)):
+                    yield self._process_step(state, self.refs.index(to), handler, (m, sender) if others else (m,))
 
-    def _handle(self, state, sender, to, m):
+    def _forwarded(self, state):
+        """Yield each faulty process with the signed messages that it got, addressed to any process."""
+        for author, liar, m in () if self.is_recovering else state.network:
+            if m.is_signed and liar in state.faulty:
+                yield from ((liar, Sent(author, to, m)) for to in self.refs)
+
+    def may_forge(self, sender, to, m):
+        """Return whether a lie reaches a handler. Its annotation stops only a class that never sends the message."""
+        if (self.classes[sender].__name__, type(m).__name__, self.classes[to].__name__) in self._routes:
+            return True
+        return any(not others or sender in self.domains.values(*others) for _, others in self._handlers(to, type(m)))
+
+    @cached_property
+    def _routes(self):
+        return routes(self.module.tree)
+
+    def _handlers(self, to, kind):
+        """Yield the handlers for a message class, each with a list of the annotation of its sender, if it has one."""
         for handler in marked(self.classes[to], "receive"):
             accepted, *others = self.domains.hints(handler).values()
-            if isinstance(m, accepted) and all(sender in self.domains.values(each) for each in others):
-                yield self._process_step(state, self.refs.index(to), handler, (m, sender) if others else (m,))
+            if issubclass(kind, accepted):
+                yield handler, others
 
     def _process_step(self, state, number, method, arguments):
         return Step(marks(method), Call(state, number, method, arguments))

@@ -14,6 +14,61 @@ from .system import InboxCase, StoredInboxSystem
 
 MAX_STORED_STATES = 600
 
+REPORTS = """\
+from __future__ import annotations
+from typing import Any
+from quorate.models.language import *
+
+@message(signed=True)
+class Report:
+    value: bool
+
+class Replica(Process):
+    is_reflected: bool = durable(False)
+
+    @action
+    def report(self) -> None:
+        self.broadcast(Report(True){to})
+
+    @receive
+    def on_report(self, m: Report, sender: Ref[Replica]) -> None:
+        self.is_reflected |= sender == self.id
+
+class Store(Process):
+    is_fooled: bool = durable(False)
+
+    @receive
+    def on_report(self, m: Report, sender: Ref[{sender}]) -> None:
+        self.is_fooled |= not m.value
+
+class Model(Protocol):
+    replicas: Cluster[Replica] = cluster(2)
+    stores: Cluster[Store] = cluster(1)
+    network = MessageSet()
+    faults = (Byzantine(at_most=1, of=Replica),)
+
+    @invariant
+    def fooled(self) -> bool:
+        return not any(each.is_fooled for each in self.stores)
+
+    @invariant
+    def reflected(self) -> bool:
+        return not any(each.is_reflected for each in self.replicas)
+"""
+
+
+@pytest.mark.parametrize(
+    ("to", "sender", "findings"),
+    [
+        (", to=Store", "Store", {"fooled"}),
+        ("", "Store", {"reflected"}),
+        ("", "Any", {"fooled", "reflected"}),
+        ("", "Process", {"fooled", "reflected"}),
+    ],
+)
+def test_oracle_forges_by_route_or_annotation_and_forwards(to, sender, findings, tmp_path):
+    assert InboxCase(REPORTS.format(to=to, sender=sender), tmp_path).truth({}).findings == findings
+
 
 def run(seeds, modes, folder):
     counts = Counter()
