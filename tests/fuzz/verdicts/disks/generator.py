@@ -4,6 +4,7 @@ Random properties would mostly fail without any fault. So the oracle first tries
 that hold, or one that fails only because of an interrupted step or a disk fault.
 """
 
+import re
 from random import Random
 from textwrap import indent
 
@@ -23,6 +24,9 @@ class Note:
     level: Level
 """
 
+TRAIL = '    trail: Annotated[tuple[Level, ...], AtMost("top")]\n'
+"""A second field of `Note`, which repeats the level."""
+
 FIELDS = {
     "first": "Level = durable(0)",
     "second": "Level = durable(0)",
@@ -41,6 +45,7 @@ NETWORKS = (
     'Bag(copies=1, capacity="messages", duplicates=1)',
     'Bag(capacity="messages", loses=True)',
     'Fifo(capacity="messages")',
+    'Fifo(capacity="messages")',
 )
 
 WRITES = (
@@ -49,6 +54,7 @@ WRITES = (
     "self.second = 0",
     "self.cache = self.first",
     "self.seen = max(self.seen, self.first)",
+    "steps = 0\nwhile steps < self.first:\n    steps += 1\nself.second = steps",
     "self.log.append(self.first)",
     "self.log = [self.first]",
     "self.log.clear()",
@@ -62,6 +68,7 @@ RECEIPTS = (
     "self.senders.add(sender)",
     "self.send(sender, Note(self.told))",
     "self.send(sender, Note(self.second))",
+    "self.second = max(m.trail, default=0)",
 )
 CONDITIONS = ("self.first > self.second", "self.told > 0", "self.cache == 0", "self.first > 1", "len(self.log) > 0")
 
@@ -112,6 +119,8 @@ STEP_CLAIMS = ("b.first >= a.first", "b.second >= a.second", "b.told >= a.told",
 """Statements about a node before and after a step."""
 
 GOALS = ("a.second >= a.first", "a.first > 0", "a.told > 0", "a.cache == a.first")
+EXPECTED = ("a.first > 0", "has_lost_writes(a)", "has_lost_writes(a) or a.first > 0")
+"""Conditions under which a goal applies."""
 
 
 def generate(seed):
@@ -146,12 +155,15 @@ class _Draft:
     def __init__(self, random):
         self._random, self._helpers = random, []
         self._absent = random.sample(list(FIELDS)[3:], random.choice([2, 3]))
-        self._top, self._nodes = random.choice([(1, 2), (1, 2), (1, 2), (2, 1), (2, 2)])
+        self._absent += random.choice([[], ["trail"]])
+        self._top, self._nodes = random.choice([(1, 2), (1, 2), (1, 2), (2, 1), (2, 2), (1, 3)])
         self._network, self._when = random.choice(NETWORKS), self._pick(WHEN)
         self._bounds = {"crashes": random.choice([1, 1, 2]), "losses": 1, "messages": random.choice([1, 2])}
         self._faults = self._choose_faults()
         self._steps = [self._action(), self._handler(), *self._restart()]
-        self._goal = self._pick(GOALS) if random.random() < 0.25 else None
+        self._has_disk_fault = any("Disk" in fault for fault in self._faults)
+        self._goal = self._pick(GOALS) if random.random() < (0.5 if self._has_disk_fault else 0.2) else None
+        self._expected = self._pick([None, *EXPECTED] if self._has_disk_fault else [None, EXPECTED[0]])
 
     def _fits(self, text):
         return not any(f".{name}" in str(text) for name in self._absent)
@@ -178,13 +190,18 @@ class _Draft:
         guard = self._pick(["self.first == 0", "self.cache == 0", "self.first == self.second", "self.told == 0"])
         level = self._pick(["self.first", "self.first", "self.second", "old + 1"])
         send = f"self.broadcast(Note({level}){', to=Node' * (self._nodes == 1)})"
-        body = self._with_syncs(["self.first += 1", send, *(self._pick(WRITES) for _ in range(2))])
+        more = [self._pick(WRITES), self._pick(WRITES)]
+        if self._random.random() < 0.25:
+            more[0] = send.replace(level, "0")
+        body = self._with_syncs(["self.first += 1", send, *more])
         start = "old = self.first\n" * ("old" in send)
         return _method(["action"], "write(self) -> None", f"require({guard})\n{start}{body}")
 
     def _handler(self):
         guard = self._pick(["", "require(m.level > self.told)\n", "if m.level <= self.told:\n    return\n"])
         more = [self._pick(RECEIPTS) for _ in range(self._random.choice([0, 1, 2]))]
+        if "Fifo" in self._network and self._random.random() < 0.3:
+            more.append("self.disconnect(sender)")
         body = self._with_syncs(["self.told = max(self.told, m.level)", *more])
         mark = "receive(keeps=True)" if "Bag" in self._network and self._random.random() < 0.15 else "receive"
         return _method([mark], "on_note(self, m: Note, sender: Ref[Node]) -> None", guard + body)
@@ -204,7 +221,7 @@ class _Draft:
         condition, write = self._pick(CONDITIONS), self._pick(WRITES)
         forms = [
             f"if {condition}:\n    sync(self)",
-            f"if {condition}:\n    {write}\n    sync(self)\n    return",
+            f"if {condition}:\n{indent(write, '    ')}\n    sync(self)\n    return",
             "for turn in range(2):\n    self.second = min(turn, self.first)\n    sync(self)",
             f"self.flush{len(self._helpers)}()",
         ]
@@ -215,7 +232,6 @@ class _Draft:
 
     def claims(self):
         """Return the source of each candidate property, by name."""
-        records = any("RestoredDisk" in fault or ("LostDisk" in fault and "when" in fault) for fault in self._faults)
         pairs = "for a in self.nodes for b in self.nodes" + " if a.id != b.id" * (self._nodes > 1)
         claims = {}
         for claim in filter(self._fits, CLAIMS):
@@ -223,8 +239,10 @@ class _Draft:
                 f"claim{len(claims)}",
                 self._pick(["", "", " or has_lost_writes(a)", " or has_lost_writes(b)"]),
             )
-            body = f"return all({claim}{exempt * records} {pairs})"
+            body = f"return all({claim}{exempt * self._has_disk_fault} {pairs})"
             claims[name] = _method(["invariant"], f"{name}(self) -> bool", body)
+        if self._random.random() < 0.5:
+            return claims
         for claim in filter(self._fits, STEP_CLAIMS):
             name, marks = f"claim{len(claims)}", self._pick([[], ["between_crashes"], ["design_rule"]])
             body = f"return all({claim} for a, b in zip(self.nodes, after.nodes, strict=True))"
@@ -241,10 +259,16 @@ class _Draft:
             model.append(_method([], "may_fail(self, node: Node) -> bool", f"return {self._when}"))
         if self._goal:
             body = f"return all(is_down(a) or {self._goal} for a in self.nodes)"
-            model.append(_method(["recovery_goal()"], "recovers(self) -> bool", body))
+            if self._expected:
+                model.append(_method([], "is_due(self) -> bool", f"return any({self._expected} for a in self.nodes)"))
+            mark = "recovery_goal(when=is_due)" if self._expected else "recovery_goal()"
+            model.append(_method([mark], "recovers(self) -> bool", body))
         model = "\n".join([*model, *properties])
         steps = "\n".join([*self._steps, *self._helpers])
+        header = HEADER
+        if "trail" not in self._absent:
+            header, steps = HEADER + TRAIL, re.sub(r"Note\((.*?)\)", r"Note(\1, (\1,))", steps)
         fields = [f"{name}: {rest}" for name, rest in FIELDS.items() if f".{name}" in steps + model]
         node = "\n".join([*fields, steps.replace("sync(self)", "pass") if is_plain else steps])
         node, model = indent(node, "    "), indent(model, "    ")
-        return f"{HEADER}\nclass Node(Process):\n{node}\n\nclass Model(Protocol):\n{model}\n"
+        return f"{header}\nclass Node(Process):\n{node}\n\nclass Model(Protocol):\n{model}\n"

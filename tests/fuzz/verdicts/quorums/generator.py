@@ -14,14 +14,19 @@ from .system import InboxSystem
 
 HEADER = """\
 from __future__ import annotations
-from typing import Annotated
+from typing import Annotated, Any
 from quorate.models.language import *
 """
+
+FOREIGN_QUORUMS = False
+"""Whether a learner may call `is_quorum` with voters, which asks for a majority of their cluster."""
 
 VALUES = {
     "flag": ("Value = bool", ""),
     "level": ('Value = Annotated[int, Range(0, "top")]', "top: int = 1"),
     "single": ('Value = Annotated[int, Range(0, "top")]', "top: int = 0"),
+    "phase": ('Value = Annotated[int, Range(0, "f")]', "f: int = 1"),
+    "path": ("Value = Annotated[tuple[bool, ...], AtMost(1)]", ""),
     "symbol": ('class Value(Symbol, size="values"):\n    pass', "values: int = 2"),
 }
 """The declaration of each type of value, and its parameter."""
@@ -47,6 +52,7 @@ COUNTS = (
     "sum(rank(p) + 1 for p in {0} & self.members(Voter)) >= {k} + 1",
     "self.is_enough({0})",
 )
+MAJORITY = "self.is_quorum({0} & self.members(Voter))"
 NEGATIVE_COUNTS = ("len({0}) == {k}", "not {0}", "len({0} - {1}) >= 1", "all(p in self.peers for p in {0})")
 """Guards that more messages can make false, which the product must reject."""
 
@@ -68,7 +74,7 @@ class _Draft:
         return self.random.random() < probability
 
     def senders(self, kind, value):
-        is_ordered = self.value in ("level", "single")
+        is_ordered = self.value in ("level", "single", "phase")
         patterns = ["", f", where=lambda x: x.value == {value}", f", where=lambda x: x.value != {value}"]
         patterns += [f", where=lambda x: x.value > {value}", f", where=lambda x: x.value <= {value}"] * is_ordered
         if self.has_origin and kind == "Vote":
@@ -79,20 +85,31 @@ class _Draft:
     def guard(self, owner, kind, value):
         self.heard[owner].add(kind)
         count = self.choice(NEGATIVE_COUNTS if self.chance(0.03) else COUNTS)
+        if self.chance(0.15) and (owner == "Voter" or FOREIGN_QUORUMS):
+            count = MAJORITY
         k = self.choice([1, 2, 2, 3]) if kind == "Vote" else self.choice([1, 1, 2])
         return f"require({count.format(self.senders(kind, value), self.senders(kind, value), k=k)})"
 
     def send(self, kind, value, to):
         message = f"{kind}({value}{', self.id' * (self.has_origin and kind == 'Vote')})"
         forms = [f"self.broadcast({message}, to={to})"] * 3
-        if not (self.is_signed[kind] and kind == "Result" and self.ending == "handler"):
-            forms += [f"self.broadcast({message})", f"self.send(self.id, {message})"] * (to == "Voter" == self.decider)
+        if to == "Voter" == self.decider:
+            forms += [f"self.broadcast({message})", f"self.send(self.id, {message})"]
+            if self.is_signed[kind] and kind == "Result" and self.ending == "handler":
+                # A faulty peer can return this one to its author's handler.
+                forms += [f"self.broadcast({message})"] * 6
         return self.choice(forms)
 
     def voter(self):
         keeping = self.choice(["durable", "durable", "volatile"])
         body = "require(self.voted is None)", "self.voted = v", self.send("Vote", "v", self.decider)
-        return [f"voted: Value | None = {keeping}(None)", _method("@action", "vote(self, v: Value)", *body)]
+        steps = [_method("@action", "vote(self, v: Value)", *body)]
+        if self.value == "phase":  # the range of this step's result makes `f` look like an ordinary bound
+            steps += [
+                "phase: Value = durable(0)",
+                _method("@action", "advance(self)", "require(self.voted == 1)", "self.phase += 1"),
+            ]
+        return [f"voted: Value | None = {keeping}(None)", *steps]
 
     def decide(self):
         value = "v" if self.hears else "m.value"
@@ -102,11 +119,13 @@ class _Draft:
             guards = [f"require({ready})", self.guard(self.decider, "Vote", value)]
             step = _method("@action", "choose(self, v: Value)", *self.random.sample(guards, 2), *body)
         else:
-            step = _method("@receive", f"on_vote(self, m: Vote{self.sender()})", f"require({ready})", *body)
+            step = _method("@receive", f"on_vote(self, m: Vote{self.sender('Voter')})", f"require({ready})", *body)
         return ["chosen: Value | None = durable(None)", step]
 
-    def sender(self):
-        return self.choice(["", f", sender: Ref[{'Process' if self.ending and self.has_learner else 'Voter'}]"])
+    def sender(self, real):
+        """Return the parameter for a handler's sender, if any. Its annotation may name the wrong class."""
+        named = self.choice([None, real, real, "Process", "Any", "Voter", self.decider])
+        return f", sender: Ref[{named}]" if named else ""
 
     def finish(self):
         if not self.ending:
@@ -117,8 +136,7 @@ class _Draft:
             step = _method("@action", "finish(self, v: Value)", self.guard("Voter", "Result", value), *body)
         else:
             guards = [self.guard("Voter", "Vote", value)] if self.hears and self.chance(0.5) else []
-            sender = self.choice(["", f", sender: Ref[{self.decider}]"])
-            step = _method("@receive", f"on_result(self, m: Result{sender})", *guards, *body)
+            step = _method("@receive", f"on_result(self, m: Result{self.sender(self.decider)})", *guards, *body)
         return ["done: bool = durable(False)", step]
 
     def process(self, name, members):
@@ -129,7 +147,8 @@ class _Draft:
 
     def protocol(self):
         owner = self.choice(["Voter", "Voter", "Process"])
-        faults = [f"Byzantine(at_most={self.choice([1, 1, 1, 2, repr('f')])}, of={owner})"] * self.is_byzantine
+        at_most = "'f'" if self.value == "phase" else self.choice([1, 1, 1, 2, "'f'"])
+        faults = [f"Byzantine(at_most={at_most}, of={owner})"] * self.is_byzantine
         faults += [self.choice(FAULTS).format(self.choice(["Voter", self.decider]))] * self.chance(0.25)
         self.random.shuffle(faults)
         network = "MessageSet()" if self.hears or self.chance(0.3) else self.choice(BOUNDED_NETWORKS)
@@ -137,7 +156,7 @@ class _Draft:
         defaults = {"'f'": "f: int = 1", '"crashes"': "crashes: int = 1", '"messages"': "messages: int = 2"}
         lines = [f"voters: Cluster[Voter] = cluster({self.choice([2, 3])})", VALUES[self.value][1]]
         lines += ["learners: Cluster[Learner] = cluster(1)"] * self.has_learner
-        lines += [line for name, line in defaults.items() if name in settings]
+        lines += [line for name, line in defaults.items() if name in settings and line not in lines]
         return "class Model(Protocol):\n" + indent("\n".join([*filter(None, lines), settings]), "    ")
 
     def source(self):
