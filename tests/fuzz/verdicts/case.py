@@ -1,14 +1,15 @@
 """One model as the product and the oracle see it, and the rules by which a verdict is right."""
 
+from copy import copy
 from functools import cache, cached_property
 
 from quorate.checker.core import Verdict
 
 from ...native.lowering import load
 from ..differential import MismatchError
-from .oracle.language import marks, run_module
+from .oracle.language import Byzantine, marks, run_module
 from .oracle.recovery import recovers
-from .oracle.search import search
+from .oracle.search import MAX_STATES, search
 from .oracle.system import ASSERTION, ERROR, System, default_parameters, marked
 
 HEADROOMS = (0, 3, 6)
@@ -19,9 +20,11 @@ class Case:
 
     system_class = System
     load_plain = staticmethod(run_module)
+    keeps_states = True
+    """Whether the product has the oracle's states. A twin that does by hand what the language offers has more."""
 
     def __init__(self, source, folder):
-        self.source, self.folder = source, folder
+        self.source, self.folder, self.original = source, folder, source
         self.plain = self.load_plain(source)
         self.numbers, self.sizes = default_parameters(self.plain.Model)
         self.goals = marked(self.plain.Model, "recovery_goal")
@@ -30,6 +33,18 @@ class Case:
     @cached_property
     def model(self):
         return load(self.folder, self.source).Model
+
+    @property
+    def max_states(self):
+        """The limit of the product's searches."""
+        return 2 * MAX_STATES if self.keeps_states else 50 * MAX_STATES
+
+    def twin(self, source, keeps_states):
+        """Return a case in which the product runs another source, and the oracle still runs this one."""
+        twin = copy(self)
+        vars(twin).pop("model", None)
+        twin.source, twin.keeps_states = source, keeps_states
+        return twin
 
     def truth(self, bounds):
         """Return the oracle's result. A bound that is not an integer, as in `messages=any`, keeps its default."""
@@ -78,6 +93,23 @@ class Case:
             details = f"reported {name} at {show(bounds)}, where the oracle finds {sorted(truth.findings)}"
             raise MismatchError("false alarm", details)
 
+    def confirm_defaults(self):
+        """Compare the declared parameters, which a mode that passes every bound would not notice."""
+        found, declared = self.model().parameters, self.numbers | self.sizes
+        if any(found[name] != value for name, value in declared.items()):
+            raise MismatchError("wrong defaults", f"{show(found)} instead of {show(declared)}")
+
+    def confirm_resilience(self, bounds):
+        """Confirm that bounds which the product chose have more faulty processes only if they have more processes."""
+        if all(bounds[name] <= size for name, size in self.sizes.items()):
+            for name in self._fault_limits():
+                if bounds[name] > self.numbers[name]:
+                    raise MismatchError("raises the number of faulty processes alone", show(bounds))
+
+    def _fault_limits(self):
+        limits = [each.at_most for each in self.plain.Model.faults if isinstance(each, Byzantine)]
+        return [name for name in limits if name in self.numbers]
+
     def confirm_violation(self, violation, bounds):
         self.confirm_trace(ASSERTION if violation.kind == "assertion" else violation.name, violation.found, bounds)
 
@@ -86,7 +118,7 @@ class Case:
         case, own = self, self.plain.Model.network.capacity
         used = getattr(type(trace.system.protocol).network, "capacity", None) if trace else own
         if type(own) is int and used != own:
-            case = type(self)(self.source.replace(f"capacity={own}", f"capacity={used}"), self.folder)
+            case = type(self)(self.original.replace(f"capacity={own}", f"capacity={used}"), self.folder)
         case.confirm_finding(name, trace.system.protocol.parameters if trace else bounds)
 
     def confirm(self, result):
@@ -110,7 +142,8 @@ class Case:
         truth = self.truth(result.parameters)
         counts = {len(truth.states), len({state._replace(sent=None) for state in truth.states})}
         resends = any(marked(cls, "retransmission") for cls in self.system_class(self.plain, {}).owners)
-        if result.exhaustive and truth.exhaustive and not resends and result.distinct_states not in counts:
+        is_known = result.exhaustive and truth.exhaustive and self.keeps_states and not resends
+        if is_known and result.distinct_states not in counts:
             details = f"{result.distinct_states} states at {show(result.parameters)}, the oracle has {sorted(counts)}"
             raise MismatchError("wrong number of states", details)
 
@@ -118,11 +151,10 @@ class Case:
         """Compare the verdict on a goal. The oracle raises every bound, so it needs no analysis of what limits what."""
         (goal,) = [each for each in self.goals if each.__name__ == report.goal]
         states, options = self.truth(report.parameters).states, marks(goal)["recovery_goal"]
+        names = [name for name in self.numbers if name not in self._fault_limits()]
 
         def recovers_with(headroom):
-            system = self.system_class(
-                self.plain, self.raised(report.parameters, self.numbers, headroom), is_recovering=True
-            )
+            system = self.system_class(self.plain, self.raised(report.parameters, names, headroom), is_recovering=True)
             return recovers(system, states, goal, is_generous=is_pass)
 
         where = f"{report.goal}({options and ', '.join(options)}) at {show(report.parameters)}"

@@ -14,12 +14,14 @@ from ..differential import MismatchError
 from .case import Case
 from .modes import MODES, RAISE_BOUNDS
 from .oracle.system import ERROR
-from .variants import VARIANTS
+from .variants import TWINS, VARIANTS
 from .work import counted_work
 
 DECIDED = ("holds", "holds, complete", "violated", "proved", "error")
 VARIANT_MODES = ("exactly", "exactly", "unbounded", "prove", "symmetry", "automatic")
 """The modes that run on variants, each as often as it is listed."""
+TWIN_MODES = ("native", "native-unbounded", "native-symmetry", "command", "command")
+"""The costly modes, of which each twin gets one. A twin with other states gets the first."""
 
 
 class Failure(NamedTuple):
@@ -59,11 +61,29 @@ class Comparison:
         assert _summary(other) == _summary(case), f"the {variant} model means something else:\n{other.source}"
         order = Random(f"{seed} {variant}").sample(VARIANT_MODES, len(VARIANT_MODES))
         mode = next(each for each in order if MODES[each][1](case) and MODES[each][1](other))
+        self._run_both(case, other, variant, mode, known)
+
+    def run_twin(self, case, name, seed, known):
+        """Run a mode on a twin, given as `TWIN/MODE`. Its failures hold the original, from which it is made again."""
+        twin, mode = name.split("/")
+        source = TWINS[twin].respell(case.source, seed)
+        if source and MODES[mode][1](case):
+            if mode not in known:
+                known[mode] = self.run(case, mode)
+            own = Comparison()
+            own._run_both(case, case.twin(source, TWINS[twin].keeps_states), twin, mode, known)
+            self.counts += own.counts
+            for failure in own.failures:
+                details = failure.details if source in failure.details else f"{failure.details}\nfor\n{source}"
+                self.failures.append(Failure(name, failure.what, details, case.source))
+
+    def _run_both(self, case, other, variant, mode, known):
         before = known[mode] if mode in known else self.run(case, mode)
         after = before and self.run(other, mode)
         if not after:
             return
-        if not _are_comparable({*before, *after}):
+        is_too_large = not other.keeps_states and "inconclusive" in after
+        if is_too_large or not _are_comparable({*before, *after}):
             self.counts[f"{variant}: {'undecided' if after == before else f'{before[0]} became {after[0]}'}"] += 1
         elif after == before:
             self.counts[f"{variant}: same verdict"] += 1
@@ -104,7 +124,22 @@ def _describe(error):
 def choose_modes(seed):
     """Return the modes for a seed. Machine code takes longer to compile than all the others take to run."""
     native = [mode for mode in MODES if mode.startswith("native")]
-    return [*(mode for mode in MODES if mode not in native), *VARIANTS, *native[seed % 24 :][:1]]
+    cheap = [mode for mode in MODES if not mode.startswith(("native", "command"))]
+    return [*cheap, *VARIANTS, *native[seed % 24 :][:1]]
+
+
+def choose_twin_modes(seed):
+    """Return the modes of a campaign for twins. A default check that passes takes the longest, so it is rare."""
+    random = Random(f"{seed} twins")
+    modes = ["exactly", "native", "recovery", "command"]
+    if random.random() < 0.25:
+        modes.append("command-pass")
+    for name, twin in TWINS.items():
+        if twin.keeps_states:
+            modes += [f"{name}/exactly", f"{name}/recovery", f"{name}/{random.choice(TWIN_MODES)}"]
+        else:
+            modes.append(f"{name}/{TWIN_MODES[0]}")
+    return modes
 
 
 def compare(source, seed, modes, folder, case_class=Case):
@@ -119,6 +154,8 @@ def compare(source, seed, modes, folder, case_class=Case):
         for mode in modes:
             if mode in VARIANTS:
                 comparison.run_variant(case, mode, seed, known)
+            elif "/" in mode:
+                comparison.run_twin(case, mode, seed, known)
             elif MODES[mode][1](case):
                 known[mode] = comparison.run(case, mode)
     return comparison

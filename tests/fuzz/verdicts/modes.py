@@ -21,21 +21,23 @@ from quorate.traces import Replay
 from ...native.interning import tuned
 from ..differential import MismatchError
 from .claims import modes as claims
+from .command import command
 from .oracle.search import MAX_STATES
-from .oracle.system import marked
+from .oracle.system import ERROR, marked
 
 PROOF_SECONDS = 5
 """The solver's limit. A proof that reaches it is only counted."""
 
 
 def _check(case, bounds, engine="reference", **options):
-    limits = Limits(states=2 * MAX_STATES)
+    limits = Limits(states=case.max_states)
     result = check(case.model(**bounds), exactly=True, engine=engine, threads=1, limits=limits, **options)
     case.confirm(result)
     return result
 
 
 def exactly(case, bounds, engine="reference"):
+    case.confirm_defaults()
     result = _check(case, bounds, engine)
     case.confirm_count(result)
     return result.verdict.value
@@ -193,6 +195,11 @@ def _is_provable(case):
     return bool(model.invariants or marked(model, "invariant", "step_invariant")) and _stays_small(case)
 
 
+def _has_violation(case):
+    findings = case.truth({}).findings
+    return bool(findings) and ERROR not in findings
+
+
 def _has_groups(case):
     return max(case.sizes.values(), default=0) > 1 or "values" in case.numbers
 
@@ -218,8 +225,10 @@ MODES = {
     "native-sweep": (sweep, _has_messages),
     "native-any-crashes": (partial(any_crashes, engine="native"), _has_crash_bound),
     "native-ceiling": (ceiling, lambda case: bool(case.numbers)),
+    "command": (command, _has_violation),
+    "command-pass": (command, lambda case: not case.truth({}).findings and _stays_small(case)),
 }
 """Each mode, and the models to which it applies."""
 
-RAISE_BOUNDS = ("automatic", "prove", "prove-any")
+RAISE_BOUNDS = ("automatic", "prove", "prove-any", "command", "command-pass")
 """The modes that start from the declared bounds and must cover higher ones by themselves."""

@@ -1,4 +1,4 @@
-"""Changes to a model's source that keep its meaning: other names, and code moved into helpers."""
+"""Changes to a model's source that keep its meaning: other names, code moved into helpers, and twins."""
 
 import ast
 import builtins
@@ -8,12 +8,15 @@ from dataclasses import fields
 from functools import cache
 from pathlib import Path
 from random import Random
+from typing import NamedTuple
 from zlib import crc32
 
 import quorate
 from quorate.models import language
 from quorate.models.language import Bag, Crash, Process, Protocol
 from quorate.models.semantics import State
+
+from .twins import adversary, declarations, indirection, interruptions
 
 SOURCES_OF_NAMES = ("models/semantics", "checker/engines/symbolic", "checker/engines/native/lower")
 
@@ -151,3 +154,21 @@ def _conditions(method):
 
 
 VARIANTS = {"renamed": rename, "moved": move}
+
+
+class Twin(NamedTuple):
+    """A variant that the oracle does not run, so the truth is that of the original. It keeps every name."""
+
+    respell: object
+    keeps_states: bool = True
+
+
+TWINS = {
+    "any-ref": Twin(declarations.use_any),
+    "lists": Twin(declarations.use_lists),
+    "assigned": Twin(declarations.assign_later),
+    "in-record": Twin(indirection.move_to_record),
+    "in-function": Twin(indirection.move_to_function),
+    "split": Twin(interruptions.split_by_hand, keeps_states=False),
+    "adversary": Twin(adversary.lie_by_hand, keeps_states=False),
+}

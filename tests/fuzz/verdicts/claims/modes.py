@@ -31,6 +31,8 @@ def confirm_claim(case, result):
         is_added = result.violations and fault.times in coverage.given and not getattr(fault, "promised", True)
         if is_added and result.parameters[fault.times] > coverage.given[fault.times]:
             raise MismatchError("false alarm, adds a fault", f"{fault.times}={result.parameters[fault.times]}")
+    for run in coverage.runs:
+        case.confirm_resilience(run.parameters)
     if result.verdict is not Verdict.HOLDS:
         return
     for bounds in (coverage.seen, *({**coverage.seen, **each.changed} for each in coverage.also_explored)):
