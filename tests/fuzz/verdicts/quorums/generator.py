@@ -18,9 +18,6 @@ from typing import Annotated, Any
 from quorate.models.language import *
 """
 
-FOREIGN_QUORUMS = False
-"""Whether a learner may call `is_quorum` with voters, which asks for a majority of their cluster."""
-
 VALUES = {
     "flag": ("Value = bool", ""),
     "level": ('Value = Annotated[int, Range(0, "top")]', "top: int = 1"),
@@ -53,6 +50,7 @@ COUNTS = (
     "self.is_enough({0})",
 )
 MAJORITY = "self.is_quorum({0} & self.members(Voter))"
+"""A majority of the voters, also when a learner counts them."""
 NEGATIVE_COUNTS = ("len({0}) == {k}", "not {0}", "len({0} - {1}) >= 1", "all(p in self.peers for p in {0})")
 """Guards that more messages can make false, which the product must reject."""
 
@@ -85,7 +83,7 @@ class _Draft:
     def guard(self, owner, kind, value):
         self.heard[owner].add(kind)
         count = self.choice(NEGATIVE_COUNTS if self.chance(0.03) else COUNTS)
-        if self.chance(0.15) and (owner == "Voter" or FOREIGN_QUORUMS):
+        if self.chance(0.15):
             count = MAJORITY
         k = self.choice([1, 2, 2, 3]) if kind == "Vote" else self.choice([1, 1, 2])
         return f"require({count.format(self.senders(kind, value), self.senders(kind, value), k=k)})"
