@@ -68,7 +68,7 @@ def command(case, bounds):
         model = folder / f"{folder.name}.py"
         model.write_text(case.source, "utf-8")
         run = run_check(model)
-        if run.returncode == 2 and (code := re.search(r"^error\[([\w-]+)\]", run.stderr, re.MULTILINE)):
+        if run.returncode == 2 and (code := re.search(r"\berror\[([\w-]+)\]", run.stderr)):
             return f"rejected ({code[1]})"
         if run.returncode not in VERDICTS or "Traceback" in run.stderr:
             raise MismatchError(f"exit status {run.returncode}", run.stderr)
