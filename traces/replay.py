@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from enum import Enum
+from functools import partial
 from typing import Any
 
 from ..models.language import ModelError
@@ -317,7 +318,8 @@ class _Replayer:
         try:
             step = match_step(self._system, before, recorded)
             step = self._place_crash(before, step, recorded) if before and step.crash else step
-            tried = retake(self._system, before, step, lambda state: self._agrees(recorded, state))
+            wanted = None if recorded["state"] is None else partial(self._agrees, recorded)
+            tried = retake(self._system, before, step, wanted)
         except StepFailed as failed:
             return self._failed(failed)
         if tried is None:

@@ -121,7 +121,7 @@ def _verify_failure(trace: Trace, number: int, before: State | None, expected: E
     if number != trace.length:
         raise DoesNotReplay(number, "the trace continues after a failed step")
     try:
-        retake(trace.system, before, trace.moments[number].step, lambda state: True)
+        retake(trace.system, before, trace.moments[number].step, None)
     except StepFailed as failed:
         if expected.matches_failure(failed):
             return
@@ -129,16 +129,18 @@ def _verify_failure(trace: Trace, number: int, before: State | None, expected: E
     raise DoesNotReplay(number, "the step that failed does not fail")
 
 
-def retake(system: System, before: State | None, step: Step, wanted: Callable[[State], bool]) -> Tried | None:
+def retake(system: System, before: State | None, step: Step, wanted: Callable[[State], bool] | None) -> Tried | None:
     """Re-execute a step; `before` is None for an initial step. Raises: `StepFailed`.
 
-    A loss has several outcomes if the queue holds equal messages, as does a crash if several faults allow it. The
-    outcome that satisfies `wanted` is preferred.
+    A loss has several results if the queue holds equal messages, as does a crash if several faults allow it. A state
+    that satisfies `wanted` is preferred, and then any state. If `wanted` is None, a failure is preferred.
     """
-    tried = system.take(before, step)
     if before is None or step.kind not in (Kind.LOSE, Kind.CRASH):
-        return tried
-    if not isinstance(tried, Outcome) or wanted(tried.state):
-        return tried
-    others = (other for candidate, other in system.successors(before) if candidate == step)
-    return next((other for other in others if isinstance(other, Outcome) and wanted(other.state)), tried)
+        return system.take(before, step)
+    results = list(system.results_of(before, step))
+    for each in results:
+        if wanted is None and isinstance(each, StepFailed):
+            raise each
+        if wanted is not None and isinstance(each, Outcome) and wanted(each.state):
+            return each
+    return next((each for each in results if isinstance(each, Outcome)), None) or system.take(before, step)

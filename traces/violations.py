@@ -138,8 +138,4 @@ def reproduce_exception(system: System, before: State | None, step: Step, after:
     """Return the exception that a step raises or, if it leads to `after`, that a property raises there."""
     if after is not None:
         return _find_failure(system, _build_full_evaluator(system), before, step, after)
-    try:
-        system.take(before, step)
-    except StepFailed as failed:
-        return failed.cause
-    return None
+    return next((each.cause for each in system.results_of(before, step) if isinstance(each, StepFailed)), None)

@@ -154,6 +154,10 @@ class System(Instance):
         """
         return next((tried for _, tried in _raise_failures(self._assumed(self._same(state, step)))), None)
 
+    def results_of(self, state: State | None, step: Step) -> Iterator[Tried | StepFailed]:
+        """Yield every result of a step. Equal crashes of two faults have several, of which `take` returns the first."""
+        return (tried for _, tried in self._assumed(self._same(state, step)))
+
     def _same(self, state: State | None, step: Step) -> Iterator[tuple[Step, Tried | StepFailed]]:
         return ((candidate, tried) for candidate, tried in self._like(state, step) if candidate == step)
 

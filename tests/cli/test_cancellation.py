@@ -57,6 +57,7 @@ def test_json_of_a_violation_without_a_trace(quorate: Quorate) -> None:
         "kind": "invariant",
         "length": None,
         "shortest": False,
+        "explanation": None,
         "trace": None,
     }
 

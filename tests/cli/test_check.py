@@ -31,13 +31,14 @@ VIOLATION: dict[str, Any] = {
         "kind": {"enum": ["invariant", "step invariant", "assertion", "deadlock", "stuck", "temporal"]},
         "length": {"type": ["integer", "null"], "minimum": 0},
         "shortest": {"type": "boolean"},
+        "explanation": {"type": ["string", "null"]},
         "trace": {
             "type": ["object", "null"],
             "properties": {"schema": {"const": "quorate.trace/1"}},
             "required": ["schema"],
         },
     },
-    "required": ["property", "kind", "length", "shortest", "trace"],
+    "required": ["property", "kind", "length", "shortest", "explanation", "trace"],
     "additionalProperties": False,
 }
 FIELDS: dict[str, Any] = {

@@ -29,7 +29,9 @@ from quorate.models.language import (
     record,
     recovery_goal,
     require,
+    restart,
     sync,
+    volatile,
 )
 from quorate.traces import Replay
 
@@ -183,3 +185,48 @@ class Scattering(Protocol):
 def test_the_engines_may_send_from_a_set_in_different_orders():
     assert agreement.check(Scattering()).verdict is Verdict.HOLDS
     assert check(Scattering(), any_messages=True).verdict is Verdict.HOLDS
+
+
+class Greeter(Process):
+    is_busy: bool = volatile(False)
+    has_sent: bool = durable(False)
+
+    @action
+    def greet(self) -> None:
+        require(not self.has_sent)
+        self.is_busy = self.has_sent = True
+        self.broadcast(Item(1), to=Sink)
+
+    @restart
+    def recover(self) -> None:
+        self.broadcast(Item(0), to=Sink)
+
+
+class Fragile(Greeter):
+    @restart
+    def recover(self) -> None:
+        assert not self.has_sent
+
+
+class Greetings(Protocol):
+    greeters: Cluster[Greeter] = cluster(1)
+    sinks: Cluster[Sink] = cluster(1)
+    messages: int = 1
+    network = Fifo(capacity="messages")
+    faults = (Crash(of=Greeter), Crash(of=Greeter, stays_down=True))
+
+    @invariant
+    def stays_busy(self) -> bool:
+        return all(each.is_busy == each.has_sent for each in self.greeters)
+
+
+class FailsSecond(Greetings):
+    greeters: Cluster[Fragile] = cluster(1)
+    faults = (Crash(of=Greeter, stays_down=True), Crash(of=Greeter))
+
+
+@pytest.mark.parametrize(("model", "names"), [(Greetings, {"stays_busy"}), (FailsSecond, {"stays_busy", "assertion"})])
+def test_a_crash_replays_whichever_of_two_faults_caused_it(model, names):
+    violations = check(model(), exactly=True, engine="reference", go_on=True).violations
+    assert {each.name for each in violations} == names
+    assert all(replay_on(each.trace, model()).outcome is Replay.REPRODUCED for each in violations)
