@@ -21,7 +21,7 @@ def countable_clusters(classes: Mapping[str, type]) -> frozenset[str]:
     return frozenset(
         name
         for name, cls in classes.items()
-        if sum(issubclass(cls, other) or issubclass(other, cls) for other in classes.values()) == 1
+        if sum(other in cls.__mro__ or cls in other.__mro__ for other in classes.values()) == 1
     )
 
 
