@@ -53,8 +53,11 @@ def unexpected_senders(program: ir.Program, function: ir.Function, value: ir.Exp
     return frozenset(unexpected)
 
 
-def sending_clusters(program: ir.Program, handler: ir.Handler, receiver: ir.ProcessClass) -> frozenset[str]:
-    """Return the clusters with a step that may address a handler's message to a process of its class."""
+def addressing_clusters(program: ir.Program, handler: ir.Handler, receiver: ir.ProcessClass) -> frozenset[str]:
+    """Return the clusters with a step that may address a handler's message to a process of its class.
+
+    Unlike `_senders`, this traces the receiver of each send. That needs `_senders`, so the two cannot be one function.
+    """
     senders, receivers = frozenset[str](), symmetric_names(program, receiver.type)
     for process in program.processes:
         for function in reachable_functions(program, *process.steps):

@@ -17,7 +17,7 @@ from ...models.language.hints import expand_aliases, is_admitted
 from ...models.language.recovery import recovery_functions
 from .. import ir
 from .functions import FunctionCompiler
-from .identities import sending_clusters
+from .identities import addressing_clusters
 from .source import SourceIndex, is_bundled_file
 from .symbols import SymbolTable, user_classes
 from .types import ref_arguments
@@ -87,5 +87,5 @@ def _with_forgers(program: ir.Program, process: ir.ProcessClass, compiler: Funct
         hints = [expand_aliases(compiler.hints(method, cls).get(name)) for name in names]
         argument = next((each for hint in hints for each in ref_arguments(hint)), Any)
         allowed = {name for name, each in compiler.symbols.clusters.items() if is_admitted(each, argument) is not False}
-        handlers.append(handler.replaced(forgers=sending_clusters(program, handler, process) | allowed))
+        handlers.append(handler.replaced(forgers=addressing_clusters(program, handler, process) | allowed))
     return process.replaced(handlers=tuple(handlers))

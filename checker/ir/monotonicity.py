@@ -157,7 +157,7 @@ class TrendAnalysis:
         """Return whether the code that a false decisive value skips can be analysed as if it always ran."""
         return decisive.rises()
 
-    def result(self, name: str, arguments: Sequence[Trend] = (), context: Context = Context()) -> Trend:  # noqa: B008
+    def result(self, name: str, arguments: Sequence[Trend] = (), context: Context = Context()) -> Trend:  # noqa: B008 (immutable)
         """Return the change of a function's result. Omitted arguments are constant."""
         key = name, tuple(arguments), context
         if key not in self._results:

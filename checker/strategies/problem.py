@@ -8,7 +8,7 @@ from typing import NamedTuple
 from ...models.language import ModelError, Protocol
 from ...models.language.errors import suggest_names
 from ...models.language.never import NeverInvariant
-from ...models.language.protocol import with_never
+from ...models.language.protocol import reject_assignments, with_never
 from ...models.language.temporal import temporal_declarations
 from ...models.semantics import PropertyEvaluator, System
 from ...models.semantics.properties import properties
@@ -57,6 +57,7 @@ def add_never_property(
     known = None if names is None else tuple(names)
     if never is None:
         return protocol, known
+    reject_assignments(protocol)  # The new instance has only the parameters.
     condition = NeverInvariant.parse(never)
     return with_never(type(protocol), condition)(**protocol.parameters), (str(condition), *(known or ()))
 

@@ -100,7 +100,7 @@ class External(Process):
     def call(self, name: str, /, **arguments: object) -> None:
         """Give the node the input `{"input": name, **arguments}`. It must be the last thing that the step does."""
         vars(self)[PENDING_CALL] = name, arguments
-        self.__class__ = _AfterCall  # type: ignore[assignment]
+        self.__class__ = _AfterCall  # type: ignore[assignment]  # an unrelated class, on purpose
 
     @receive
     def deliver(self, m: Packet, sender: Ref[External]) -> None:

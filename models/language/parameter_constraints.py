@@ -75,7 +75,7 @@ class ParameterView:
         self._accessed: set[str] = set()
         self._values = parameters
 
-    @property  # type: ignore[misc]
+    @property  # type: ignore[misc]  # read-only, unlike that of `object`
     def __class__(self) -> type[Any]:
         """The protocol's class, so that `super()` works in a constraint."""
         return self._model

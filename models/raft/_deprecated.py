@@ -85,4 +85,4 @@ for _owner, _new in _HEARD.items():
 add_field_alias(Confirm, "number", "context")
 add_field_alias(Confirmed, "number", "context")
 vars(steady_transfer)["RequestVoteNow"] = RequestVoteNow
-Server.__init_subclass__ = classmethod(_init_server_subclass)  # type: ignore[assignment, method-assign]
+Server.__init_subclass__ = classmethod(_init_server_subclass)  # type: ignore[assignment, method-assign]  # a hook

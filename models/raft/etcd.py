@@ -107,7 +107,7 @@ class EtcdServer(AppliesChanges):
         configurations = self.carried(previous + 1, previous + count)
         self.send(to, Append(self.term, previous, self.term_at(previous), entries, self.commit, configurations))
 
-    def heartbeat(self, to: Ref[Server], commit: Index) -> None:  # type: ignore[override]
+    def heartbeat(self, to: Ref[Server], commit: Index) -> None:  # type: ignore[override]  # etcd's own signature
         """Send a heartbeat whose commit index is at most the follower's match index (`sendHeartbeat`)."""
         require(self.leads() and to != self.id and commit <= min(self.match_index[to], self.commit))
         self.send(to, Heartbeat(self.term, commit))
@@ -131,7 +131,7 @@ class EtcdServer(AppliesChanges):
         """Return the servers known to have the entry on disk, which may exclude the leader."""
         return frozenset(server for server in self.members(Server) if self.match_index[server] >= index)
 
-    def on_append_entries(self, m: Append, sender: Ref[Server]) -> None:  # type: ignore[override]
+    def on_append_entries(self, m: Append, sender: Ref[Server]) -> None:  # type: ignore[override]  # its own message
         """Append matching entries, or reply with the commit index if they start below it (`handleAppendEntries`)."""
         self.hear(m.term, sender)
         if m.term == self.term:

@@ -152,7 +152,10 @@ class System(Instance):
 
         Raises: `StepFailed` if the step fails.
         """
-        return next((tried for _, tried in _raise_failures(self._assumed(self._same(state, step)))), None)
+        tried = next(self.results_of(state, step), None)
+        if isinstance(tried, StepFailed):
+            raise tried
+        return tried
 
     def results_of(self, state: State | None, step: Step) -> Iterator[Tried | StepFailed]:
         """Yield every result of a step. Equal crashes of two faults have several, of which `take` returns the first."""

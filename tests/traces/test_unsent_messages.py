@@ -230,3 +230,22 @@ def test_a_crash_replays_whichever_of_two_faults_caused_it(model, names):
     violations = check(model(), exactly=True, engine="reference", go_on=True).violations
     assert {each.name for each in violations} == names
     assert all(replay_on(each.trace, model()).outcome is Replay.REPRODUCED for each in violations)
+
+
+class Flooder(Source):
+    def announce(self) -> None:
+        sync(self)
+        for _ in range(7):
+            self.broadcast(Item(self.saved), to=Sink)
+
+
+class Flood(Stream):
+    sources: Cluster[Flooder] = cluster(1)
+    network = Fifo(capacity=14)
+
+
+def test_more_messages_than_machine_code_can_lose_are_left_to_python_with_a_warning():
+    options = {"exactly": True, "properties": ["no_gap"]}
+    native, reference = check(Flood(), **options), check(Flood(), engine="reference", **options)
+    assert native.violation.trace.moments == reference.violation.trace.moments
+    assert any("between two sync points" in each for each in native.warnings)
