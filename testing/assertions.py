@@ -17,6 +17,7 @@ from ..checker.loading.trace_matching import trace_matches_model
 from ..checker.pipeline.execute import run_check
 from ..checker.pipeline.plan import with_budget
 from ..checker.pipeline.request import CheckRequest, NetworkMode
+from ..checker.pipeline.rules import waived_rules
 from ..checker.reporting import coverage_text
 from ..checker.reporting.formats import CaseOutcome, ReportCase
 from ..checker.workflows.saved_traces import find_trace_files, read_saved_trace
@@ -38,6 +39,7 @@ def assert_holds(
     recovery: bool | None = None,
     exactly: bool = False,
     keep: Path | str | None = None,
+    waive_rules: bool = False,
 ) -> Result:
     """Fail with a counterexample if a protocol violates a property: `assert_holds(Raft())`.
 
@@ -50,21 +52,22 @@ def assert_holds(
     Raises: `AssertionError`, also for an inconclusive check; `ModelError` as `check`.
     """
     __tracebackhide__ = True
-    folder, waive = None if keep is None else Path(keep), tuple(waive)
-    if folder and any(folder.glob("*.json")):
-        _require_fixed(_replay_all(folder, type(protocol), waive))
+    folder = None if keep is None else Path(keep)
     request = CheckRequest(
         explicit=explicit_parameters(protocol),
         network=NetworkMode.BOTH,
         seconds=seconds,
         properties=None if properties is None else tuple(properties),
-        waive=waive,
+        waive=tuple(waive),
+        waive_rules=waive_rules,
         symmetry=symmetry,
         deadlock=deadlock,
         recovery=recovery is True,
         no_recovery=recovery is False,
         exactly=exactly,
     )
+    if folder and any(folder.glob("*.json")):
+        _require_fixed(_replay_all(folder, type(protocol), waived_rules(protocol, request)))
     try:
         with convert_model_errors():
             result = run_check(protocol, with_budget(request, BUDGET.seconds)).named(name_of(type(protocol)))

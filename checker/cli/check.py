@@ -33,6 +33,7 @@ from .quantities import as_seconds
 @options.exactly
 @options.properties
 @click.option("--waive", multiple=True, metavar="NAME", help="Skip a design rule, never a guarantee. Repeatable.")
+@click.option("--waive-rules", is_flag=True, help="Skip every design rule.")
 @options.never
 @options.without
 @options.begin

@@ -26,8 +26,8 @@ _SECTIONS = {
     "Model": "--model --node --with --without --from",
     "Logs": "--log --unlogged --faulty --live",
     "Bounds": "--parameter --size --exactly --time --depth --unbounded --any",
-    "Properties": "--property --waive --never --deadlock --recovery --no-recovery --all --invariant --lemma"
-    " --no-lemmas --houdini --infer --no-properties --every-state",
+    "Properties": "--property --waive --waive-rules --never --deadlock --recovery --no-recovery --all --invariant"
+    " --lemma --no-lemmas --houdini --infer --no-properties --every-state",
     "Search": "--walks --steps --k --symmetry --engine --threads --jobs --seed --hash-seed --no-cache",
     "Limits (inconclusive when reached)": "--time-limit --memory-limit --max-states --max-depth",
     "Large state spaces": "--checkpoint --resume --disk --cluster --shards",

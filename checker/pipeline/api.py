@@ -35,6 +35,7 @@ def check(
     cached: bool = True,
     hash_seed: int = 0,
     progress: Progress = lambda statistics: None,
+    waive_rules: bool = False,
 ) -> Result:
     """Explore a protocol's state space within its parameters: `check(Raft(servers=3, terms=2))`.
 
@@ -45,7 +46,7 @@ def check(
     `"any(s.role is Role.LEADER for s in self.servers)"`; the counterexample is a shortest trace to a state where it is
     true. It is checked alone unless you name `properties`. `deadlock` reports states without successors. `go_on`
     continues after a violation, to find one counterexample for each property. `recovery` also checks that the
-    recovery goals stay reachable from every state. `waive` names design rules to skip.
+    recovery goals stay reachable from every state. `waive` names design rules to skip, and `waive_rules` skips all.
 
     `without` disables steps, such as `("servers.timeout", "crash")`. `begin` is a trace whose last state replaces the
     initial states; the verdict then covers only the states reachable from there. `symmetry` merges states that differ
@@ -68,6 +69,7 @@ def check(
         exactly=exactly,
         symmetry=symmetry,
         waive=tuple(waive),
+        waive_rules=waive_rules,
         deadlock=deadlock,
         recovery=recovery,
         keep_going=go_on,
@@ -100,6 +102,7 @@ def check_for(
     hash_seed: int = 0,
     cluster: str | None = None,
     progress: Progress = lambda statistics: None,
+    waive_rules: bool = False,
 ) -> Result:
     """Check a protocol with increasing bounds, as `quorate check` does: `check_for(Raft(), 60)`.
 
@@ -121,6 +124,7 @@ def check_for(
         seconds=seconds,
         time_limit=None,
         waive=tuple(waive),
+        waive_rules=waive_rules,
         deadlock=deadlock,
         recovery=recovery is True,
         no_recovery=recovery is False,

@@ -22,6 +22,7 @@ OPTIONS: Mapping[str, str] = {
     "seconds": "--time",
     "properties": "--property",
     "waive": "--waive",
+    "waive_rules": "--waive-rules",
     "never": "--never",
     "without": "--without",
     "keep_going": "--all",
@@ -59,6 +60,8 @@ def option_values(request: CheckRequest, field: str) -> list[str]:
 
 def to_arguments(request: CheckRequest, parameters: Mapping[str, object]) -> Iterator[str]:
     """Yield the arguments of `quorate check` that follow the model, except `--from`."""
+    if request.waive_rules:  # it stands for all the names
+        request = replace(request, waive=())
     for name, value in parameters.items():
         yield from ("-p", f"{name}={format_parameter_value(value)}")
     for field, option in OPTIONS.items():
@@ -72,6 +75,7 @@ def follow_up_arguments(plan: Plan, result: Result) -> tuple[str, ...]:
     request = CheckRequest(
         properties=given.properties,
         waive=given.waive,
+        waive_rules=given.waive_rules,
         never=given.never,
         without=given.without,
         deadlock=given.deadlock,
@@ -87,7 +91,7 @@ def follow_up_arguments(plan: Plan, result: Result) -> tuple[str, ...]:
     if is_property:  # at these bounds another property could fail first
         names = tuple(name for name in violated if not name.startswith(NEVER_PREFIX))
         never = given.never if len(names) < len(violated) else None
-        request = replace(request, properties=names or None, waive=(), never=never, deadlock=False)
+        request = replace(request, properties=names or None, waive=(), waive_rules=False, never=never, deadlock=False)
     if ANY in result.parameters.values():  # there is no trace to take the message bounds from
         parameters = parameters or {name: value for name, value in result.parameters.items() if name not in messages}
     elif exceeds_capacity(plan, result):  # only the unbounded network finds it again

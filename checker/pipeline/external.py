@@ -65,7 +65,7 @@ def _validate(plan: Plan) -> None:
 def _follow_up(plan: Plan, result: Result) -> list[str]:
     """Return the arguments that repeat the same seeded walks, since a search at their bounds would not end."""
     given = plan.request
-    kept = ("properties", "waive", "never", "without", "keep_going", "seed", "exactly", "seconds")
+    kept = ("properties", "waive", "waive_rules", "never", "without", "keep_going", "seed", "exactly", "seconds")
     request = replace(CheckRequest(), **{name: getattr(given, name) for name in kept})
     if not result.violations:
         request = replace(request, exactly=False, seconds=max(5 * LONGER_SECONDS, 4 * (given.seconds or 0)))

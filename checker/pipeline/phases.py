@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from enum import Enum
 
-from ...models.language import Protocol
+from ...models.language import ModelError, Protocol
 from ...models.language.recovery import RecoveryGoal
 from ..core import Result, Verdict
 from ..strategies.problem import CompiledProblem
@@ -15,7 +15,7 @@ from .budget import RECOVERY_SHARE, TEMPORAL_SHARE, without_temporal_share
 from .plan import Plan, SearchPlan, choose_bounds, has_safety_search, plan_remainder, plan_searches
 from .recovery import select_goals
 from .request import BoundsMode, CheckRequest
-from .rules import request_guarantees
+from .rules import request_guarantees, waived_rules
 from .temporal import select_temporal
 
 
@@ -70,7 +70,7 @@ def plan(protocol: Protocol, request: CheckRequest) -> list[Phase]:
 
     Raises: `ModelError` for conflicting options or an invalid model.
     """
-    request = replace(request, since=request.since or time.monotonic())
+    request = replace(request, since=request.since or time.monotonic(), waive=waived_rules(protocol, request))
     temporal, obstacle = select_temporal(protocol, request)
     states = _without(request, temporal)
     if temporal and choose_bounds(request) is BoundsMode.AUTOMATIC:
@@ -81,6 +81,11 @@ def plan(protocol: Protocol, request: CheckRequest) -> list[Phase]:
     recovery_share = 1.0 if names_only_goals else RECOVERY_SHARE if goals else 0.0
     share = 1 - recovery_share
     searches = None if names_only_goals else plan_searches(protocol, safety, share)
+
+    if searches and request.waive and not (goals or temporal or obstacle or has_safety_search(searches)):
+        what = f"{type(protocol).__name__} has no property to check once its design rules are waived"
+        advice = "waive fewer rules, or add a guarantee: an @invariant without @design_rule"
+        raise ModelError("no-property", what, because="the check would pass vacuously", instead=advice)
 
     phases = []
     # If no phase has a property, the safety search reports that as an error.

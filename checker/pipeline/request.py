@@ -34,6 +34,8 @@ class CheckRequest:
     # Properties and behaviours to check
     properties: tuple[str, ...] | None = None
     waive: tuple[str, ...] = ()
+    waive_rules: bool = False
+    """Whether every design rule is waived. `phases.plan` adds their names to `waive`."""
     never: str | None = None
     without: tuple[str, ...] = ()
     begin: Source | None = None

@@ -20,6 +20,14 @@ from .budget import guarantee_seconds
 from .request import CheckRequest
 
 
+def waived_rules(protocol: Protocol, request: CheckRequest) -> tuple[str, ...]:
+    """Return the names that a request waives, whether it gives them or waives every rule."""
+    if not request.waive_rules:
+        return request.waive
+    rules = [each.name for each in properties(System(protocol).shape) if each.is_rule]
+    return tuple(dict.fromkeys((*request.waive, *rules)))
+
+
 def select_unwaived(protocol: Protocol, request: CheckRequest) -> tuple[str, ...] | None:
     """Return the properties to check, or None for the default. Raises: `ModelError` unless only rules are waived."""
     if not request.waive:

@@ -85,7 +85,8 @@ def advise_on_rule(result: Result, name: str) -> str:
     ]:
         return f"the guarantee {harmed[0]} is violated too"
     if guarantees and not guarantees.interrupted and guarantees.coverage and guarantees.coverage.minimum_met:
-        return f"a safe design may differ here; if yours does, add --waive {name}"
+        every = " (or --waive-rules, for all of them)" if len(result.design_rules) > 1 else ""
+        return f"a safe design may differ here; if yours does, add --waive {name}{every}"
     if guarantees is not None and guarantees.stop_reason is not StopReason.TIME and not guarantees:
         return "a safe design may differ here, but the guarantees are undecided"
     return "a safe design may differ here; the default check, with no bounds or time limit, tests the guarantees"

@@ -9,11 +9,12 @@ from typing import Annotated
 
 import pytest
 
-from quorate.checker import check, check_for
+from quorate.checker import Limits, check, check_for
 from quorate.models.language import ModelError, Protocol, Range, action, design_rule, invariant, shared
 from quorate.models.raft import Raft
 from quorate.models.semantics import System
 from quorate.models.semantics.properties import properties
+from quorate.testing import assert_holds
 
 from .test_entry_points import failing, quorate
 
@@ -44,6 +45,38 @@ class Overflows(Counter):
         return self.count < 3
 
 
+class TwoRules(Overflows):
+    @design_rule
+    @invariant
+    def stays_zero(self) -> bool:
+        return self.count == 0
+
+
+class OnlyRules(Protocol):
+    is_on: bool = shared(False)
+
+    @action
+    def switch(self) -> None:
+        self.is_on = True
+
+    @design_rule
+    @invariant
+    def stays_off(self) -> bool:
+        return not self.is_on
+
+
+class NoRules(Protocol):
+    is_on: bool = shared(False)
+
+    @action
+    def switch(self) -> None:
+        self.is_on = True
+
+    @invariant
+    def stays_off(self) -> bool:
+        return not self.is_on
+
+
 def test_waived_rule_is_skipped_and_reported():
     assert check(Counter(), engine="reference").design_rules == ("stays_low",)
     result = check(Counter(), waive=["stays_low"], engine="reference")
@@ -60,6 +93,8 @@ def test_waiving_a_rule_hides_no_guarantee():
         ({"waive": ["is_natural"]}, "not-a-design-rule"),
         ({"waive": ["stays_lo"]}, "unknown-design-rule"),
         ({"waive": ["stays_low"], "properties": ["stays_low"]}, "conflicting-options"),
+        ({"waive_rules": True, "properties": ["stays_low"]}, "conflicting-options"),
+        ({"waive_rules": True, "waive": ["is_natural"]}, "not-a-design-rule"),
     ],
 )
 def test_only_a_design_rule_can_be_waived(options, code):
@@ -89,7 +124,37 @@ def test_configuration_waives_a_rule(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     text = f'[[check]]\nname = "it"\nmodel = "{__file__}:Counter"\nexactly = true\n'
     statuses = []
-    for keys in ('waive = ["is_natural"]', "", 'waive = ["stays_low"]'):  # the second run saves a trace
+    for keys in ('waive = ["is_natural"]', "", 'waive = ["stays_low"]', "waive-rules = true"):  # "" saves a trace
         Path("quorate.toml").write_text(text + keys)
         statuses.append(quorate("ci").exit_code)
-    assert statuses == [2, 1, 0]
+    assert statuses == [2, 1, 0, 0]
+
+
+def test_waiving_every_rule_equals_naming_them():
+    named = check(TwoRules(), waive=["stays_low", "stays_zero"], engine="reference")
+    every = check(TwoRules(), waive_rules=True, engine="reference")
+    assert (every.waived, every.properties) == (named.waived, named.properties)
+    assert every.violation.name == "is_natural"
+
+
+def test_waiving_every_rule_of_a_model_without_any_changes_nothing():
+    result = check(NoRules(), waive_rules=True, engine="reference")
+    assert (result.waived, result.violation.name) == ((), "stays_off")
+
+
+def test_waiver_that_leaves_nothing_to_check_is_an_error():
+    outcome = quorate(f"check {__file__}:OnlyRules --waive-rules")
+    assert outcome.exit_code == 2
+    assert "no property to check once its design rules are waived" in outcome.output
+
+
+def test_command_to_search_longer_waives_every_rule_with_one_option():
+    result = check(TwoRules(), waive_rules=True, limits=Limits(depth=1), engine="reference")
+    assert [each for each in result.follow_up if "waive" in each] == ["--waive-rules"]
+
+
+def test_assertion_skips_the_saved_traces_of_every_rule(tmp_path):
+    with pytest.raises(AssertionError):
+        assert_holds(Counter(), exactly=True, keep=tmp_path)
+    assert any(tmp_path.glob("*.json"))
+    assert assert_holds(Counter(), exactly=True, keep=tmp_path, waive_rules=True).waived == ("stays_low",)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import shlex
 import time
-from collections.abc import Collection, Iterator
+from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
 
@@ -15,6 +15,7 @@ from ...loading.importing import importable_from
 from ...loading.model import load, options_for
 from ...loading.model_errors import convert_model_errors
 from ...loading.trace_matching import trace_matches_model
+from ...pipeline.rules import waived_rules
 from ...reporting.formats import CaseResult, ReportCase
 from ..saved_traces import ModelResolver, TracePath, UnrelatedTrace, find_trace_files, read_saved_trace
 from .configuration import Configuration
@@ -69,19 +70,20 @@ def _orphan_case(path: str, header: Header) -> ReportCase:
 def _replay_folder(entry: ConfiguredCheck, models: ModelResolver) -> Iterator[ReportCase]:
     for file in find_trace_files((entry.traces,)):
         started = time.monotonic()
-        case = _replay_file(file, models, entry.request.waive)
+        case = _replay_file(file, models, entry)
         if case is not None:
             node = entry.asked.node.arguments if entry.asked.node else ()
             command = shlex.join(["quorate", "replay", str(file.path), *options_for(str(entry.asked)), *node])
             yield ReportCase(str(file.path), command, case, time.monotonic() - started, entry.known)
 
 
-def _replay_file(file: TracePath, models: ModelResolver, waived: Collection[str]) -> CaseResult | None:
+def _replay_file(file: TracePath, models: ModelResolver, entry: ConfiguredCheck) -> CaseResult | None:
     """Return the result of replaying a trace, or None if it belongs to another model or to a waived rule."""
     try:
         with convert_model_errors():
             recording = read_saved_trace(file.path)
             loaded, is_other = models.model_among(recording)
+            waived = waived_rules(entry.protocol(), entry.request) if entry.request.waive_rules else entry.request.waive
             return None if is_other or recording.header.violated in waived else models.replay(recording, loaded)
     except UnrelatedTrace:
         return None

@@ -126,6 +126,7 @@ KEYS: Mapping[str, Callable[[object], Any]] = {
     "time": _duration,
     "properties": _strings,
     "waive": _strings,
+    "waive-rules": _flag,
     "symmetry": _flag,
     "deadlock": _flag,
     "recovery": _flag,
