@@ -91,6 +91,13 @@ CASES = (
         quick=ProblemSize({"managers": 3}, 288),
         tools=("quorate", "tlc", "stateright", "spin"),
     ),
+    PeerCase(
+        "nine managers, two-phase commit",
+        "two_phase_commit",
+        full=ProblemSize({"managers": 9}, 10_340_352),  # 123,558,402 generated
+        tools=("quorate", "tlc", "stateright", "spin"),
+        slow=("tlc",),
+    ),
     PeerCase("Raft, small", "raft", full=RAFT_SMALL, quick=raft(837, servers=2)),
     PeerCase("Raft, middle", "raft", full=RAFT_MIDDLE, slow=("tlc",)),
     PeerCase("Raft, large", "raft", full=RAFT_LARGE, tools=("quorate",)),

@@ -19,6 +19,11 @@ TRANSITIONS = re.compile(r"^\s*(\d+) transitions", re.MULTILINE)
 TIME = re.compile(r"elapsed time ([\d.e+-]+) seconds")
 
 
+def table_bits(size: ProblemSize) -> int:
+    """Return the size of a hash table that is at most a quarter full, since the parallel search cannot grow it."""
+    return max(24, (4 * (size.distinct or 0)).bit_length())
+
+
 class Spin:
     """SPIN without partial-order reduction: depth-first on one thread, parallel breadth-first on several.
 
@@ -42,7 +47,7 @@ class Spin:
 
     def command(self, case: PeerCase, size: ProblemSize, threads: int) -> Sequence[str]:
         cores = [f"-u{threads}"] if threads > 1 else []
-        return ["./pan", "-m1000000", "-w24", *cores]
+        return ["./pan", "-m1000000", f"-w{table_bits(size)}", *cores]
 
     def read(self, output: str) -> PeerReport:
         matches = [pattern.search(output) for pattern in (ERRORS, STORED, TRANSITIONS, TIME)]

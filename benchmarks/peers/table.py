@@ -6,6 +6,7 @@ import statistics
 from collections.abc import Callable, Sequence
 from typing import Any
 
+from .cases import PeerCase
 from .measure import PeerRow, PeerRun
 
 Record = dict[str, Any]
@@ -23,14 +24,34 @@ COLUMNS = (
     "search s",
     "memory MiB",
     "bytes/state",
-    "quorate's speed",
+    "quorate's speed, same threads",
+    "quorate's speed, best threads",
 )
 
 
 def records(table: Sequence[PeerRow]) -> list[Record]:
-    """Return a record for each row, with its wall time as a multiple of quorate's on the same problem."""
+    """Return a record for each row, with its wall time as a multiple of quorate's on as many threads.
+
+    The fastest row of each tool and case also has its multiple of quorate's fastest, which is the speed-up to quote.
+    """
     ours = {_problem(row): row for row in table if row.tool.name == "quorate" and row.runs and row.failed is None}
-    return [_record(row, ours.get(_problem(row))) for row in table]
+    return [_record(row, ours.get(_problem(row))) | _best_comparison(row, table) for row in table]
+
+
+def _fastest(table: Sequence[PeerRow], case: PeerCase, tool: str) -> PeerRow | None:
+    """Return the row with the least wall time among those of a tool that gave the right result."""
+    own = [row for row in table if row.case is case and row.tool.name == tool]
+    valid = [row for row in own if row.runs and not (row.missing or row.failed or row.differs)]
+    return min(valid, key=lambda row: statistics.median(run.process.seconds for run in row.runs), default=None)
+
+
+def _best_comparison(row: PeerRow, table: Sequence[PeerRow]) -> Record:
+    is_best, ours = row is _fastest(table, row.case, row.tool.name), _fastest(table, row.case, "quorate")
+    return {
+        "is_best": is_best,
+        "quorate_best_ratio": _ratio(row, ours) if is_best else None,
+        "quorate_best_threads": None if ours is None else ours.threads,
+    }
 
 
 def _problem(row: PeerRow) -> tuple[object, ...]:
@@ -110,7 +131,15 @@ def _cells(record: Record) -> list[str]:
         _number(record["memory_bytes"] / 2**20),
         _number(record["bytes_per_state"], 1),
         "" if record["quorate_ratio"] is None else f"{_format_ratio(record['quorate_ratio'])} times as fast",
+        _describe_best(record),
     ]
+
+
+def _describe_best(record: Record) -> str:
+    if record["quorate_best_ratio"] is None:
+        return "best" if record["is_best"] else ""
+    threads = f"threads: quorate {record['quorate_best_threads']}, {record['tool']} {record['threads']}"
+    return f"{_format_ratio(record['quorate_best_ratio'])} times as fast ({threads})"
 
 
 def _format_ratio(ratio: float) -> str:

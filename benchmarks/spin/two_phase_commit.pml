@@ -1,10 +1,16 @@
 /* The state machine of models/two_phase_commit.py. -DMANAGERS=8 sets how many resource managers there are.
  *
  * Each process stays at one place of its program, so that a state is what the variables say, as in the model; sets are
- * bits of a byte. The monitor's guards are the negated invariants: it moves, and fails, in a state that violates one. */
+ * bits of a SET. The monitor's guards are the negated invariants: it moves, and fails, in a state that violates one. */
 
 #ifndef MANAGERS
 #define MANAGERS 3
+#endif
+
+#if MANAGERS > 8
+#define SET short
+#else
+#define SET byte
 #endif
 
 #define EVERYBODY ((1 << MANAGERS) - 1)
@@ -20,8 +26,8 @@
 
 byte status[MANAGERS];
 byte decision; /* OPEN, COMMITTED or ABORTED */
-byte ready;    /* who is prepared, as the transaction manager knows */
-byte prepared; /* the messages of the prepared */
+SET ready;     /* who is prepared, as the transaction manager knows */
+SET prepared;  /* the messages of the prepared */
 bool commit_sent, abort_sent;
 byte committed, aborted; /* how many are; a function of status, for the monitor */
 

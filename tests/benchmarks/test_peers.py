@@ -9,6 +9,14 @@ from typing import Any
 
 import pytest
 
+from quorate.benchmarks.peers.cases import CASES
+from quorate.benchmarks.peers.measure import PeerRow, PeerRun
+from quorate.benchmarks.peers.process import MeasuredProcess
+from quorate.benchmarks.peers.quorate_cli import Quorate
+from quorate.benchmarks.peers.spin import Spin
+from quorate.benchmarks.peers.table import markdown, records
+from quorate.benchmarks.peers.tool import PeerReport
+
 ROOT = Path(__file__).parent.parent.parent
 ANY_MESSAGES = "Raft, any messages (different reductions)"
 
@@ -39,6 +47,20 @@ def test_rows_have_consistent_measurements(rows: list[dict[str, Any]]) -> None:
         assert 0 < row["search_seconds"] < row["wall_seconds"]
         assert row["states_per_second"] == pytest.approx(row["distinct"] / row["wall_seconds"])
         assert row["memory_bytes"] > 2**20
+
+
+def test_speed_up_compares_each_tool_at_its_best_thread_count(tmp_path: Path) -> None:
+    case, ours, spin = CASES[0], Quorate("native", tmp_path), Spin(tmp_path)
+    right = case.full.distinct or 0
+    timings = [(ours, 1, 4, right), (spin, 1, 6, right), (ours, 2, 2, right), (spin, 2, 8, right), (spin, 4, 1, 7)]
+    table = []
+    for tool, threads, seconds, distinct in timings:
+        run = PeerRun(MeasuredProcess(0, "", "", seconds, seconds, 1), PeerReport(True, distinct, distinct))
+        table.append(PeerRow(case, case.full, tool, threads, [run]))
+    found = records(table)
+    assert [each["quorate_ratio"] for each in found] == [None, 1.5, None, 4, None]
+    assert [each["quorate_best_ratio"] for each in found] == [None, 3, None, None, None]
+    assert "3 times as fast (threads: quorate 2, spin 1)" in markdown(found)
 
 
 def test_missing_tools_are_reported(rows: list[dict[str, Any]]) -> None:
