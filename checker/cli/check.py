@@ -44,7 +44,13 @@ from .quantities import as_seconds
 @click.option("--all", "keep_going", is_flag=True, help="Continue after a violation and report one per property.")
 @click.option("--seed", type=int, default=0, show_default=True, help="Random seed for automatic bounds and walks.")
 @click.option("--max-depth", type=click.IntRange(min=1), metavar="N", help="Stop at paths of N states.")
-@options.limits
+@click.option(
+    "--state-limit",
+    type=click.IntRange(min=1),
+    metavar="N",
+    help="Stop each search after N distinct states, with the same bounds and network as without it.",
+)
+@options.limits("Stop after N distinct states, with fixed bounds and bounded messages. --state-limit changes neither.")
 @options.engine
 @click.option(
     "--hash-seed",

@@ -148,10 +148,11 @@ time_and_memory = compose(
     click.option("--memory-limit", callback=as_bytes, metavar="SIZE", help="Stop at this memory use: 500M, 2G."),
 )
 
-limits = compose(
-    click.option("--max-states", type=click.IntRange(min=1), metavar="N", help="Stop after N distinct states."),
-    time_and_memory,
-)
+
+def limits(max_states_help: str = "Stop after N distinct states.") -> Callable[[F], F]:
+    """Return the options that limit states, time and memory."""
+    max_states = click.option("--max-states", type=click.IntRange(min=1), metavar="N", help=max_states_help)
+    return compose(max_states, time_and_memory)
 
 
 def _parse_names(context: click.Context, option: click.Parameter, given: tuple[str, ...]) -> tuple[str, ...]:

@@ -58,6 +58,8 @@ class Search(Run):
     """Whether the result may report it as the main search."""
     raises: str = ""
     """The one parameter in which it exceeds an earlier search, if any."""
+    needs_trace: bool = False
+    """Whether it repeats a search that found a violation, so that the user's state limit does not apply."""
 
 
 @dataclass(frozen=True)
@@ -102,6 +104,8 @@ class Outcome:
     """Whether a limit ended the run after a violation, but before its trace was built."""
     detail: Any = None
     """Further findings, for the plan that asked for the run."""
+    capped: Stop = COMPLETED
+    """The user's state limit, if the search reached it."""
 
     @property
     def is_exhaustive(self) -> bool:
@@ -111,6 +115,8 @@ class Outcome:
     @property
     def unfinished(self) -> Stop:
         """The reason that the run ended early, if that depends on the machine or the user."""
+        if self.capped:
+            return self.capped
         if self.result is not None and self.result.stop_reason in _UNFINISHED:
             return Stop(self.result.reason, self.result.stop_reason)
         return self.stop
@@ -159,6 +165,7 @@ class Log:
         # a search that gets only a share of the time is followed by another if it needs more
         whole = (each for each in self.outcomes if not (isinstance(each.run, Search) and each.run.share < 1))
         stops = [each.unfinished for each in whole if each.run.is_required and each.unfinished]
+        stops += [each.capped for each in self.outcomes if each.run.is_required and each.capped]
         return (self.stop or stops[0]) if stops or self.is_partial else COMPLETED
 
 

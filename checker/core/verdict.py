@@ -77,6 +77,9 @@ def _doubts_about(log: Log) -> Iterator[Doubt]:
     lost = (each.stop for each in log.outcomes if each.stop.reason is StopReason.WORKER_LOST)
     if stop := next(lost, COMPLETED):
         yield Doubt(stop, stop.reason)
+    elif capped := [each for each in log.outcomes if each.capped and each.run.is_required]:
+        bounds = format_bounds(capped[0].run.parameters)
+        yield Doubt(f"{capped[0].capped} in a required search{f', with {bounds}' * bool(bounds)}", StopReason.STATES)
     elif (stop := log.shortfall) and not log.is_timed:
         yield Doubt(f"{stop} before the required searches finished", stop.reason)
 
@@ -119,4 +122,6 @@ def _gaps(log: Log) -> Iterator[str]:
         if outcome.invalid:  # of the values that were tried for one bound, the last is the lowest
             skipped[raised or number] = outcome.invalid
     yield from skipped.values()
+    if capped := [each.capped for each in log.outcomes if each.capped and not each.run.is_required]:
+        yield f"{capped[0]} in {len(capped)} of the optional searches at higher bounds; they cover nothing"
     yield from (each.run.shortfall for each in log.outcomes if each.run.shortfall and not each.lacks_native)

@@ -103,6 +103,7 @@ def check_for(
     cluster: str | None = None,
     progress: Progress = lambda statistics: None,
     waive_rules: bool = False,
+    state_limit: int | None = None,
 ) -> Result:
     """Check a protocol with increasing bounds, as `quorate check` does: `check_for(Raft(), 60)`.
 
@@ -115,6 +116,7 @@ def check_for(
 
     Without `any_messages`, message bounds are raised like the others. `limits` sets the memory limit and the start of
     the clock. `seed` selects other bounds and walks. A `cluster`, named as in `Scale`, simulates on all its cores.
+    `state_limit` stops each search at about that many distinct states; if a pass needs it, the result is inconclusive.
     The other arguments and the exceptions are those of `check`.
     """
     request = replace(
@@ -122,6 +124,7 @@ def check_for(
         bounds=BoundsMode.AUTOMATIC,
         network=NetworkMode.UNBOUNDED if any_messages else NetworkMode.BOUNDED,
         seconds=seconds,
+        state_limit=state_limit,
         time_limit=None,
         waive=tuple(waive),
         waive_rules=waive_rules,

@@ -39,12 +39,13 @@ def _implied_bounds(plan: Plan, program: Program, result: Result) -> Iterator[st
         return
     is_python = request.bounds is not None
     options = " and ".join(exact_options(request) + storage_options(request))
+    instead = " (--state-limit limits the states and changes nothing else)" if request.max_states else ""
     if not request.explicit:
         bounds = Bounds.of(program, plan.protocol, grows=request.begin is None)
         free = bounds.on_messages if result.any_messages else ()
         cut = result.cut if result.exhaustive else bounds.order
         if names := [name for name in bounds.order if name not in free and bounds.can_be_raised(name, cut)]:
-            fuller = "call check_for(model)" if is_python else f"run quorate check without {options}"
+            fuller = "call check_for(model)" if is_python else f"run quorate check without {options}{instead}"
             limits = _describe(program, result, names)
             yield f"only the default bounds were searched ({limits}); for the full check, {fuller}"
     elif not is_python and exact_options(request) and not names_message_bounds(plan.protocol, request):
@@ -52,7 +53,7 @@ def _implied_bounds(plan: Plan, program: Program, result: Result) -> Iterator[st
         if names and not isinstance(program.network, Fifo):
             yield (
                 f"the default message bounds apply ({_describe(program, result, names)}); for an unbounded network, "
-                f"run quorate check without {' and '.join(exact_options(request))}"
+                f"run quorate check without {' and '.join(exact_options(request))}{instead}"
             )
 
 

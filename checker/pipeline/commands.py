@@ -29,6 +29,7 @@ OPTIONS: Mapping[str, str] = {
     "seed": "--seed",
     "max_depth": "--max-depth",
     "max_states": "--max-states",
+    "state_limit": "--state-limit",
     "time_limit": "--time-limit",
     "memory_limit": "--memory-limit",
     "engine": "--engine",

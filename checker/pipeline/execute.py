@@ -205,6 +205,7 @@ def _options(plan: Plan, search: SearchPlan, progress: Progress) -> Options:
         cached=not request.no_cache,
         hash_seed=request.hash_seed,
         known_assertion=plan.known_assertion,
+        state_limit=request.state_limit,
     )
 
 
@@ -227,6 +228,8 @@ def _search(
     elif search.bounds is BoundsMode.AUTOMATIC:
         query = replace(query, symmetry=True, any_messages=search.unbounded_network, cluster=request.cluster)
         query = replace(query, ignored=plan.ignored)
+        if request.state_limit:  # `perform` applies it, to the searches alone
+            query = replace(query, options=replace(options, limits=replace(options.limits, states=None)))
         lead = next((each.found for each in broken.violations), None) if broken is not None else None
         result = _search_automatically(scheduler, plan, search, compiled, query, lead)
     else:

@@ -202,6 +202,15 @@ def storage_options(request: CheckRequest) -> list[str]:
 def validate(request: CheckRequest) -> None:
     """Reject options that contradict each other. Raises: `ModelError`."""
     _scale(request)
+    if request.state_limit is not None and (type(request.state_limit) is not int or request.state_limit < 1):
+        what = f"state_limit is {request.state_limit!r}"
+        raise ModelError("bad-limit", what, instead="give a positive integer, or None for no limit")
+    if request.state_limit and request.max_states:
+        raise ModelError(
+            "conflicting-options",
+            "--state-limit cannot be combined with --max-states",
+            instead="keep --state-limit to limit the usual search, or --max-states to also fix all bounds",
+        )
     if request.bounds is not None:
         return
     if request.shards and not request.cluster:
@@ -209,11 +218,12 @@ def validate(request: CheckRequest) -> None:
     used = {"--exactly": request.exactly, "--time-limit": request.time_limit}
     conflicts = [*filter(used.get, used), *exact_options(request), *storage_options(request)]
     if request.seconds is not None and conflicts:
+        advice = "use --time-limit in place of --time to limit a check with fixed bounds"
         raise ModelError(
             "conflicting-options",
             f"--time cannot be combined with {conflicts[0]}",
             because="--time runs many searches with increasing bounds",
-            instead="use --time-limit in place of --time to limit a check with fixed bounds",
+            instead=f"{advice}, or --state-limit in place of --max-states" if request.max_states else advice,
         )
 
 
@@ -246,7 +256,8 @@ def _has_uncompiled_steps(protocol: Protocol) -> bool:
 
 
 def _limits(request: CheckRequest) -> Limits:
-    return Limits(request.max_depth, request.max_states, request.time_limit, request.memory_limit, request.since)
+    states = request.max_states or request.state_limit
+    return Limits(request.max_depth, states, request.time_limit, request.memory_limit, request.since)
 
 
 def _scale(request: CheckRequest) -> Scale | None:

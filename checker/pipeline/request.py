@@ -61,6 +61,8 @@ class CheckRequest:
     # Limits
     max_depth: int | None = None
     max_states: int | None = None
+    state_limit: int | None = None
+    """A limit on each search that, unlike `max_states`, affects neither the bounds nor the network."""
     time_limit: float | None = None
     memory_limit: int | None = None
     since: float | None = None

@@ -81,5 +81,6 @@ def _check(planned: Plan, program: ir.Program, names: Sequence[str], share: floa
         result = check(planned.protocol.parameters, names, limits)
     else:
         bounds = Bounds.of(program, planned.protocol, grows=begin is None)
-        result = TemporalSearch(check, bounds, names, limits, temporal_budget(request, share), keep_going).run()
+        budget = temporal_budget(request, share)
+        result = TemporalSearch(check, bounds, names, limits, budget, keep_going, request.state_limit).run()
     return replace(result, follow_up=follow_up_arguments(planned, result))

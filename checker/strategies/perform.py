@@ -17,6 +17,7 @@ from ..core import (
     NotReducible,
     Options,
     Problem,
+    Progress,
     Result,
     Runner,
     Statistics,
@@ -53,6 +54,30 @@ class _NeedsReference(Exception):
 
 def perform(query: SearchQuery, run: Run, end: float) -> Outcome:
     """Do a run by the `time.monotonic` value `end`. Raises: as `SearchQuery.evaluate`."""
+    limit = query.options.state_limit
+    if limit is None or not isinstance(run, Search) or run.needs_trace:
+        return _perform(query, run, end)
+    stop, is_stopped = Stop.at_states(limit), False
+
+    # `Limits.states` would change the order of the search, and so the bounds that it covers within its own limit.
+    def poll(statistics: Statistics) -> None:
+        nonlocal is_stopped
+        query.options.progress(statistics)
+        if statistics.distinct >= limit:
+            is_stopped = True
+            raise LimitExceeded(stop)
+
+    outcome = _perform(replace(query, options=replace(query.options, progress=poll)), run, end)
+    result = outcome.result
+    if result is None:
+        return replace(outcome, capped=stop) if is_stopped else outcome
+    # A search that ends between two polls gets the verdict that it would get on a slower machine.
+    if not is_stopped and (result.violations or result.distinct_states < limit):
+        return outcome
+    return replace(outcome, result=decide(result, [Doubt(stop, stop.reason)]), capped=stop)
+
+
+def _perform(query: SearchQuery, run: Run, end: float) -> Outcome:
     try:
         result = _evaluate(query, run, end)
     except SpuriousTrace as spurious:
@@ -108,7 +133,7 @@ def _evaluate(query: SearchQuery, run: Run, end: float) -> Result | InvalidBound
 def _search(run: Search, problem: CompiledProblem, options: Options) -> Result:
     def start(runner: Callable[..., Runner], slowdown: int, model: object, given: Options) -> Runner:
         if run.limit:  # `Limits.states` would record every path, and the cost of a distinct state varies too much
-            given = replace(given, progress=partial(_stop_after, math.ceil(run.limit / slowdown)))
+            given = replace(given, progress=partial(_stop_after, math.ceil(run.limit / slowdown), given.progress))
         return runner(
             model, replace(given, limits=replace(given.limits, states=math.ceil(run.states / slowdown) or None))
         )
@@ -144,7 +169,8 @@ def _affordable_share(system: System) -> float:
     return min(1.0, (AFFORDABLE_CHOICES / max(1, choices)) ** 2)
 
 
-def _stop_after(generated: int, statistics: Statistics) -> None:
+def _stop_after(generated: int, progress: Progress, statistics: Statistics) -> None:
+    progress(statistics)
     if statistics.generated > generated:
         raise LimitExceeded(_at_limit(generated))
 

@@ -317,7 +317,7 @@ class Scheduler:
         if is_lost and work.budget:
             work.budget = work.budget.extended(seconds)
         if not is_lost and isinstance(run, Search):
-            run = replace(run, limit=0, states=0)
+            run = replace(run, limit=0, states=0, needs_trace=True)
         least = 0.0 if is_lost else seconds + TRACE_SECONDS
         self._tasks.append(_Task(task.branch, run, is_retry=True, least_seconds=least))
 

@@ -6,7 +6,7 @@ import math
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import replace
 
-from ..core import Limits, Parameters, Result, Verdict, decide
+from ..core import Limits, Parameters, Result, Stop, StopReason, Verdict, decide
 from ..core.runs import Outcome, Run, Search
 from ..ir.roles import ParameterRole
 from ..runtime.deadline import Deadline
@@ -38,9 +38,10 @@ class TemporalSearch:
         limits: Limits,
         budget: Deadline | None,
         keep_going: bool,
+        state_limit: int | None = None,
     ) -> None:
         self._check, self._bounds, self._names, self._limits = check, bounds, names, limits
-        self._budget, self._keep_going = budget, keep_going
+        self._budget, self._keep_going, self._state_limit = budget, keep_going, state_limit
         self._best: Result | None = None
         self._adopted: list[Result] = []
 
@@ -114,10 +115,18 @@ class TemporalSearch:
         assert isinstance(run, Search)
         left = Deadline.until(end)
         limits = replace(self._limits, states=run.states or self._limits.states, seconds=left.seconds, since=left.since)
+        is_users = self._state_limit is not None and self._state_limit <= (limits.states or math.inf)
+        if is_users:
+            limits = replace(limits, states=self._state_limit)
         result = evaluate_at(
             self._bounds.protocol, run.parameters, lambda: self._check(run.parameters, self._open_names, limits)
         )
-        yield Outcome(run, result) if isinstance(result, Result) else Outcome(run, invalid=result.warning)
+        if not isinstance(result, Result):
+            yield Outcome(run, invalid=result.warning)
+        elif is_users and result.stop_reason is StopReason.STATES:
+            yield Outcome(run, result, capped=Stop.at_states(self._state_limit))
+        else:
+            yield Outcome(run, result)
 
 
 def _as_lead(outcome: Outcome) -> Outcome:

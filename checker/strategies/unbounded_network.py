@@ -136,7 +136,8 @@ def _search_own_network(
             break
         if (larger := with_room(compiled, capacity)) is not compiled:
             last = run(larger, reason)
-        if last.violations or last.interrupted:
+        is_capped = options.state_limit is not None and last.stop_reason is StopReason.STATES
+        if last.violations or last.interrupted or is_capped:
             return replace(last, bounded=reason)
     return result
 

@@ -150,7 +150,7 @@ class AutomaticCheck:
         outcome: Outcome = yield run
         # a lack of time or memory must not weaken the default check
         gives_up = not outcome.is_exhaustive and (self._budget is not None or not outcome.unfinished)
-        if is_unbounded and (outcome.bounded or gives_up):
+        if is_unbounded and (outcome.bounded or gives_up) and not outcome.capped:
             outcome = yield from search_bounded(outcome)
         return outcome
 

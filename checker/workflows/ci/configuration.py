@@ -114,7 +114,8 @@ def _parse_entry(document: TomlDocument, number: int, table: Mapping[str, object
     try:
         validate(request)
     except ModelError as error:
-        place = next(places[key] for key in ("exactly", "time", "resume", "shards") if key in places)
+        keys = ("exactly", "time", "resume", "shards", "state-limit")
+        place = next(places[key] for key in keys if key in places)
         what, instead = error.what.replace("--", ""), error.instead.replace("--", "")
         raise ModelError("bad-configuration", what, place=place, instead=instead) from error
     try:

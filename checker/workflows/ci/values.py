@@ -138,6 +138,7 @@ KEYS: Mapping[str, Callable[[object], Any]] = {
     "seed": _integer(-(2**63)),
     "max-depth": _integer(1),
     "max-states": _integer(1),
+    "state-limit": _integer(1),
     "time-limit": _duration,
     "memory-limit": _memory,
     "engine": _engine,
