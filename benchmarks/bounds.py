@@ -11,6 +11,9 @@ failed run.
 The rules were written with these bugs in view, so each bug is run again on a model without them, if it is known to
 break a guarantee. `guarantees.txt` has those violations for the bugs whose own record names only a rule.
 
+The bugs in `benchmarks/held_out` are for measuring the search, never for tuning it, so only `--kind held-out` runs
+them. They have no rules, and their fixed twins count as controls.
+
 `--minimum` does only the required runs, without long walks, one at a time, stops at the first violation and does not
 shrink it. It takes a fraction of the time, and finds the same bugs on every machine. It also ignores a violation whose
 steps break the unchanged protocol too.
@@ -59,6 +62,9 @@ Budget = float | str
 """Seconds for `--time`, or "default" or "minimum"."""
 
 KINDS = ("mutant", "candidate", "control", "unchanged")
+"""The kinds of case that run by default."""
+
+BUG_KINDS = ("mutant", "candidate", "held-out")
 
 THRESHOLD_SECONDS = (3, 10, 30, 60, 300)
 """Wall times at which the summary counts the bugs found."""
@@ -85,6 +91,9 @@ RULES = ("kept", "deleted")
 
 GUARANTEES = Path(__file__).with_name("guarantees.txt")
 """For each bug that is recorded only with a rule: its name, a guarantee that it breaks, the bounds and the steps."""
+
+HELD_OUT = Path(__file__).with_name("held_out") / "traces.txt"
+"""The same for each held-out bug."""
 
 COLUMNS = ("name", "rules", "verdict", "property", "length", "shortest", "seconds", "cpu")
 
@@ -128,6 +137,13 @@ def mutant_cases() -> Iterator[BoundsCase]:
             yield BoundsCase(first.name, "control", command)
 
 
+def held_out_cases() -> Iterator[BoundsCase]:
+    """Yield each held-out bug and its fixed twin."""
+    for name, guarantee, *_ in map(str.split, HELD_OUT.read_text().splitlines()):
+        yield BoundsCase(name, "held-out", [str(HELD_OUT.with_name(f"{name}.py"))], frozenset([guarantee]))
+        yield BoundsCase(f"{name}_fixed", "control", [str(HELD_OUT.with_name(f"{name}_fixed.py"))])
+
+
 def breaks_only_rules(case: BoundsCase) -> bool:
     """Return whether a bug's own records name no guarantee."""
     known = properties(System(load_arguments(case.arguments)()).shape)
@@ -138,7 +154,7 @@ def without_rules(chosen: Iterable[BoundsCase]) -> Iterator[BoundsCase]:
     """Yield the bugs that are known to break a guarantee, for a run with the rules deleted."""
     recorded = {line.split()[0] for line in GUARANTEES.read_text().splitlines()}
     for case in chosen:
-        if case.breaks and (case.name in recorded or not breaks_only_rules(case)):
+        if case.breaks and case.kind != "held-out" and (case.name in recorded or not breaks_only_rules(case)):
             yield replace(case, rules="deleted", shortest=None)
 
 
@@ -227,13 +243,13 @@ def is_false_alarm(row: Row) -> bool:
 
 def is_miss(row: Row) -> bool:
     """Return whether a known bug was not found."""
-    return row["kind"] in ("mutant", "candidate") and row["verdict"] != "violated"
+    return row["kind"] in BUG_KINDS and row["verdict"] != "violated"
 
 
 def markdown(table: list[Row]) -> str:
     """Render the summary and one table for each kind of case."""
     lines = [*summary(table)]
-    for kind in KINDS:
+    for kind in (*KINDS, "held-out"):
         rows = sorted((row for row in table if row["kind"] == kind), key=lambda row: (row["name"], row["rules"]))
         lines += ["", f"| {kind} | " + " | ".join(COLUMNS[1:]) + " |", "|---" * len(COLUMNS) + "|"]
         lines += ["| " + " | ".join(cell(row[column]) for column in COLUMNS) + " |" for row in rows]
@@ -260,7 +276,7 @@ def summary(table: list[Row]) -> Iterator[str]:
     )
     yield "| " + " | ".join(columns) + " |"
     yield "|---" * len(columns) + "|"
-    for kind, rules in product(("mutant", "candidate"), RULES):
+    for kind, rules in product(BUG_KINDS, RULES):
         if rows := [row for row in table if (row["kind"], row["rules"]) == (kind, rules)]:
             yield "| " + " | ".join(map(cell, (kind, rules, *summary_cells(rows)))) + " |"
     correct = [row for row in table if row["kind"] in ("control", "unchanged")]
@@ -304,18 +320,16 @@ def main() -> None:
     budgets.add_argument("--time", type=float, metavar="SECONDS", help="time budget, in place of the default check")
     budgets.add_argument("--minimum", action="store_true", help="do only the required runs, without long walks")
     parser.add_argument("--only", nargs="+", default=["*"], metavar="PATTERN", help="names to run, such as 'raft-*'")
-    parser.add_argument("--kind", nargs="+", default=KINDS, choices=KINDS, help="kinds of case to run")
+    parser.add_argument("--kind", nargs="+", default=KINDS, choices=(*KINDS, "held-out"), help="kinds of case to run")
     parser.add_argument("--rules", nargs="+", default=RULES, choices=RULES, help="models to run each bug on")
     parser.add_argument("--retry-missed", action="store_true", help="run stored cases again if their bug was missed")
     parser.add_argument("--jobs", type=int, default=1, help="concurrent checks; each uses all cores")
     parser.add_argument("--out", type=Path, default=Path("bounds"), metavar="FILE", help="path without extension")
     args = parser.parse_args()
     budget = "minimum" if args.minimum else "default" if args.time is None else args.time
-    kept = [
-        case
-        for case in cases()
-        if case.kind in args.kind and any(fnmatchcase(case.name, pattern) for pattern in args.only)
-    ]
+    wanted = [case for case in cases() if case.kind in args.kind]
+    wanted += held_out_cases() if "held-out" in args.kind else ()
+    kept = [case for case in wanted if any(fnmatchcase(case.name, pattern) for pattern in args.only)]
     chosen = {(case.name, case.rules): case for case in (*without_rules(kept), *kept) if case.rules in args.rules}
     table = [
         row
