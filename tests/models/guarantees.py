@@ -33,9 +33,9 @@ class Record(NamedTuple):
     labels: list
 
 
-def read():
+def read(file=benchmark.GUARANTEES):
     records = {}
-    for name, guarantee, bounds, *labels in map(str.split, benchmark.GUARANTEES.read_text().splitlines()):
+    for name, guarantee, bounds, *labels in map(str.split, file.read_text().splitlines()):
         pairs = (each.split("=") for each in bounds.split(","))
         records[name] = Record(guarantee, {key: int(value) for key, value in pairs}, labels)
     return records
