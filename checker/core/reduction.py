@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
-from typing import Any, Protocol
+from typing import Any, NamedTuple, Protocol
 
 from ...models.language import Ref
 from ...models.semantics import Cut, Envelope, Kind, Outcome, PropertyEvaluator, State, Step, System, Tried
@@ -33,11 +33,29 @@ class UnsoundReduction(SelfCheckFailed):
 
 
 class LocalStateLimit(Exception):
-    """A process has too many local states to enumerate."""
+    """The analysis of a process has reached a `limit`. `message` is set if the cause is the values of that class."""
 
-    def __init__(self, process: Ref[Any]) -> None:
-        super().__init__(f"{process} has too many local states")
-        self.process = process
+    def __init__(self, process: Ref[Any], limit: str, message: type | None = None) -> None:
+        super().__init__(f"{process} {limit}")
+        self.process, self.limit, self.message = process, limit, message
+
+
+class Sampling(NamedTuple):
+    """The processes, by number, of whose local states the analysis explores only a sample."""
+
+    projections: Mapping[int, int] = {}
+    """For each, the most values that the fields from which it predicts may have together."""
+    seeds: Sequence[tuple[int, Locals]] = ()
+    """Local states that the sample must have."""
+
+
+class Mispredicted(LocalStateLimit):
+    """A search has met what a sample did not predict. It must start again with a better `sampling`, if there is one."""
+
+    def __init__(self, process: Ref[Any], sampling: Sampling | None) -> None:
+        why = "the search kept finding new kinds" if sampling else "only the native search in memory can sample them"
+        super().__init__(process, f"has too many local states, and {why}")
+        self.sampling = sampling
 
 
 class LocalAnalysis(Protocol):
@@ -50,6 +68,10 @@ class LocalAnalysis(Protocol):
     @property
     def idle_guards(self) -> frozenset[str]:
         """The titles of the actions without an effect whose quorum guards may need messages that the search drops."""
+
+    @property
+    def sampled(self) -> Sequence[Ref[Any]]:
+        """The processes that were not explored in full. The result is then a prediction, which a search must verify."""
 
     def dead_messages(self, masks: Mapping[Envelope, int]) -> tuple[Mapping[Locals, int], ...]:
         """Return `Reduction.dead`, given the mask of each message."""
@@ -78,6 +100,11 @@ class Reduction:
     """Messages of the classes that guards ask for."""
     analysis: LocalAnalysis | None = field(default=None, compare=False, repr=False)
     """The source of `dead`, which the engine that made it can use again."""
+
+    @property
+    def sampled(self) -> Sequence[Ref[Any]]:
+        """The processes for which `envelopes` and `dead` are predictions. Only the table search can verify them."""
+        return self.analysis.sampled if self.analysis else ()
 
     @cached_property
     def _bits(self) -> dict[Envelope, int]:

@@ -14,7 +14,7 @@ from ..core.reduction import LocalAnalysis, LocalStateLimit
 from ..ir.features import heard_classes
 from ..ir.instance import Instance
 from ..ir.routes import find_routes
-from .local_state_limit import too_many_local_states
+from .local_state_limit import explain_limit
 from .local_states import LocalReachability
 from .network_reads import find_network_reads
 
@@ -62,7 +62,7 @@ def build_reduction(
     try:
         analysis = analysis or accelerator() or in_python(MAX_DELIVERIES)
     except LocalStateLimit as limit:
-        raise too_many_local_states(program, system, limit.process) from limit
+        raise explain_limit(program, system, limit) from limit
     envelopes = sorted(analysis.envelopes, key=system.key)
     bits = {envelope: 1 << number for number, envelope in enumerate(envelopes)}
     observed = sum(bit for envelope, bit in bits.items() if type(envelope.message) in seen.classes)

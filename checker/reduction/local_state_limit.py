@@ -1,22 +1,30 @@
-"""The error for a process whose local states cannot be enumerated."""
+"""The error for a process that the analysis in isolation cannot handle."""
 
 from __future__ import annotations
 
-from typing import Any
-
-from ...models.language import Ref
+from ...models.language.errors import place_of
 from ...models.semantics import System
 from ...models.semantics.cardinality import cardinality
 from .. import ir
 from ..core import NotReducible
+from ..core.reduction import LocalStateLimit
 from ..core.warning import TaggedWarning, WarningKind
 from ..ir.instance import Instance
 
 
-def too_many_local_states(program: ir.Program, system: System, process: Ref[Any]) -> NotReducible:
-    """Return the error, located at the field of the process that can take the most values."""
-    instance = Instance(program, system.protocol.parameters)
-    declared = instance.class_of(process)
-    widest = max(declared.fields, key=lambda field: cardinality(instance.domain(field.type)), default=declared)
-    reason = f"{process} has too many local states"
-    return NotReducible(TaggedWarning(reason, WarningKind.NETWORK_FALLBACK, reason, widest.place))
+def explain_limit(program: ir.Program, system: System, error: LocalStateLimit) -> NotReducible:
+    """Return the error with a remedy for the field of the process or message that can take the most values."""
+    if error.message is None:
+        instance = Instance(program, system.protocol.parameters)
+        declared = instance.class_of(error.process)
+        owner, advice = declared.cls, "reset it once it is no longer needed"
+        fields = [(each.name, instance.domain(each.type), each.place) for each in declared.fields]
+    else:
+        owner, advice = error.message, "send less of it at once"
+        domain = system.shape.resolver.record(owner)
+        fields = [(name, item, place_of(owner)) for name, item in zip(domain.field_names, domain.items, strict=True)]
+    reason, place = str(error), place_of(owner)
+    if fields:
+        name, _, place = max(fields, key=lambda each: cardinality(each[1]))
+        reason += f" (give {owner.__name__}.{name} fewer values, or {advice})"
+    return NotReducible(TaggedWarning(reason, WarningKind.NETWORK_FALLBACK, reason, place))

@@ -91,7 +91,7 @@ class LocalReachability:
         others = {ref for members in alike for ref in members[1:]}
         self.processes = {system.number(ref): LocalStateGraph(ref) for ref in system.refs if ref not in others}
         self.envelopes: dict[Envelope, None] = {}
-        self._tries = 0
+        self._tries = self._budget = 0
         self._states: list[tuple[int, Locals]] = []
         self._pending: list[Envelope] = []
         for envelope in forgeable_messages(system, possible_liars(system)):
@@ -107,6 +107,7 @@ class LocalReachability:
             del self.processes[number]
 
     idle_guards: frozenset[str] = frozenset()
+    sampled: Sequence[Ref[Any]] = ()
 
     def dead_messages(self, masks: Mapping[Envelope, int]) -> tuple[Mapping[Locals, int], ...]:
         """Return `Reduction.dead`, deriving the dead messages of unexplored processes by symmetry."""
@@ -120,7 +121,7 @@ class LocalReachability:
         return tuple({fields: mask(each) for fields, each in dead.get(n, {}).items()} for n in range(len(system.refs)))
 
     def _explore(self, numbers: Collection[int], budget: int) -> None:
-        self._tries = budget
+        self._tries = self._budget = budget
         for number in numbers:
             cluster = self._system.refs[number].cluster
             self._reach(number, self._system.same(cluster, self._system.shape.shapes[cluster].initial))
@@ -173,7 +174,7 @@ class LocalReachability:
         graph = self.processes[number]
         self._tries -= 1
         if not self._tries:
-            raise LocalStateLimit(graph.ref)
+            raise LocalStateLimit(graph.ref, f"has too many local states to explore in {self._budget:,} steps")
         for done in self._results(number, step, fields):
             graph.live[state] |= 1 << bit
             self._record(number, state, done)

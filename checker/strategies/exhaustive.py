@@ -10,6 +10,7 @@ from typing import Literal
 from ...models.language import ModelError
 from ...models.semantics import PropertyEvaluator
 from ..core import INTERRUPTED, FinishedRun, LimitExceeded, Options, Problem, Result, Runner, Statistics, Stop
+from ..core.reduction import Mispredicted
 from ..core.warning import TaggedWarning, WarningKind
 from ..engines.native.engine import NativeExplorer, NativeModel
 from ..engines.native.running import FALLBACK_CODES, run_natively
@@ -31,9 +32,14 @@ def describe_engine_fallback(error: ModelError) -> str:
 
 
 def make_reference_explorer(problem: Problem, options: Options) -> ReferenceExplorer:
-    """Return the reference engine's explorer for the problem's network, bounded or unbounded."""
+    """Return the reference engine's explorer for the problem's network, bounded or unbounded.
+
+    Raises: `Mispredicted` if the reduction has to be verified.
+    """
     if problem.reduction is None:
         return ReferenceExplorer(problem, options)
+    if problem.reduction.sampled:
+        raise Mispredicted(problem.reduction.sampled[0], None)
     return SubsumptionExplorer(problem, options, problem.reduction)
 
 

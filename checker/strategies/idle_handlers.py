@@ -40,7 +40,9 @@ def count_idle_handlers(result: Result, unbounded: CompiledProblem, options: Opt
     }
     targets = Targets(list(masks), [])
     problem = replace(unbounded.problem, reduction=replace(reduction, kept=reduce(or_, masks.values(), 0)))
-    stop = pursue(targets, unbounded._replace(problem=problem), exhaustive_probes(result.engine), options, ())
+    small, large = exhaustive_probes(result.engine)
+    probes = [large] if reduction.sampled else [small, large]
+    stop = pursue(targets, unbounded._replace(problem=problem), probes, options, ())
     taken = {name: targets.taken[name] for name in masks if targets.taken[name]}
     unknown = [] if targets.is_exhausted else targets.steps
     warnings = drop_warnings(result.warnings, WarningKind.IDLE_STEP, (*taken, *unknown))
@@ -52,6 +54,8 @@ def count_idle_handlers(result: Result, unbounded: CompiledProblem, options: Opt
 def _may_accept_dead(system: System, reduction: Reduction, mask: int) -> bool:
     """Return whether the guards of a handler may accept one of these messages in a local state where it is dead."""
     if mask & (reduction.observed | reduction.heard):  # The native engine may drop them although `dead` does not.
+        return True
+    if mask and reduction.sampled:  # `dead` lists only a sample of the local states.
         return True
     deliveries = _dead_deliveries(system, reduction, mask)
     accepts = any(system.moves.attempt(*each) is not None for each in islice(deliveries, MAX_DELIVERIES))

@@ -31,7 +31,7 @@ from ..core import (
     state_graph,
     symmetry_of,
 )
-from ..core.reduction import LocalAnalysis
+from ..core.reduction import LocalAnalysis, LocalStateLimit, Mispredicted, Sampling
 from ..core.runs import Outcome, Run, Search
 from ..core.verdict import doubt_unconfirmed
 from ..engines.native.contract import FallbackRequired
@@ -43,6 +43,7 @@ from ..ir.roles import message_only_bounds
 from ..reduction.abstraction import abstract_network, count_in_flight, fit_trace, with_capacity
 from ..reduction.builder import build_reduction
 from ..reduction.crashes import uncounted_faults, with_crashes_of
+from ..reduction.local_state_limit import explain_limit
 from .exhaustive import aborted_run
 from .idle_handlers import count_idle_handlers
 from .problem import CompiledProblem
@@ -53,6 +54,9 @@ CAPACITY_FACTOR = 3
 
 CHEAP_SEARCH = 100_000
 """The generated states up to which that search is repeated with a higher capacity, at fixed bounds."""
+
+MAX_SAMPLES = 40
+"""The number of times that a search may start again with a better sample of local states."""
 
 
 class UnconfirmedTrace(NotReducible):
@@ -181,7 +185,7 @@ def check_unbounded(
     uncounted = uncounted_faults(compiled.program, compiled.problem.system) if any_crashes else {}
     abstract = partial(_abstract_problem, compiled, options, native, moves, uncounted)
     try:
-        result = _run_unbounded(compiled, run, options, abstract)
+        result = _run_until_predicted(compiled, run, options, abstract, native)
     except ModelFailed as error:
         if error.found is None and not _has_raisable_bounds(protocol):
             stop = Stop(error.what, StopReason.VIOLATION)
@@ -208,6 +212,25 @@ def with_any(parameters: Mapping[str, Any], names: Sequence[str]) -> dict[str, A
     return {name: ANY if name in names else value for name, value in parameters.items()}
 
 
+def _run_until_predicted(
+    compiled: CompiledProblem,
+    run: Callable[[CompiledProblem], Result],
+    options: Options,
+    abstract: Callable[[Sampling | None], CompiledProblem],
+    native: bool,
+) -> Result:
+    """Repeat the search while it meets local states that a sample did not predict. Raises: `NotReducible`."""
+    sampling = Sampling() if native and not options.sharded else None
+    while True:
+        try:
+            return _run_unbounded(compiled, run, options, partial(abstract, sampling))
+        except LocalStateLimit as limit:
+            better = limit.sampling if isinstance(limit, Mispredicted) else None
+            if better is None or better == sampling or len(better.seeds) > MAX_SAMPLES:
+                raise explain_limit(compiled.program, compiled.problem.system, limit) from limit
+            sampling = better
+
+
 def _run_unbounded(
     compiled: CompiledProblem,
     run: Callable[[CompiledProblem], Result],
@@ -229,7 +252,12 @@ def _run_unbounded(
 
 
 def _abstract_problem(
-    compiled: CompiledProblem, options: Options, native: bool, moves: int | None, uncounted: Mapping[int, int]
+    compiled: CompiledProblem,
+    options: Options,
+    native: bool,
+    moves: int | None,
+    uncounted: Mapping[int, int],
+    sampling: Sampling | None,
 ) -> CompiledProblem:
     """Return the same problem on an unbounded network. Raises: `NotReducible`; `LimitExceeded`."""
     given = compiled.problem
@@ -248,7 +276,7 @@ def _abstract_problem(
     problem = Problem(system, evaluator, symmetry_of(system, program.asymmetric))
     poll, accelerator = (
         partial(options.limits.time.check, Statistics()),
-        partial(_tabulate, program, problem, options, moves),
+        partial(_tabulate, program, problem, options, moves, sampling),
     )
     reduction = build_reduction(program, system, evaluator, poll, accelerator, accelerates_first=native)
     if reduction.envelopes:  # without messages there are no tables, and other machine code counts crashes
@@ -256,11 +284,13 @@ def _abstract_problem(
     return CompiledProblem(program, replace(problem, reduction=reduction), compiled.warnings)
 
 
-def _tabulate(program: Program, problem: Problem, options: Options, moves: int | None) -> LocalAnalysis | None:
+def _tabulate(
+    program: Program, problem: Problem, options: Options, moves: int | None, sampling: Sampling | None
+) -> LocalAnalysis | None:
     """Analyse the processes in machine code, without the properties if those cannot be compiled."""
     for each in (problem, replace(problem, evaluator=PropertyEvaluator(problem.system, ()))):
         try:
-            return tabulate(program, each, options, moves)
+            return tabulate(program, each, options, moves, sampling)
         except FallbackRequired:
             break
         except ModelError as error:

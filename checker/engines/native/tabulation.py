@@ -9,6 +9,7 @@ from ....models.language.garbage import gc_disabled
 from ....models.semantics import System
 from ... import ir
 from ...core import Options, Problem
+from ...core.reduction import Mispredicted, Sampling
 from ...ir.features import heard_classes
 from ...ir.instance import Instance
 from ...ir.routes import find_routes
@@ -31,12 +32,14 @@ class _Loaded(Linked):
     baseline: list[Upgrade] = field(default_factory=list)
 
 
-def tabulate(program: ir.Program, problem: Problem, options: Options, budget: int | None = None) -> LocalTables:
+def tabulate(
+    program: ir.Program, problem: Problem, options: Options, budget: int | None = None, sampling: Sampling | None = None
+) -> LocalTables:
     """Analyse each process of a problem on a `MessageSet`, within a `budget` of moves.
 
     Raises: the errors of `analyse_processes`; `ModelError` if the model cannot be compiled.
     """
-    return _analyse(program, problem, _link(program, problem, options), options, budget)
+    return _analyse(program, problem, _link(program, problem, options), options, budget, sampling)
 
 
 def compile_tables(
@@ -51,7 +54,11 @@ def compile_tables(
     is_current = isinstance(known, _Loaded) and known.recipe == (_recipe(problem), options.room)
     linked = known if isinstance(known, _Loaded) and is_current else _link(program, problem, options)
     if not isinstance(tables, LocalTables) or not _fits(tables, linked, problem):
-        tables = _analyse(program, problem, linked, options)
+        sampling = tables.sampling if isinstance(tables, LocalTables) and tables.sampled else None
+        tables = _analyse(program, problem, linked, options, None, sampling)
+        # The reduction says which messages are observed, so it must know them all.
+        if sampling and problem.reduction and not set(tables.envelopes) <= set(problem.reduction.envelopes):
+            raise Mispredicted(tables.sampled[0], tables.sampling)
     given = problem.system, problem.evaluator, problem.symmetry, problem.reduction
     model = TableModel(*given, samples=problem.samples, tables=tables, linked=linked)
     if options.ceiling is None:  # The many searches under a ceiling are too short to pay for builds of their own.
@@ -84,14 +91,19 @@ def _fits(tables: LocalTables, linked: Linked, problem: Problem) -> bool:
 
 
 def _analyse(
-    program: ir.Program, problem: Problem, linked: Linked, options: Options, budget: int | None = None
+    program: ir.Program,
+    problem: Problem,
+    linked: Linked,
+    options: Options,
+    budget: int | None = None,
+    sampling: Sampling | None = None,
 ) -> LocalTables:
     from .engine.tables.analysis import analyse_processes  # Other searches need not import it.
 
     system = problem.system
     silent = set(system.refs) - {route.source for route in find_routes(Instance(program, system.protocol.parameters))}
     heard = {each.cls for each in heard_classes(program)}
-    return analyse_processes(system, problem.symmetry, silent, linked, options, budget, heard)
+    return analyse_processes(system, problem.symmetry, silent, linked, options, budget, heard, sampling)
 
 
 def _recipe(problem: Problem) -> object:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Collection, Iterator
 from contextlib import closing
 from dataclasses import replace
@@ -14,7 +15,7 @@ from ......models.semantics import Envelope, System
 from ......models.semantics.cardinality import cardinality
 from .....core import Options, Statistics, Symmetry
 from .....core.local_moves import forgeable_messages, possible_liars
-from .....core.reduction import MAX_SILENT_DELIVERIES, LocalStateLimit
+from .....core.reduction import MAX_SILENT_DELIVERIES, LocalStateLimit, Sampling
 from ...contract import AFTER_CRASH
 from ...step_notes import AFTER_DISK_FAULT, routes_of
 from ..memory import Region, RegionAllocator
@@ -27,6 +28,7 @@ from .implication import implied_columns, predicted_queries
 from .linking import Linked
 from .local_tables import LocalTables
 from .moves import own_moves
+from .projection import coarsen, projected_cells
 from .shape import Shape
 
 MAX_MOVES = 30_000_000
@@ -52,28 +54,32 @@ def analyse_processes(
     options: Options,
     budget: int | None = None,
     heard: Collection[type] = (),
+    sampling: Sampling | None = None,
 ) -> LocalTables:
     """Analyse the processes within a `budget` of moves. One that is `silent` is skipped if it has many local states.
 
-    A model with quorum guards or Byzantine processes cannot fall back to bounded messages. If it has too many local
-    states, its tables have every well-typed message instead, and know nothing about local states.
+    Given a `sampling`, a process with too many local states is added to it. A model with quorum guards or Byzantine
+    processes is not sampled: its tables then have every well-typed message, and know nothing about local states.
 
     Raises: `LocalStateLimit`; `FallbackRequired`; `LimitExceeded`; `SelfCheckFailed`.
     """
 
-    def analyse(kind: type[_Analysis]) -> LocalTables:
+    def analyse(kind: type[_Analysis], sampled: Sampling) -> LocalTables:
         with closing(RegionAllocator(2**62, whole=False)) as memory:
             moves = min(budget or MAX_MOVES, MAX_MOVES)
-            analysis = kind(system, Group(system, symmetry), silent, linked, memory, moves, heard)
+            analysis = kind(system, Group(system, symmetry), silent, linked, memory, moves, heard, sampled)
             run_cancellable(analysis, replace(options, progress=lambda statistics: None), Statistics())
             return analysis.result()
 
-    try:
-        return analyse(_Analysis)
-    except LocalStateLimit:
-        if not heard and not possible_liars(system):
-            raise
-    return analyse(_Listing)
+    while True:
+        try:
+            return analyse(_Analysis, sampling or Sampling())
+        except LocalStateLimit as limit:
+            if heard or possible_liars(system):
+                break
+            if sampling is None or limit.message or not (sampling := coarsen(sampling, system.number(limit.process))):
+                raise
+    return analyse(_Listing, Sampling())
 
 
 class _Analysis:
@@ -86,6 +92,7 @@ class _Analysis:
         memory: RegionAllocator,
         budget: int,
         heard: Collection[type],
+        sampling: Sampling,
     ) -> None:
         self._system = system
         self._budget = budget
@@ -95,7 +102,7 @@ class _Analysis:
         )
         moves = [own_moves(system, linked.layout.system, process) for process in range(len(system.refs))]
         bounds = list(dict.fromkeys((*linked.code.bounds, *system.protocol.parameters)))
-        self._tables = tables = LocalTables(system, linked, group, moves, bounds, self._arena.cells, heard)
+        self._tables = tables = LocalTables(system, linked, group, moves, bounds, self._arena.cells, heard, sampling)
         _describe_model(self._arena, tables)
         representatives = sorted({first for first, _ in group.spans})
         self._silent = [each for each in representatives if system.refs[each] in silent]
@@ -106,6 +113,7 @@ class _Analysis:
         sizes = dict.fromkeys((cells.EFFECTS, cells.CURRENT, cells.LABELS), width)
         sizes[cells.OTHER] = width + MAX_STATES
         sizes |= {cells.MARKS: 2 * cells.MAX_COLUMNS, cells.ORDER: MAX_STATES * len(representatives)}
+        sizes[cells.NOVELTY] = 2**cells.NOVELTY_BITS // 64 if sampling.projections else 0
         self._graphs.set({cell: self._graphs.allocate(size) for cell, size in sizes.items()})
         self._worker = memory.take(self._arena.lay_out_workers(linked, Shape(len(system.refs))), "desks")
         self._taken: set[str] = set()
@@ -139,7 +147,7 @@ class _Analysis:
         """List the messages, find the local states, and complete the rows of the processes."""
         header = self._arena.cells
         for envelope in forgeable_messages(self._system, possible_liars(self._system)):
-            self._add_letter(self._tables.linked.layout.envelopes.code(envelope), envelope.target)
+            self._add_letter(self._tables.linked.layout.envelopes.code(envelope))
         self._find_local_states()
         implied = {first: self._add_implied(first) for first in self._tables.analysed if header[cells.HEARS]}
         for process, (first, _) in enumerate(self._tables.group.spans):
@@ -149,17 +157,28 @@ class _Analysis:
         check_random_moves(self._tables, self._caller, self._worker)
         check_untaken_moves(self._tables, self._caller, self._worker, self._taken)
 
-    def _add_letter(self, code: int, target: Ref[Any]) -> None:
+    def _add_letter(self, code: int) -> None:
         self._caller.call("add_letter", self._worker.address, code)
         if self._arena.cells[cells.STOP]:
-            raise LocalStateLimit(target)
+            raise self._limit()
+
+    def _limit(self) -> LocalStateLimit:
+        """Return the error for the limit that the analysis has reached."""
+        header, refs = self._arena.cells, self._system.refs
+        for process, inbox in enumerate(self._tables.inboxes):
+            if header[self._row(process) + cells.COLUMNS] == cells.MAX_COLUMNS:
+                [(kind, _)] = Counter(type(self._tables.letters[each].message) for each in inbox).most_common(1)
+                return _too_many_messages(refs[process], kind)
+        largest = max(self._senders, key=lambda process: header[self._row(process) + cells.NODES])
+        if header[self._row(largest) + cells.NODES] > MAX_STATES:
+            return LocalStateLimit(refs[largest], f"has too many local states: more than {MAX_STATES:,}")
+        return LocalStateLimit(refs[largest], f"has too many local states to explore in {self._budget:,} steps")
 
     def _find_local_states(self) -> None:
         """Analyse the processes that send, and then each of the others, whose messages are then known."""
         header = self._arena.cells
         if not self._explore(dict.fromkeys(self._senders, MAX_STATES), self._budget):
-            largest = max(self._senders, key=lambda process: header[self._row(process) + cells.NODES])
-            raise LocalStateLimit(self._system.refs[largest])
+            raise self._limit()
         for process in self._silent:
             columns = header[self._row(process) + cells.COLUMNS]
             self._explore({process: (MAX_SILENT_DELIVERIES - 1) // columns if columns else MAX_STATES}, MAX_MOVES)
@@ -173,11 +192,14 @@ class _Analysis:
         """Analyse some processes together. Return False if one exceeds its limit of local states, or all the budget."""
         header, graphs, layout = self._arena.cells, self._graphs.cells, self._tables.linked.layout
         self._graphs.set(dict.fromkeys((cells.FIRST_NODE, cells.LAST_NODE, cells.NODE_COUNT, cells.MOVES), 0))
+        refs, spans = self._system.refs, self._tables.group.spans
         for process, limit in limits.items():
-            cluster = self._system.refs[process].cluster
             header[self._row(process) + cells.MAX_NODES] = limit
-            initial = layout.records[cluster].flatten(self._system.shape.shapes[cluster].initial)
-            self._worker.write(header[cells.LOCAL_SCRATCH_AT] + header[cells.AFTER], initial)
+        starts = [(process, self._system.shape.shapes[refs[process].cluster].initial) for process in limits]
+        starts += [(process, fields) for process, fields in self._tables.sampling.seeds if spans[process][0] in limits]
+        for process, fields in starts:
+            values = layout.records[refs[process].cluster].flatten(fields)
+            self._worker.write(header[cells.LOCAL_SCRATCH_AT] + header[cells.AFTER], values)
             self._call("start_locally", process)
         before = -1
         while before != graphs[cells.MOVES] and not header[cells.STOP]:
@@ -215,19 +237,25 @@ class _Listing(_Analysis):
         for source, target, kind in routes_of(layout):
             domain, codec = self._system.shape.resolver.record(kind), layout.envelopes
             if cardinality(domain) > cells.MAX_COLUMNS:
-                raise LocalStateLimit(target)
+                raise _too_many_messages(target, kind)
             is_overheard = is_signed(kind) and kind in self._tables.heard
             for message in domain.values():
-                self._add_letter(code := codec.code(Envelope(source, target, message)), target)
-                for number, listener in enumerate(refs) if is_overheard else ():
+                self._add_letter(code := codec.code(Envelope(source, target, message)))
+                for number in range(len(refs)) if is_overheard else ():
                     offset = (number - self._system.number(target)) * codec.kinds << codec.payload_bits
-                    self._add_letter(~(code + offset), listener)
+                    self._add_letter(~(code + offset))
+
+
+def _too_many_messages(receiver: Ref[Any], kind: type) -> LocalStateLimit:
+    return LocalStateLimit(receiver, f"can receive more than {cells.MAX_COLUMNS:,} different messages", kind)
 
 
 def _describe_model(arena: Arena, tables: LocalTables) -> None:
     """Fill in all of the header that does not depend on the search."""
     layout, group, addresses = tables.linked.layout, tables.group, tables.linked.code.addresses
     permutations, heard = list(group.rows()), tables.heard
+    # A sample need not have a message for each symbol.
+    generators = group.symmetries if tables.sampled else group.generators
     arena.set(
         {
             cells.PROCESSES: len(tables.system.refs),
@@ -242,7 +270,7 @@ def _describe_model(arena: Arena, tables: LocalTables) -> None:
             cells.GROUP: len(group),
             cells.GROUP_TABLE: arena.add(chain(*permutations)),
             cells.GROUP_CELLS: len(permutations[0]),
-            cells.GENERATORS: arena.add([len(group.generators), *group.generators]),
+            cells.GENERATORS: arena.add([len(generators), *generators]),
             cells.IMAGE_SLOTS: min(cells.MAX_IMAGE_SLOTS, 1 << (len(group) - 1).bit_length()),
             cells.HAS_EXACT_ORBITS: group.has_exact_orbits,
             cells.AFTER: addresses["after"],
@@ -258,7 +286,7 @@ def _describe_model(arena: Arena, tables: LocalTables) -> None:
                 (cells.OVERHEARD if is_signed(each.cls) else cells.HEARD) if each.cls in heard else 0
                 for each in layout.envelopes.messages
             ),
-            cells.SYMMETRIES: arena.add([len(group.symmetries), *group.symmetries] if heard else [0]),
+            cells.SYMMETRIES: arena.add([len(group.symmetries), *group.symmetries] if heard or tables.sampled else [0]),
         }
     )
 
@@ -280,6 +308,8 @@ def _process_rows(arena: Arena, tables: LocalTables) -> Iterator[list[int]]:
             cells.OWN_MOVES: len(moves),
             cells.OWN_TABLE: arena.add(chain(*((move.number, 0, move.row, 0) for move in moves))),
         }
+        if most := tables.sampling.projections.get(group.spans[process][0]):
+            row[cells.PROJECTION_MASK] = arena.add(projected_cells(fields, group.names, most))
         yield [row.get(cell, 0) for cell in range(cells.PROCESS_CELLS)]
 
 

@@ -35,6 +35,8 @@ UNFORESEEN = 4
 """A local state, message or rank contradicts the per-process analysis."""
 UNPREDICTED = 5
 """A guard makes a query that the per-process analysis did not predict, so messages that it needs may be gone."""
+MISPREDICTED = 6
+"""The local state SURPRISE, or one of its moves, differs from what the sample of its process predicts."""
 
 # Header cells that describe the model.
 PROCESSES, PROCESS_TABLE, SHARED_CELLS, SHARED_BASE, FAULTS, FAULT_TABLE, HAS_PARTITIONS = range(32, 39)
@@ -84,6 +86,7 @@ KEEPS_HEARD = 116
 OWN_AT, LISTED_AT, ESSENTIAL_AT, COVERED_AT = range(117, 121)
 CUT_TITLES = 121
 """The address of, for each title, that of the interrupted step or -1."""
+SURPRISE = 122
 HEADER = 128
 
 # A row of PROCESS_TABLE. Interchangeable processes share the analysis of their representative.
@@ -95,7 +98,9 @@ ACTIONS, OWN_MOVES, OWN_TABLE = range(8, 11)
 COLUMNS, INBOX = 11, 12
 """The number of messages to the process, and the array of their letters."""
 NODES, MAX_NODES, IS_ANALYSED = range(13, 16)
-PROCESS_CELLS = 16
+PROJECTION_MASK = 16
+"""Zero, or for a process whose local states are only sampled, the address of a mask for each cell of its fields."""
+PROCESS_CELLS = 17
 MAX_COLUMNS = step_notes.MAX_COLUMNS
 
 # A row of OWN_TABLE. The fault of an action is -1. One that MAY_IDLE can pass a quorum guard and then do nothing.
@@ -120,13 +125,13 @@ HASH, TAG, PAYLOAD = range(3)
 SIZE_AT = 24
 """The bit offset of the number of cells in a tag."""
 SHARED_TAG, LETTER_TAG, MOVE_TAG, VIEW_TAG, PATTERN_TAG, CLASSES_TAG = range(6)
-QUERY_TAG, TALLY_TAG, CUT_TAG, DEMAND_TAG, VISIT_TAG, LOCAL_TAG = range(6, 12)
+QUERY_TAG, TALLY_TAG, CUT_TAG, DEMAND_TAG, VISIT_TAG, PROJECTION_TAG, SUCCESSION_TAG, LOCAL_TAG = range(6, 14)
 """A local state has LOCAL_TAG plus the number of its process."""
 
 # What is known about a local state.
 ROW, IMAGES, DEPTH, SIGNATURE, VIEW, CLASSES, NODE = range(-1, -8, -1)
-HAS_GUARDED_REPLIES = -8
-LOCAL_EXTRA = 8
+HAS_GUARDED_REPLIES, PROJECTION = -8, -9
+LOCAL_EXTRA = 9
 # What is known about a shared state: the protocol's fields and the faults. IMAGES and DEPTH are as above.
 IS_READY, DOWN, OPEN, FAULTY = -1, -4, -5, -6
 """DOWN includes the FAULTY. OPEN is the address of the set of messages that no fault blocks, or 0 for all of them."""
@@ -139,6 +144,11 @@ TARGET, SOURCE, KIND, COLUMN, NEXT_LETTER, IS_LISTED, TITLE, SEEN_BIT, IS_KEPT =
 LETTER_EXTRA = 9
 NOTE = -1
 """The only such cell of other values."""
+
+# The NOTE of a projection is its first local state in the sample. TWINS counts the others.
+TWINS = -2
+PROJECTION_EXTRA = 2
+MAX_TWINS = 256
 
 # A query is interned as the first process of an orbit and a set of its columns. It has a NOTE if it is predicted.
 EARLIER_QUERY = -3
@@ -210,16 +220,20 @@ WORKER_HEAD = 72
 # Cells of the arena of the per-process analysis, after the allocator's.
 FIRST_NODE, LAST_NODE, NODE_COUNT, CURSOR, MOVES, STAMP, EFFECTS, CURRENT, OTHER, LABELS, MARKS, ORDER = range(32, 44)
 LAST_DEMAND, VISIT_STAMP = 44, 45
+NOVELTY, NOVELTY_BITS = 46, 24
+"""The address of a hashed set of the values that the samples have, and the width of its index."""
 # A node of a local state graph. A segment has the previous one, its first column, and an effect per column.
 NEXT_NODE, LOCAL, PROCESS, PROGRESS, SEGMENT, EDGES, STEP_EDGES, ALL_EDGES, MARK = range(9)
 VISIT, LOW, COMPONENT, EDGE, PARENT, BELOW, HEIGHT = range(9, 16)
 DEMANDED = 16
 """Zero, or the address of the set of columns that the guards of the node's moves read."""
-NODE_CELLS = 17
+TWIN = 17
+"""Zero, or the next node in the ring of those with the same projection."""
+NODE_CELLS = 18
 IGNORED_IF_HEARD, IGNORED = 1, 2
 """The effect of a move that runs and does nothing. A disabled one has 0, and any other is interned."""
 # An interned effect, which ends with the codes sent. One with a quorum guard has its move's position, plus one.
-EFFECT_NODE, EFFECT_STATUS, EFFECT_GUARD, EFFECT_CUTS, EFFECT_CODES = range(PAYLOAD, PAYLOAD + 5)
+EFFECT_LOCAL, EFFECT_NODE, EFFECT_STATUS, EFFECT_GUARD, EFFECT_CUTS, EFFECT_CODES = range(PAYLOAD, PAYLOAD + 6)
 
 # Events for the driver's callback.
 DECIDE, CHECK_MOVE, CHECK_STEP, CHECK_STATE, BAD_STATE, BAD_STEP, WITNESS, STUTTERS, UNDECIDED, DECIDE_GUARD = range(10)

@@ -109,7 +109,7 @@ def _check_classes(tables: LocalTables, local: int, column: int | None, move: Mo
             raise UnsoundReduction(f"{title} tells apart two messages that were merged, in the local state {fields}")
     for effect in (each for each in (done, *cuts) if isinstance(each, Effect)):
         record = tables.linked.layout.records[tables.system.refs[process].cluster]
-        target = tables.addresses[process].get(tuple(record.flatten(effect.fields)))
+        target = tables.addresses[process].get(tables.key(process, record.flatten(effect.fields)))
         later = tables.classes(memory, target, process) if target else []
         if not target or any(
             now != (None if own is None else later[own]) for own, now in zip(classes, later, strict=True)

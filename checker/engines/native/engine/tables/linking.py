@@ -27,7 +27,7 @@ _NOT_INLINED = {
     *("intern_shared", "intern_letter", "grow_bucket", "remember_tried", "saturate", "flush", "take_shared_move"),
     *("load_state", "judge", "conclude", "send_stacked", "refill", "evaluate", "expand", "merge", "route_letters"),
     *("run_model", "run_cut", "run_to_query", "record_move", "effect_of", "grow_guard", "add_demand", "intern_query"),
-    *("keep_essential", "passes_guard"),
+    *("keep_essential", "passes_guard", "deliver", "sample", "projection_of", "is_predicted_move"),
 }
 """These are exported, which keeps them from being inlined. Copies of them would multiply the time to compile."""
 
@@ -82,6 +82,7 @@ def kernel_source(shape: Shape | None = None, features: frozenset[str] = frozens
         interning,
         local_moves,
         messages,
+        projections,
         rows,
         traversal,
     )
@@ -92,6 +93,7 @@ def kernel_source(shape: Shape | None = None, features: frozenset[str] = frozens
         local_moves,
         closure,
         analysis,
+        projections,
         demands,
         guards,
         rows,

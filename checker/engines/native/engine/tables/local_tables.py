@@ -5,11 +5,14 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
+from typing import Any
 
+from ......models.language import Ref
 from ......models.semantics import Cut, Envelope, StepFailed, System
 from ......models.semantics.local_transitions import Done, Effect
 from ......models.semantics.state import Locals
 from .....core.local_moves import IsolatedProcess, fullest_inboxes
+from .....core.reduction import Sampling
 from ... import step_notes
 from ...contract import LOCAL_CUT, LOCAL_DISABLED, LOCAL_DONE, LOCAL_FAILED, MAX_SENT, FallbackRequired
 from ..memory import Region
@@ -33,8 +36,8 @@ class LocalTables:
     """The result of the per-process analysis. `content` is the arena that every search starts from.
 
     `moves` has each process's own moves, and `bounds` names the bounds that may prune a step. `analysed` has the
-    addresses of the local states of each representative that could be enumerated. Guards ask for the message classes
-    in `heard`.
+    addresses of the local states of each representative that could be enumerated, or those of its sample. Guards ask
+    for the message classes in `heard`.
     """
 
     system: System
@@ -44,7 +47,13 @@ class LocalTables:
     bounds: list[str]
     content: Cells
     heard: Collection[type] = ()
+    sampling: Sampling = field(default_factory=Sampling)
     analysed: dict[int, list[int]] = field(default_factory=dict)
+
+    @property
+    def sampled(self) -> list[Ref[Any]]:
+        """The representatives that were not explored in full."""
+        return [self.system.refs[process] for process in self.sampling.projections]
 
     @cached_property
     def letters(self) -> dict[int, Envelope]:
@@ -179,11 +188,17 @@ class LocalTables:
             for process, (first, _) in enumerate(self.group.spans)
         )
 
+    def key(self, process: int, values: list[int]) -> tuple[int, ...]:
+        """Return the cells of a local state that determine its classes: all, or for a sample its projection."""
+        if mask := self.content[process_row(self.content, process) + cells.PROJECTION_MASK]:
+            return tuple(value & self.content[mask + cell] for cell, value in enumerate(values))
+        return tuple(values)
+
     @cached_property
     def addresses(self) -> dict[int, dict[tuple[int, ...], int]]:
-        """The address of each analysed local state, by representative and cells."""
+        """The address of each analysed local state, by representative and `key`."""
         return {
-            process: {tuple(payload(self.content, local)): local for local in locals_}
+            process: {self.key(process, payload(self.content, local)): local for local in locals_}
             for process, locals_ in self.analysed.items()
         }
 
@@ -206,7 +221,7 @@ class _DeadMessages(Mapping[Locals, int]):
         if fields not in self._by_fields:
             record = self._tables.linked.layout.records[self._tables.system.refs[self._first].cluster]
             values = record.flatten(self._swap.process(self._first, fields))
-            self._by_fields[fields] = self._dead(self._tables.addresses[self._first][tuple(values)])
+            self._by_fields[fields] = self._dead(self._tables.addresses[self._first][self._tables.key(self._first, values)])
         return self._by_fields[fields]
 
     def _dead(self, local: int) -> int:

@@ -22,6 +22,7 @@ from .....core import (
     failed_step,
     no_initial_state,
 )
+from .....core.reduction import Mispredicted
 from .....runtime.stop import Stop
 from ...contract import FallbackRequired
 from ..memory import Region, RegionAllocator
@@ -209,7 +210,7 @@ class TableSearch:
         """Search until the end.
 
         Raises: `LimitExceeded`, `StopSearch`, `Imprecise`, `Unpredicted`, `FallbackRequired`, `SelfCheckFailed`,
-        `NotReducible`; `ModelError` if there is no initial state.
+        `NotReducible`, `Mispredicted`; `ModelError` if there is no initial state.
         """
         run_cancellable(self, replace(self._options, progress=self._report), self._statistics)
 
@@ -260,6 +261,11 @@ class TableSearch:
             raise UnsoundReduction("the search reached a local state or message that was not expected")
         if self._arena.cells[cells.STOP] == cells.UNPREDICTED:
             raise Unpredicted
+        if self._arena.cells[cells.STOP] == cells.MISPREDICTED:
+            tables = self._model.tables
+            process, fields = tables.local(self._arena.cells, self._arena.cells[cells.SURPRISE])
+            better = tables.sampling._replace(seeds=(*tables.sampling.seeds, (process, fields)))
+            raise Mispredicted(tables.system.refs[process], better)
         if self._arena.cells[cells.STOP] == cells.FULL:
             self._memory.use(2**62, "places")
         return result

@@ -9,6 +9,7 @@ from ..cells import (
     BELOW,
     CLASSES,
     CLASSES_TAG,
+    COLUMN,
     COLUMNS,
     COMPONENT,
     CURRENT,
@@ -47,14 +48,18 @@ from ..cells import (
     PROCESS,
     PROCESSES,
     PROGRESS,
+    PROJECTION_MASK,
     SEGMENT,
     SOURCE,
     STAMP,
     STEP_EDGES,
     STOP,
+    SYMMETRIES,
     TOO_LARGE,
+    TWIN,
     VISIT,
 )
+from .images import rename_letter
 from .interning import SPREAD, allocate, clear, halt, intern, is_heard
 
 
@@ -99,14 +104,14 @@ def list_edges(a: Words, s: Words, node: Word) -> Word:
     """List a node's distinct successors. Those that only a crash leads to come last."""
     effects = at(s, s[EFFECTS])
     process = s[node + PROCESS]
-    count = 0
+    count = add_edge(s, node, s[node + TWIN], 0)
     join_segments(s, node)
     for crashes in range(2):
         s[node + STEP_EDGES] = count
         for column in range(a[process + OWN_MOVES] if crashes else s[node + PROGRESS]):
             is_crash = a[process + ACTIONS] <= column and column < a[process + OWN_MOVES]
             if effects[column] > IGNORED and is_crash == crashes:
-                count = add_edge(s, node, effects[column], count)
+                count = add_edge(s, node, s[effects[column] + EFFECT_NODE], count)
     count += add_cut_edges(s, node, count)
     s[node + ALL_EDGES] = count
     s[node + EDGES] = allocate(s, s, count)
@@ -115,9 +120,8 @@ def list_edges(a: Words, s: Words, node: Word) -> Word:
 
 
 @kernel
-def add_edge(s: Words, node: Word, effect: Word, count: Word) -> Word:
-    """Append the node that an effect leads to, unless OTHER has it. Return the new length."""
-    target = s[effect + EFFECT_NODE]
+def add_edge(s: Words, node: Word, target: Word, count: Word) -> Word:
+    """Append a successor, unless it is 0 or OTHER has it. Return the new length."""
     if target == 0 or s[target + MARK] == node:
         return count
     s[target + MARK] = node
@@ -132,7 +136,7 @@ def add_cut_edges(s: Words, node: Word, count: Word) -> Word:
     for cell in range(s[EFFECTS], s[EFFECTS] + s[node + PROGRESS]):
         cut = s[s[cell] + EFFECT_CUTS] if s[cell] > IGNORED else 0
         while cut != 0:
-            end = add_edge(s, node, s[cut + CUT_RESULT], end)
+            end = add_edge(s, node, s[s[cut + CUT_RESULT] + EFFECT_NODE], end)
             cut = s[cut + NEXT_CUT]
     return end - count
 
@@ -238,12 +242,35 @@ def classify(a: Words, s: Words, w: Words, members: Words, count: Word) -> Word:
                 for m in range(columns):
                     other[m] = class_entry(a, classes, m)
                 refine(s, columns)
+    if a[process + PROJECTION_MASK]:
+        make_symmetric(a, s, w, process)
     clear(other, columns + 3 >> 2)
     for m in range(columns):
         other[m >> 2] |= current[m] << ((m & 3) << 4)
     classes = intern(a, w, CLASSES_TAG, other, columns + 3 >> 2, 1)
     for i in range(count):
         a[s[members[i] + LOCAL] + CLASSES] = classes
+    return 0
+
+
+@kernel
+def make_symmetric(a: Words, s: Words, w: Words, process: Word) -> Word:
+    """Refine CURRENT until no permutation changes it, since a local state and its images have the same projection."""
+    columns = a[process + COLUMNS]
+    current = at(s, s[CURRENT])
+    other = at(s, s[OTHER])
+    before = -1
+    measure = 0
+    while measure != before:
+        before = measure
+        for i in range(a[a[SYMMETRIES]]):
+            for m in range(columns):
+                image = rename_letter(a, w, a[a[process + INBOX] + m], a[a[SYMMETRIES] + 1 + i])
+                other[m] = current[a[image + COLUMN] - 1]
+            refine(s, columns)
+        measure = 0  # It grows with each class that is split and each message that becomes live.
+        for m in range(columns):
+            measure += current[m]
     return 0
 
 

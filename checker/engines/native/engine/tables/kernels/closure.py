@@ -19,6 +19,7 @@ from ..cells import (
     EFFECT_CODES,
     EFFECT_CUTS,
     EFFECT_GUARD,
+    EFFECT_LOCAL,
     EFFECT_NODE,
     EFFECT_STATUS,
     FIRST_LETTER,
@@ -27,6 +28,7 @@ from ..cells import (
     HAS_GUARDED_REPLIES,
     IGNORED,
     IGNORED_IF_HEARD,
+    IMAGE_SLOTS,
     INBOX,
     INTERRUPTS,
     IS_LISTED,
@@ -68,8 +70,10 @@ from ..cells import (
     SWAP,
     TARGET,
     TOO_LARGE,
+    TWIN,
+    TWINS,
 )
-from .images import rename_letter
+from .images import image_of, rename_letter
 from .interning import (
     allocate,
     ask,
@@ -92,6 +96,7 @@ from .local_moves import (
     run_locally,
     took_new_branch,
 )
+from .projections import is_novel, is_sampled, projection_of
 
 
 @kernel
@@ -105,8 +110,33 @@ def explore_locally(a: Words, s: Words, w: Words, moves: Word) -> Word:
 
 @kernel
 def start_locally(a: Words, s: Words, w: Words, p: Word) -> Word:
-    """Add the initial local state of a process, which is in local scratch memory."""
-    return node_of(a, s, intern_local(a, w, p, at(w, a[LOCAL_SCRATCH_AT] + a[AFTER])))
+    """Add the local state of a process that is in local scratch memory, or its image for the representative."""
+    local = intern_local(a, w, p, at(w, a[LOCAL_SCRATCH_AT] + a[AFTER]))
+    local = image_of(a, w, local, a[process_at(a, p) + SWAP], a[IMAGE_SLOTS])
+    return sample(a, s, w, local, 1) if is_sampled(a, local) else node_of(a, s, local)
+
+
+@kernel
+def sample(a: Words, s: Words, w: Words, local: Word, is_wanted: Word) -> Word:
+    """Return the node that stands for a local state. It has its own if it `is_wanted` or shows something new.
+
+    The nodes of a projection form a ring, and so one component, whose members all get the same classes and depth.
+    """
+    if a[local + NODE] == 0:
+        projection = projection_of(a, w, local)
+        is_wanted |= is_novel(a, s, local, projection)
+        if a[projection + NOTE] == 0:
+            a[projection + NOTE] = local
+            return node_of(a, s, local)
+        first = a[a[projection + NOTE] + NODE]
+        if is_wanted:
+            node = node_of(a, s, local)
+            s[node + TWIN] = s[first + TWIN] if s[first + TWIN] else first
+            s[first + TWIN] = node
+            a[projection + TWINS] += 1
+        else:
+            a[local + NODE] = first
+    return a[local + NODE]
 
 
 @kernel
@@ -196,7 +226,8 @@ def cut_effects(a: Words, s: Words, w: Words, node: Word, move: Word, code: Word
             if status != LOCAL_DISABLED and load(a, STOP) == 0:
                 cut[CUT_RESULT - PAYLOAD] = effect_of(a, s, w, node, status, 0, 0)
                 cut[NEXT_CUT - PAYLOAD] = cuts
-                cut[CUT_POINT - PAYLOAD] = 0  # Messages with equal effects are equivalent, wherever they are cut.
+                # Messages with equal effects are equivalent, wherever they are cut, but the search cannot verify that.
+                cut[CUT_POINT - PAYLOAD] = notes[POINT] if is_sampled(a, local) else 0
                 cut[CUT_CRASH - PAYLOAD] = crash
                 cuts = intern(s, s, CUT_TAG, cut, CUT_CRASH + 1 - PAYLOAD, 0)
             s[MOVES] += 1
@@ -214,9 +245,12 @@ def effect_of(a: Words, s: Words, w: Words, node: Word, status: Word, guard: Wor
     local = s[node + LOCAL]
     sent = m[a[SENT]] if status == LOCAL_DONE else 0
     # Only the effects of one node are compared, so all that stay where they are can share a value.
+    effect[EFFECT_LOCAL - PAYLOAD] = 0
     effect[EFFECT_NODE - PAYLOAD] = 0
     if status == LOCAL_DONE and changes_fields(a, w, local):
-        effect[EFFECT_NODE - PAYLOAD] = node_of(a, s, intern_local(a, w, process_of(a, local), at(m, a[AFTER])))
+        result = intern_local(a, w, process_of(a, local), at(m, a[AFTER]))
+        effect[EFFECT_LOCAL - PAYLOAD] = result
+        effect[EFFECT_NODE - PAYLOAD] = sample(a, s, w, result, 0) if is_sampled(a, local) else node_of(a, s, result)
     elif guard and sent:
         a[local + HAS_GUARDED_REPLIES] = 1
     effect[EFFECT_STATUS - PAYLOAD] = status

@@ -57,6 +57,7 @@ from ..cells import (
     MATTERS,
     MOVE_SHIFT,
     MOVE_TAG,
+    NEEDED,
     NEXT_CUT,
     OPEN,
     OWN_AT,
@@ -69,6 +70,7 @@ from ..cells import (
     OWN_TITLE,
     PAYLOAD,
     PROCESSES,
+    PROJECTION_MASK,
     REALLY_SENT,
     RECEIVER_SHIFT,
     RENAMED_AT,
@@ -111,6 +113,7 @@ from .interning import (
     process_of,
 )
 from .local_moves import add_echoes, count_cuts, notes_at, nth_cut, run_cut, run_locally, took_new_branch
+from .projections import is_predicted_move, is_sampled, mispredict, predict
 
 
 @kernel
@@ -125,6 +128,8 @@ def build_row(a: Words, w: Words, local: Word) -> Word:
     """Describe a local state, and run its actions and crashes."""
     process = process_at(a, process_of(a, local))
     describe_local(a, w, local, process)
+    if a[process + PROJECTION_MASK] and load(a, STOP) == 0 and not has_predicted_classes(a, w, local, process):
+        mispredict(a, local)
     columns = a[process + COLUMNS]
     own = at(w, a[OWN_AT])
     count = 0
@@ -143,7 +148,10 @@ def build_row(a: Words, w: Words, local: Word) -> Word:
 @kernel
 def describe_local(a: Words, w: Words, local: Word, process: Word) -> Word:
     """Copy the results of the per-process analysis from the representative, and set the signature and the view."""
-    if a[process + IS_ANALYSED]:
+    if a[process + PROJECTION_MASK]:
+        if predict(a, w, local) == 0:
+            mispredict(a, local)
+    elif a[process + IS_ANALYSED]:
         analysed = image_of(a, w, local, a[process + SWAP], a[IMAGE_SLOTS])
         if a[analysed + CLASSES] == 0:
             halt(a, UNFORESEEN)
@@ -161,6 +169,29 @@ def describe_local(a: Words, w: Words, local: Word, process: Word) -> Word:
         masked[i] = a[local + PAYLOAD + i] & a[a[process + VIEW_MASK] + i]
     a[local + VIEW] = intern(a, w, VIEW_TAG, masked, size, 0)
     return 0
+
+
+@kernel
+def has_predicted_classes(a: Words, w: Words, local: Word, process: Word) -> Word:
+    """Return whether a local state ignores its dead messages, and treats each other one like the first of its class."""
+    inbox = at(a, a[process + INBOX])
+    for column in range(a[process + COLUMNS]):
+        found = class_entry(a, a[local + CLASSES], column)
+        if found & 1 == 0:
+            entry = deliver(a, w, local, inbox[column])
+            if entry and (entry & (ACTS | REPLIES) or a[lshr(entry, MOVE_SHIFT) + STATUS] != LOCAL_DONE):
+                return 0
+        elif found >> 1 != column:
+            entry = deliver(a, w, local, inbox[column])
+            if entry >> COUNTER_SHIFT != deliver(a, w, local, inbox[found >> 1]) >> COUNTER_SHIFT:
+                return 0
+    return 1
+
+
+@kernel
+def deliver(a: Words, w: Words, local: Word, letter: Word) -> Word:
+    """Return `run_entry` for a message."""
+    return run_entry(a, w, local, -1, a[letter + PAYLOAD], a[letter + TITLE], -1)
 
 
 @kernel
@@ -213,6 +244,10 @@ def record_move(
     letters = at(found, LETTERS - PAYLOAD)
     sent = m[a[SENT]] if status == LOCAL_DONE else 0
     result = intern_local(a, w, process_of(a, local), at(m, a[AFTER])) if status == LOCAL_DONE else local
+    if result != local and is_sampled(a, local):
+        is_crash = fault >= 0 and a[fault_at(a, fault) + NEEDED]
+        if not is_predicted_move(a, w, local, result, is_crash):
+            return mispredict(a, local)
     found[STATUS - PAYLOAD] = status
     # Without a result, all local states share the moves that only send, which then stay in the processor's cache.
     found[RESULT - PAYLOAD] = result if fault >= 0 or result != local else 0
@@ -225,7 +260,7 @@ def record_move(
     for i in range(sent):
         letter = intern_letter(a, w, letters[i])
         if a[letter + COLUMN] == 0:
-            return halt(a, UNFORESEEN)
+            return mispredict(a, local) if is_sampled(a, local) else halt(a, UNFORESEEN)
         seen = a[letter + SEEN_BIT] * a[IS_APART]
         letters[i] = a[letter + TARGET] << RECEIVER_SHIFT | seen << SEEN_SHIFT | a[letter + COLUMN] - 1
     sent += add_implied(a, letters, sent)
@@ -266,8 +301,7 @@ def fill_entry(a: Words, w: Words, local: Word, row: Word, column: Word) -> Word
         first = column if a[IS_ORDERED] else found >> 1
     entry = load(a, row + 1 + first)
     if entry == 0:
-        letter = inbox[first]
-        entry = run_entry(a, w, local, -1, a[letter + PAYLOAD], a[letter + TITLE], -1) | first << CLASS_SHIFT | LIVE
+        entry = deliver(a, w, local, inbox[first]) | first << CLASS_SHIFT | LIVE
         store(a, row + 1 + first, entry)
     store(a, row + 1 + column, entry)
     return entry
