@@ -55,8 +55,11 @@ class SourceIndex:
             details = {"reason": "a step is atomic", "advice": "use def, and continue in another action or handler"}
             place = Place(code.co_filename, code.co_firstlineno)
             raise make_error("outside-subset", place, construct="an async method", **details)
-        if definitions is None or not self._is_current(function):
+        if definitions is None:
             raise _no_source(function.__qualname__)
+        if not self._is_current(function):  # a patch release may compile differently, yet accept the old bytecode
+            stale = Path(code.co_filename).with_name("__pycache__")
+            raise _no_source(function.__qualname__, f"; after an upgrade of Python, delete {stale}")
         return self.definitions.setdefault(function, definitions)
 
     def _is_current(self, function: FunctionType) -> bool:
@@ -162,12 +165,12 @@ def _classes_in(node: ast.AST, prefix: str) -> list[tuple[str, ast.ClassDef]]:
     return classes
 
 
-def _no_source(name: str) -> ModelError:
+def _no_source(name: str, more_advice: str = "") -> ModelError:
     return ModelError(
         "no-source",
         f"the source of {name} cannot be found",
         because="a model is compiled from its source file, which must not have changed since it was imported",
-        instead="save the model in a file, and reload it after each change",
+        instead=f"save the model in a file, and reload it after each change{more_advice}",
     )
 
 

@@ -16,6 +16,7 @@ from typing import Any
 from ...models.language import Map, Protocol
 from ...models.language.external import reject_external
 from ...models.language.literals import StringLiteral
+from ...models.language.memo import unchanging_models
 from ...models.semantics.facts import ModelFacts, set_facts
 from .. import ir
 from ..ir.facts import find_facts
@@ -95,8 +96,9 @@ def _reuse_or_translate(cls: type[Protocol], inputs: Fingerprint) -> tuple[ir.Pr
 def _translate(cls: type[Protocol]) -> tuple[ir.Program, ModelFacts]:
     from .compile import translate  # most of the front end, which a cached model does not need
 
-    program = translate(cls)
-    return program, find_facts(program)
+    with unchanging_models():
+        program = translate(cls)
+        return program, find_facts(program)
 
 
 class _Writer(pickle.Pickler):

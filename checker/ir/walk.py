@@ -35,7 +35,17 @@ def walk(*nodes: Node) -> Iterator[Node]:
     while todo:
         node = todo.pop()
         yield node
-        todo += reversed(children(node))
+        own = node.__dict__
+        for name in _parts(node.__match_args__)[::-1]:  # `children`, inlined: this loop dominates most analyses
+            value = own[name]
+            if type(value) is str:
+                continue
+            if isinstance(value, Node):
+                todo.append(value)
+            elif isinstance(value, tuple):
+                for each in reversed(value):
+                    if isinstance(each, Node):
+                        todo.append(each)
 
 
 def map_children(node: N, change: Callable[[Any], Node]) -> N:

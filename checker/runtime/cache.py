@@ -15,6 +15,8 @@ from pathlib import Path
 from typing import NamedTuple
 
 MAX_BYTES = 256 << 20
+LISTINGS = 64
+"""The mean number of checks of a cache's size while as much is written as it holds. Each reads thousands of files."""
 SUFFIX = ".native"
 STALE_SECONDS = 3600  # age at which a temporary file counts as abandoned
 _TEMPORARY_PREFIX, _TEMPORARY_SUFFIX = ".quorate-", ".partial"
@@ -26,7 +28,7 @@ _hashed: list[str] = []
 
 
 class Cache:
-    """LRU cache of at most `most` bytes. It is always empty without a usable folder.
+    """LRU cache of about `most` bytes. It is always empty without a usable folder.
 
     Processes may share the folder. Entries are executed, so a file is trusted only if the current user owns it and no
     other user can write it. The folder may hold other files too: they are never deleted and do not count.
@@ -58,8 +60,15 @@ class Cache:
             return
         with contextlib.suppress(OSError):
             self.folder.mkdir(mode=0o700, parents=True, exist_ok=True)
-            self._replace(self.folder, key, _pack(key, content))
-            self._shrink(self.folder)
+            data = _pack(key, content)
+            self._replace(self.folder, key, data)
+            if self._is_due(data):
+                self._shrink(self.folder)
+
+    def _is_due(self, data: bytes) -> bool:
+        """Draw whether to list the folder, with a chance that grows with the entry. The digest is the random number."""
+        draw = int.from_bytes(data[len(_MAGIC) : len(_MAGIC) + _DIGEST])
+        return draw % self.most < LISTINGS * len(data)
 
     def _replace(self, folder: Path, key: str, data: bytes) -> None:
         import tempfile  # slow to import

@@ -20,7 +20,8 @@ _results: ContextVar[dict[object, tuple[Any, object]] | None] = ContextVar("resu
 @contextmanager
 def unchanging_models() -> Iterator[None]:
     """Promise that no model's classes change within a block. Workers that it forks inherit the results so far."""
-    token = _results.set({})
+    known = _results.get()
+    token = _results.set({} if known is None else known)
     try:
         yield
     finally:

@@ -276,19 +276,16 @@ def _is_outside(field: NamedDomain, value: Any) -> bool:
 @once_per_check
 def methods_with_role(cls: type, mark: MethodRole) -> tuple[str, ...]:
     """Return the names of the methods with this role, base classes first. An override keeps its base's position."""
-    names = dict.fromkeys(name for base in reversed(cls.__mro__) for name in vars(base) if _mark(cls, name))
-    return tuple(name for name in names if _mark(cls, name) is mark)
+    roles: dict[str, MethodRole | None] = {}
+    for base in reversed(cls.__mro__):
+        for name, member in vars(base).items():
+            roles[name] = method_role(member) or roles.get(name)  # an undecorated override inherits the role
+    return tuple(name for name, role in roles.items() if role is mark)
 
 
 def action_names(cls: type, retransmits: bool) -> tuple[str, ...]:
     """Return the names of the actions of a process or protocol, followed by its retransmissions if it takes them."""
     return (*methods_with_role(cls, MethodRole.ACTION), *(retransmissions_of(cls) if retransmits else ()))
-
-
-def _mark(cls: type, name: str) -> MethodRole | None:
-    # An undecorated override inherits the role.
-    marks = (method_role(vars(base)[name]) for base in cls.__mro__ if name in vars(base))
-    return next((mark for mark in marks if mark), None)
 
 
 def hints_of(cls: type, name: str) -> dict[str, Any]:

@@ -13,7 +13,6 @@ from quorate.checker.pipeline.proving import goal as proof_goal
 from quorate.checker.pipeline.proving import search as proof_search
 from quorate.checker.strategies import exhaustive, perform, probes, problem
 from quorate.checker.strategies.auto_bounds import driver
-from quorate.models.semantics import shape
 
 from ...budgets import AMPLE
 from ...programs import compile_once
@@ -61,7 +60,6 @@ def counted_work():
         patch.setattr(budget, "RECOVERY_SECONDS", AMPLE)
         # For a tiny model, reading its classes again in each mode would take most of the time.
         patch.setattr(typing, "get_type_hints", _remember_hints(typing.get_type_hints))
-        patch.setattr(shape, "_mark", cache(shape._mark))
         for module in (problem, proof_goal):
             patch.setattr(module, "compile_model", compile_once)
         yield
