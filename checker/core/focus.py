@@ -19,3 +19,5 @@ class Focus:
     """Whether walks go through phases in which some processes sleep, so that messages arrive late."""
     skips_errors: bool = False
     """Whether walks treat a step that raises as disabled, because that error is already known."""
+    prunes_overflow: bool = False
+    """Whether walks skip a step that overflows a crowded `Bag`, instead of starting again with more slots."""

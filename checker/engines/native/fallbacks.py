@@ -50,13 +50,13 @@ class Attempt(NamedTuple):
     may_restart: bool
 
 
-def with_enough_room(options: Options, run: Callable[[Attempt], T]) -> T:
+def with_enough_room(options: Options, run: Callable[[Attempt], T], slots: int = SLOTS) -> T:
     """Call `run` until it raises neither `SlotOverflow` nor `NeedsRoom`, with more slots or room each time.
 
     If the roomier model has no machine code, return to the previous one. A sharded search keeps its layout, on which
     checkpoints depend.
     """
-    attempt, earlier = Attempt(options, SLOTS, not options.sharded), None
+    attempt, earlier = Attempt(options, slots, not options.sharded), None
     while True:
         try:
             return run(attempt)

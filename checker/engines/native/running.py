@@ -9,7 +9,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from ....models.language import Place
+from ....models.language import Bag, Place
 from ....models.language.garbage import gc_disabled
 from ....models.semantics import State, System
 from ... import ir
@@ -27,6 +27,9 @@ from .lower.packed_code import Code
 from .reuse import shared_code
 from .tabulation import compile_tables
 from .tiering import BackgroundOptimiser, load_code
+
+MAX_WALK_SLOTS = 64
+"""The most message slots with which walks start. Below that, all processes can broadcast at once."""
 
 
 def run_natively(
@@ -62,8 +65,12 @@ def run_natively(
 
     # A rule about quorums may loop over all subsets and rounds, which would dominate the checks in Python.
     problem.evaluator.assume_constant(constant_invariants(program))
+    slots = SLOTS
+    if walks and options.focus.prunes_overflow and isinstance(program.network, Bag):
+        processes = len(problem.system.refs)
+        slots = min(max(SLOTS, processes * (processes + 1)), MAX_WALK_SLOTS)
     try:
-        return with_enough_room(options, run)
+        return with_enough_room(options, run, slots)
     except FallbackRequired as unsure:
         raise NotNative(str(unsure), _place(program, unsure.asked)) from unsure
 
@@ -110,15 +117,20 @@ def compile_native(
 
 def _model_code(program: ir.Program, problem: Problem, options: Options, slots: int, walks: bool) -> Code:
     evaluator, symmetry, reduction = problem.evaluator, problem.symmetry, problem.reduction
-    is_brief = options.ceiling is not None
+    variant = {
+        "walks": walks,
+        "isolated": not options.sharded,
+        "brief": options.ceiling is not None,
+        "prunes_overflow": walks and options.focus.prunes_overflow,
+    }
 
     def lower(system: System) -> Code:
         from .lower.code import lower_model  # slow to import, and not needed for cached code
 
         given = evaluator, symmetry, slots, reduction, options.hash_seed
-        return lower_model(program, system, *given, walks=walks, isolated=not options.sharded, brief=is_brief)
+        return lower_model(program, system, *given, None, **variant)
 
     if reduction and reduction.envelopes:  # The code lists the messages of these bounds.
         return lower(problem.system)
-    recipe = "model", [each.name for each in evaluator.properties], symmetry.names, slots, options.hash_seed, walks
-    return shared_code(program, problem.system, options, (recipe, options.sharded, is_brief), slots, lower)
+    recipe = "model", [each.name for each in evaluator.properties], symmetry.names, slots, options.hash_seed, variant
+    return shared_code(program, problem.system, options, recipe, slots, lower)

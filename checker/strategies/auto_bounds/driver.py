@@ -72,7 +72,7 @@ class AutomaticCheck:
         self._required = plan_required(query, bounds, seed)
         self._long = LongWalks(query, bounds, seed, lead)
         self._memory = divide_memory(query.options.limits.memory, query.options.workers, at_least=2)
-        self._focus = self._long.focus()
+        self._focus = replace(self._long.focus(), prunes_overflow=True)
         self._is_final = False
         searched = [each.parameters for each in self._required.runs if isinstance(each, Search)]
         walked = [each.parameters for each in self._required.runs if isinstance(each, Walks)]

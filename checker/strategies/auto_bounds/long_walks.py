@@ -148,7 +148,7 @@ class LongWalks:
                 yield replace(run, parameters=lower, shortfall=gap)
 
     def _phased(self, reached: Mapping[object, Parameters]) -> Focus:
-        return replace(self.focus(self._missing(reached)), phased=True)
+        return replace(self.focus(self._missing(reached)), phased=True, prunes_overflow=True)
 
     def _missing(self, reached: Mapping[object, Parameters]) -> list[object]:
         if self._query.without:  # the omitted steps may be the only way to others

@@ -25,6 +25,7 @@ from ..contract import (
     WITHIN,
     names_in,
 )
+from ..layout.network import FULL_NETWORK
 from .frontier import WorkItem
 from .memory import Region, RegionAllocator, signed
 from .model import NativeModel
@@ -166,6 +167,8 @@ class _Comparison:
             if count < 0 and self._tags.cells[j] == -1:
                 break  # from here on the machine code defers to the reference engine
             native = self._entry(j, words)
+            if self._name(native[0]) == FULL_NETWORK:
+                continue
             if title in (None, step.title, self._name(native[0])):
                 self._compare_entry(before, step, j, self._model.entry(before, step, tried), native)
                 if isinstance(tried, Outcome) and title is None:

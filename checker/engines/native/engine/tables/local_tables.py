@@ -221,7 +221,9 @@ class _DeadMessages(Mapping[Locals, int]):
         if fields not in self._by_fields:
             record = self._tables.linked.layout.records[self._tables.system.refs[self._first].cluster]
             values = record.flatten(self._swap.process(self._first, fields))
-            self._by_fields[fields] = self._dead(self._tables.addresses[self._first][self._tables.key(self._first, values)])
+            self._by_fields[fields] = self._dead(
+                self._tables.addresses[self._first][self._tables.key(self._first, values)]
+            )
         return self._by_fields[fields]
 
     def _dead(self, local: int) -> int:

@@ -39,8 +39,17 @@ class Context:
     processes that answer `heard`, and `faulty_cell`, which replaces the mask of the processes whose lies are heard.
     """
 
-    def __init__(self, program: ir.Program, system: System, layout: StateLayout, *, compact: bool = False) -> None:
+    def __init__(
+        self,
+        program: ir.Program,
+        system: System,
+        layout: StateLayout,
+        *,
+        compact: bool = False,
+        prunes_overflow: bool = False,
+    ) -> None:
         self.compact = compact
+        self.prunes_overflow = prunes_overflow
         self.program, self.cuts = with_cut_steps(program) if system.shape.syncs else (program, ())
         self.system = system
         self.layout = layout

@@ -6,11 +6,11 @@ from collections.abc import Iterator
 
 from ......models.language import Bag, Fifo
 from ...layout.bitsets import bit_cells, make_bit_set
-from ...layout.network import BagLayout, BitStore, FifoLayout, SetLayout, SlotStore
+from ...layout.network import FULL_NETWORK, BagLayout, BitStore, FifoLayout, SetLayout, SlotStore
 from ...layout.reps import CELL_BITS
 from ...layout.room import MESSAGES
 from ..effects import disconnects
-from ..kernel.cells import Cell, add, compare, load, multiply, sub
+from ..kernel.cells import Cell, add, compare, load, logical_or, multiply, sub
 from ..kernel.context import Context
 from ..kernel.frame import InlineFrame
 from ..kernel.values import Flat
@@ -220,7 +220,12 @@ def _slot_for(f: InlineFrame, store: SlotStore, code: Cell) -> str:
 def _insert(f: InlineFrame, store: SlotStore, code: Cell, where: str, is_bag: bool = False) -> None:
     """Emit an insertion at slot `where`, shifting later codes up."""
     count = f.writer.variable(load("m", store.count + f.context.after))
-    _require_room(f, count, store.slots, capacity(f.context) if is_bag else None)
+    limit = capacity(f.context) if is_bag else None
+    if is_bag and not limit and f.context.prunes_overflow:
+        # A step that fills half of the slots by itself still gets more, or it might never be taken.
+        was_roomy = compare(load("m", store.count), "<=", store.slots // 2)
+        f.writer.stop_unless(logical_or(compare(count, "<", store.slots), was_roomy), f.context.cut(FULL_NETWORK))
+    _require_room(f, count, store.slots, limit)
     position = f.writer.variable(count)
     with f.writer.nest(f"while {where} < {position}:"):
         f.writer.emit(f"{_slot(f, store, position)} = {_slot(f, store, add(position, -1))}")
