@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from ...models.language.errors import place_of
+from ...models.language.errors import Place, place_of
 from ...models.semantics import System
 from ...models.semantics.cardinality import cardinality
+from ...models.semantics.domains import Domain
 from .. import ir
 from ..core import NotReducible
 from ..core.reduction import LocalStateLimit
@@ -14,10 +15,11 @@ from ..ir.instance import Instance
 
 def explain_limit(program: ir.Program, system: System, error: LocalStateLimit) -> NotReducible:
     """Return the error with a remedy for the field of the process or message that can take the most values."""
+    fields: list[tuple[str, Domain, Place | None]]
     if error.message is None:
         instance = Instance(program, system.protocol.parameters)
         declared = instance.class_of(error.process)
-        owner, advice = declared.cls, "reset it once it is no longer needed"
+        owner, advice = system.shape.classes[error.process.cluster], "reset it once it is no longer needed"
         fields = [(each.name, instance.domain(each.type), each.place) for each in declared.fields]
     else:
         owner, advice = error.message, "send less of it at once"

@@ -21,7 +21,7 @@ def coarsen(sampling: Sampling, process: int) -> Sampling | None:
     return None
 
 
-def projected_cells(fields: Sequence[tuple[NamedDomain, int]], symmetric: Set[str], most: int) -> list[int]:
+def projected_cells(fields: Sequence[tuple[NamedDomain, int]], symmetric: Set[object], most: int) -> list[int]:
     """Return a mask for each cell of the fields, which come with their sizes.
 
     It selects the smallest fields, such as a round and a role, which usually decide what a process will ignore.
