@@ -17,6 +17,8 @@ class Focus:
     """The `Arm`s to list in `Result.reached` if a step takes them."""
     phased: bool = False
     """Whether walks go through phases in which some processes sleep, so that messages arrive late."""
+    seeks_values: bool = False
+    """Whether phased walks continue from new values of fields, instead of new orders of steps. It suits low bounds."""
     skips_errors: bool = False
     """Whether walks treat a step that raises as disabled, because that error is already known."""
     prunes_overflow: bool = False

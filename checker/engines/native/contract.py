@@ -201,6 +201,11 @@ def changed_fields(a: Words, b: Words) -> Word:
     raise NotImplementedError
 
 
+def field_digest(s: Words, field: Word) -> Word:
+    """Return a positive hash of a field in all processes, given its bit in `changed_fields`, or 0 if there is none."""
+    raise NotImplementedError
+
+
 def drops_message(a: Words, b: Words) -> Word:
     """Return whether a bag that has room to spare in the first state holds fewer messages in the second."""
     raise NotImplementedError

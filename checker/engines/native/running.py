@@ -127,8 +127,7 @@ def _model_code(program: ir.Program, problem: Problem, options: Options, slots: 
     def lower(system: System) -> Code:
         from .lower.code import lower_model  # slow to import, and not needed for cached code
 
-        given = evaluator, symmetry, slots, reduction, options.hash_seed
-        return lower_model(program, system, *given, None, **variant)
+        return lower_model(program, system, evaluator, symmetry, slots, reduction, options.hash_seed, None, **variant)
 
     if reduction and reduction.envelopes:  # The code lists the messages of these bounds.
         return lower(problem.system)

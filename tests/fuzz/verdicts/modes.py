@@ -8,17 +8,21 @@ from itertools import islice
 from unittest.mock import patch
 
 from quorate.checker import check, check_for, prove, replay
-from quorate.checker.core import Ceiling, Limits, NotReducible, Options, Verdict
+from quorate.checker.core import Ceiling, Limits, NotReducible, Options, Verdict, WalkOptions
+from quorate.checker.core.focus import Focus
 from quorate.checker.core.proof import Answer
+from quorate.checker.engines.native import running
+from quorate.checker.engines.native.engine import NativeWalker
 from quorate.checker.frontend import compile_model
 from quorate.checker.pipeline import execute
 from quorate.checker.strategies import shrinking
-from quorate.checker.strategies.exhaustive import explore
+from quorate.checker.strategies.exhaustive import explore, run_on_engine
 from quorate.checker.strategies.problem import build_problem
 from quorate.checker.strategies.unbounded_network import check_unbounded
 from quorate.traces import Replay
 
 from ...native.interning import tuned
+from ...reduction.sampling import poor_samples
 from ..differential import MismatchError
 from .claims import modes as claims
 from .command import command
@@ -67,6 +71,36 @@ def sweep(case, bounds):
         if found[0] != found[1]:
             raise MismatchError("the sweep differs", f"breadth-first {found[0]}, sweep {found[1]}")
     return ordered.verdict.value
+
+
+def sampled(case, bounds):
+    """Search with a poor sample of the local states of each process. That must change no state count or verdict."""
+    whole = _check(case, bounds, "native", any_messages=True)
+    if not (whole.any_messages and (whole.exhaustive or whole.violations)):
+        return "bounded"
+    for values, limits in ((1, Limits()), (4, Limits(states=case.max_states)), (16, Limits())):
+        with poor_samples(values):
+            result = check(case.model(**bounds), exactly=True, engine="native", limits=limits, any_messages=True)
+        case.confirm(result)
+        found = [(each.verdict, each.exhaustive and each.distinct_states) for each in (whole, result)]
+        if result.any_messages and found[0] != found[1]:
+            raise MismatchError("the sample differs", f"whole {found[0]}, sampled {found[1]}")
+    if _has_crash_bound(case):
+        with poor_samples(4):
+            any_crashes(case, bounds, "native")
+    return whole.verdict.value
+
+
+def walks(case, bounds):
+    """Take walks that seek values, in a bag that soon overflows. They may miss a violation, but not invent one."""
+    problem = build_problem(compile_model(case.model), case.model(**bounds), None)
+    options = Options(threads=1, brief=True, focus=Focus(phased=True, seeks_values=True, prunes_overflow=True))
+    with patch.object(running, "MAX_WALK_SLOTS", 3):
+        walker = partial(NativeWalker, walks=WalkOptions(512, 60))
+        result = run_on_engine("native", problem, options, None, walker, walks=True).result()
+    for violation in result.violations:
+        case.confirm_violation(violation, bounds)
+    return "missed" if case.truth(bounds).findings and not result.violations else result.verdict.value
 
 
 def any_crashes(case, bounds, engine="reference"):
@@ -225,6 +259,8 @@ MODES = {
     "native-sweep": (sweep, _has_messages),
     "native-any-crashes": (partial(any_crashes, engine="native"), _has_crash_bound),
     "native-ceiling": (ceiling, lambda case: bool(case.numbers)),
+    "native-sampled": (sampled, _has_messages),
+    "native-walks": (walks, _always),
     "command": (command, _has_violation),
     "command-pass": (command, lambda case: not case.truth({}).findings and _stays_small(case)),
 }

@@ -28,7 +28,8 @@ class WalkArchive:
         node = layout.NODE_HEAD + code.words
         nodes = min(MAX_NODES, MAX_NODE_CELLS // node) * (PHASED_NODES if focus.phased else 1)
         stages = min(layout.STAGES, len(focus.guides) + 1 + focus.phased)
-        goals = layout.HITS + stages * layout.FEATURES
+        features = layout.VALUE_FEATURES if focus.seeks_values else layout.FEATURES
+        goals = layout.HITS + stages * features
         first_node = goals + 2 * stages * nodes
         marks = first_node + nodes * node
         favoured = marks + layout.MARK_CELLS * (steps + 1)
@@ -41,6 +42,7 @@ class WalkArchive:
         cells[layout.STATE_GUIDES] = _mask(code.properties, focus) << STATES_AT
         cells[layout.STEP_GUIDES] = _mask(code.step_properties, focus) << STEPS_AT
         cells[layout.SKIPS_ERRORS], cells[layout.PHASED] = focus.skips_errors, focus.phased
+        cells[layout.SEEKS_VALUES], cells[layout.TABLE_SIZE] = focus.seeks_values, features
 
     def broken_guides(self) -> list[str]:
         """Return the guides that some walk has broken."""

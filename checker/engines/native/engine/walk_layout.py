@@ -8,14 +8,15 @@ KINDS = 256
 MAX_KINDS_LISTED = 32
 MAX_REPEATS = 3
 """Number of steps of one kind after which further ones are not told apart."""
-FEATURES = 2**16
+FEATURES, VALUE_FEATURES = 2**16, 2**18
+"""Size of a stage's table of features, and the same for walks that seek values."""
 FEATURE_STRIDE = 40503
 """Multiplier that spreads the features of different kinds over the table."""
 SAME_PROCESS = 21011
 """Offset of a feature whose two kinds of step occurred in one process."""
 FRESH_SHARE = 8
 """One walk in this many begins in an initial state."""
-CONTENDERS = 4
+CONTENDERS, VALUE_CONTENDERS = 4, 64
 """Number of saved walks from which the rarest is continued."""
 STAGES = 6
 """A walk's stage is the number of guides that it has broken, up to one less than this. In a phased walk, shortening a
@@ -27,6 +28,8 @@ PHASE_STEPS = 10
 """Mean number of steps after which a phased walk draws new weights."""
 PATIENCE = 16
 """Number of steps without a new feature after which a phased walk ends."""
+FRUITLESS_WALKS = 2048
+"""Number of walks in a row without a new feature after which a family that seeks values ends."""
 PROMPTNESS = 5
 """Base 2 logarithm of the factor on the weight of a delivery, in a phase that delivers promptly."""
 
@@ -58,22 +61,28 @@ STATE_GUIDES = 7
 STEP_GUIDES = 8
 SKIPS_ERRORS = 9
 PHASED = 10
+SEEKS_VALUES = 11
+TABLE_SIZE = 12
 
 # Cells that the kernels set.
-STATE_GUIDES_BROKEN = 11
-STEP_GUIDES_BROKEN = 12
-ASLEEP = 13
+STATE_GUIDES_BROKEN = 13
+STEP_GUIDES_BROKEN = 14
+ASLEEP = 15
 """Mask of the processes that take no step in this phase."""
-MUTED = 14
+MUTED = 16
 """Mask of the processes whose messages are held back in this phase."""
-DELIVERY_SHIFT = 15
-IDLE_STEPS = 16
-NODE_COUNT = 17
-TOP_STAGE = 18
-KINDS_LISTED = 19
-OMITTED = 20
+DELIVERY_SHIFT = 17
+IDLE_STEPS = 18
+NODE_COUNT = 19
+TOP_STAGE = 20
+KINDS_LISTED = 21
+OMITTED = 22
 """Mask of the titles of the actions and faults that this phase does not take."""
-GOAL_COUNTS = 21
+IDLE_WALKS = 23
+DIGEST_COUNT = 24
+"""The number of DIGESTS, or 0 if they are not yet those of the current walk."""
+DIGESTS = 25
+GOAL_COUNTS = DIGESTS + 64
 ENTRY_LENGTHS = GOAL_COUNTS + STAGES
 """Per stage, the length of the shortest walk that reached it."""
 KIND_LIST = ENTRY_LENGTHS + STAGES

@@ -24,7 +24,7 @@ from ..control import (
     TOTALS,
     WEIGHTS,
 )
-from ..walk_layout import ASLEEP, DELIVERY_SHIFT, FAVOURED_AT, MUTED, OMITTED, PHASED, PROMPTNESS
+from ..walk_layout import ASLEEP, DELIVERY_SHIFT, FAVOURED_AT, MUTED, OMITTED, PHASED, PROMPTNESS, SEEKS_VALUES
 from .table import mix
 
 
@@ -71,6 +71,9 @@ def draw_phase(worker: Words, archive: Words) -> Word:
     """
     archive[ASLEEP] = draw(worker, 1 << 62) & ~1 if draw(worker, 8) else 0
     archive[OMITTED] = draw(worker, 1 << 62)
+    if archive[SEEKS_VALUES] and draw(worker, 4):  # A wrong value does its harm once a quorum has gone on with it.
+        archive[ASLEEP] &= draw(worker, 1 << 62)
+        archive[OMITTED] &= draw(worker, 1 << 62)
     archive[MUTED] = archive[ASLEEP] if draw(worker, 2) else 0
     archive[DELIVERY_SHIFT] = PROMPTNESS if draw(worker, 4) else 0
     return 0

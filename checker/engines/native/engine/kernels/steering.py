@@ -10,6 +10,8 @@ Design rules tend to break one after another on the way to a broken guarantee. E
 a stage with features of its own, and the highest stage gets half of the walks. In phased walks, so is the first step
 that shortens a sequence, since what a process remembers about the lost items may now be wrong.
 
+Walks that seek values have the features of `novelty` instead.
+
 The archive belongs to a family of consecutive walks, which one thread runs in order.
 """
 
@@ -19,6 +21,7 @@ from ...dialect.intrinsics import Word, Words, at, copy, kernel, lshr, popcount,
 from ..control import LENGTH, WORDS
 from ..walk_layout import (
     CONTENDERS,
+    DIGEST_COUNT,
     ENTRY_LENGTHS,
     FEATURE_STRIDE,
     FEATURES,
@@ -29,6 +32,7 @@ from ..walk_layout import (
     HITS,
     HITS_AT,
     IDLE_STEPS,
+    IDLE_WALKS,
     KIND_COUNTS,
     KIND_LIST,
     KINDS,
@@ -49,13 +53,16 @@ from ..walk_layout import (
     NODES_AT,
     PHASED,
     SAME_PROCESS,
-    SHORTEST,
+    SEEKS_VALUES,
     STAGES,
     STAGES_USED,
+    TABLE_SIZE,
     TOP_STAGE,
+    VALUE_CONTENDERS,
     WINDOW,
 )
 from .moves import draw
+from .novelty import count_feature, count_values
 from .table import mix
 
 
@@ -63,10 +70,11 @@ from .table import mix
 def clear_archive(archive: Words) -> Word:
     """Start a family."""
     if archive[NODE_COUNT]:
-        for feature in range(FEATURES * archive[STAGES_USED]):
+        for feature in range(archive[TABLE_SIZE] * archive[STAGES_USED]):
             archive[HITS + feature] = 0
     archive[NODE_COUNT] = 0
     archive[TOP_STAGE] = 0
+    archive[IDLE_WALKS] = 0
     for stage in range(STAGES):
         archive[GOAL_COUNTS + stage] = 0
     return 0
@@ -109,10 +117,15 @@ def record_step(worker: Words, archive: Words, path: Words, mark: Word, broken: 
         saved = archive[GOAL_COUNTS + stage]
         if saved == 0 or length < archive[ENTRY_LENGTHS + stage]:
             archive[ENTRY_LENGTHS + stage] = length
-        # Ever longer walks would fill the archive with states that have no rounds left.
-        if archive[PHASED] and length > archive[ENTRY_LENGTHS + stage] + WINDOW + udiv(saved, GOALS_PER_STEP):
-            return 0
-        new = count_features(archive, HITS + stage * FEATURES, mark & (KINDS - 1), own_kinds, length)
+        table = HITS + stage * archive[TABLE_SIZE]
+        if archive[SEEKS_VALUES]:
+            new = count_values(archive, table, at(path, (length - 2) * WORDS), length)
+        elif archive[PHASED] and length > archive[ENTRY_LENGTHS + stage] + WINDOW + udiv(saved, GOALS_PER_STEP):
+            return 0  # Ever longer walks would fill the archive with states that have no rounds left.
+        else:
+            new = count_features(archive, table, mark & (KINDS - 1), own_kinds, length)
+        if new >= 0:
+            archive[IDLE_WALKS] = 0
         if new >= 0 and archive[NODE_COUNT] + length <= archive[NODE_LIMIT]:
             goal = archive[GOALS_AT] + 2 * (stage * archive[NODE_LIMIT] + archive[GOAL_COUNTS + stage])
             archive[goal] = save_walk(archive, path, length)
@@ -141,17 +154,6 @@ def count_features(archive: Words, table: Word, kind: Word, own_kinds: Word, len
 
 
 @kernel
-def count_feature(archive: Words, feature: Word, length: Word, otherwise: Word) -> Word:
-    """Count a hit. Return the feature's address if it is new or came sooner than before, else `otherwise`."""
-    cell = archive[feature]
-    if cell == 0 or length < cell & SHORTEST:
-        archive[feature] = (cell & ~SHORTEST | length) + (1 << HITS_AT)
-        return feature
-    archive[feature] = cell + (1 << HITS_AT)
-    return otherwise
-
-
-@kernel
 def save_walk(archive: Words, path: Words, length: Word) -> Word:
     """Add the walk's unsaved states to the tree of nodes, and return the address of the last."""
     parent = 0
@@ -176,6 +178,7 @@ def resume_walk(worker: Words, archive: Words, path: Words) -> Word:
     for cell in range(KIND_COUNTS, HITS):
         archive[cell] = 0
     archive[KINDS_LISTED] = 0
+    archive[DIGEST_COUNT] = 0
     archive[IDLE_STEPS] = 0
     archive[archive[MARKS_AT] + 1] = 0
     if archive[NODE_COUNT] == 0 or draw(worker, FRESH_SHARE) == 0:
@@ -210,7 +213,7 @@ def rarest_goal(worker: Words, archive: Words, stage: Word) -> Word:
     """Return the node of a saved walk, preferring one that is short and whose feature has few hits."""
     best = 0
     least = -1
-    for _ in range(CONTENDERS):
+    for _ in range(VALUE_CONTENDERS if archive[SEEKS_VALUES] else CONTENDERS):
         goal = archive[GOALS_AT] + 2 * (stage * archive[NODE_LIMIT] + draw(worker, archive[GOAL_COUNTS + stage]))
         cost = (archive[archive[goal + 1]] >> HITS_AT) * archive[archive[goal] + NODE_LENGTH]
         if least < 0 or cost < least:

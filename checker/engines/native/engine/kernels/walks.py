@@ -78,12 +78,15 @@ from ..control import (
 )
 from ..walk_layout import (
     FAMILY_SIZE,
+    FRUITLESS_WALKS,
     IDLE_STEPS,
+    IDLE_WALKS,
     KINDS,
     MARK_ACTOR_AT,
     PATIENCE,
     PHASE_STEPS,
     PHASED,
+    SEEKS_VALUES,
     SHUFFLES,
     SKIPS_ERRORS,
     STATE_GUIDES,
@@ -92,10 +95,10 @@ from ..walk_layout import (
     STEP_GUIDES_BROKEN,
 )
 from .moves import draw, draw_move, draw_phase, draw_weights, offer_moves, weigh_move, withdraw_move
+from .novelty import count_feature, count_values
 from .search import differ
 from .steering import (
     clear_archive,
-    count_feature,
     count_features,
     count_kind,
     draw_stage,
@@ -159,6 +162,10 @@ def start_walk(worker: Words, starts: Words, path: Words, archive: Words, table:
         return DONE
     if urem(worker[WALK], archive[FAMILY_SIZE]) == 0:
         clear_archive(archive)
+    archive[IDLE_WALKS] += 1
+    if archive[SEEKS_VALUES] and archive[IDLE_WALKS] > FRUITLESS_WALKS:
+        end_walk(worker)
+        return DONE
     draw_weights(worker, archive)
     if HAS_MOVES and resume_walk(worker, archive, path):
         return DONE
@@ -343,6 +350,7 @@ KERNELS = (
         record_step,
         count_features,
         count_feature,
+        count_values,
         save_walk,
         resume_walk,
         draw_stage,

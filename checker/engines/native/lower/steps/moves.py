@@ -26,6 +26,7 @@ from ...layout.faults import CrashLayout, FaultLayout, PartitionLayout
 from ...layout.network import BagLayout, BitStore, FifoLayout, SetLayout, SlotStore
 from ...layout.pack import Packing
 from ..changes import change_kernel, field_cells
+from ..digests import FIELD_BITS, digest_kernel
 from ..errors import NotNative
 from ..kernel.cells import Cell, add, bit, bit_and, call, multiply, sub, udiv, urem
 from ..kernel.context import Context
@@ -92,8 +93,9 @@ class MoveBuilder(StepBuilder):
         sections = [(min(number, MAX_SECTION), range(*ends)) for number, ends in enumerate(records, 1)]
         yield from change_kernel(self._packing, "changed_sections", sections)
         fields = [(owner, name) for owner, record in layout.records.items() for name in record.fields]
-        groups = [(number % 63, field_cells(layout, [field])) for number, field in enumerate(fields)]
+        groups = [(number % FIELD_BITS, field_cells(layout, [field])) for number, field in enumerate(fields)]
         yield from change_kernel(self._packing, "changed_fields", groups)
+        yield digest_kernel(self._context, self._packing, fields)
         yield from signal_kernels(layout, self._packing)
 
     def _outcome(

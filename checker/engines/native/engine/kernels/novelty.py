@@ -1,0 +1,49 @@
+"""Kernels for the features of walks that seek new values.
+
+A field's *digest* is a hash of its values in all processes, whatever their order. A feature is a pair of digests, such
+as "these three logs, with these commit indices" (Lipovetzky and Geffner, Width and Serialization, 2012). It tells apart
+runs that have the same kinds of step, such as two ways to overwrite a log.
+"""
+
+from __future__ import annotations
+
+from ...contract import changed_fields, field_digest
+from ...dialect.intrinsics import Word, Words, at, ctz, kernel
+from ..control import WORDS
+from ..walk_layout import DIGEST_COUNT, DIGESTS, HITS_AT, SHORTEST, VALUE_FEATURES
+
+
+@kernel
+def count_feature(archive: Words, feature: Word, length: Word, otherwise: Word) -> Word:
+    """Count a hit. Return the feature's address if it is new or came sooner than before, else `otherwise`."""
+    cell = archive[feature]
+    if cell == 0 or length < cell & SHORTEST:
+        archive[feature] = (cell & ~SHORTEST | length) + (1 << HITS_AT)
+        return feature
+    archive[feature] = cell + (1 << HITS_AT)
+    return otherwise
+
+
+@kernel
+def count_values(archive: Words, table: Word, before: Words, length: Word) -> Word:
+    """Count the pairs with a field that a step changed. Return the address of one that is new or sooner, or -1.
+
+    The step leads from `before` to the next state of the path.
+    """
+    after = at(before, WORDS)
+    changed = changed_fields(before, after)
+    stale = changed if archive[DIGEST_COUNT] else -1
+    while stale != 0:
+        field = ctz(stale)
+        archive[DIGESTS + field] = field_digest(after, field)
+        stale &= stale - 1
+        if archive[DIGESTS + field] == 0:
+            archive[DIGEST_COUNT] = field
+            stale = 0
+    new = -1
+    while changed != 0:
+        own = archive[DIGESTS + ctz(changed)]
+        for other in range(archive[DIGEST_COUNT]):
+            new = count_feature(archive, table + (own + archive[DIGESTS + other] & (VALUE_FEATURES - 1)), length, new)
+        changed &= changed - 1
+    return new
