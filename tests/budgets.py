@@ -69,7 +69,7 @@ def stop_after(until_decided, monkeypatch):
         monkeypatch.setattr(LongWalks, name, lambda *_: ())
 
     def set_limit(searches):
-        def raise_bounds(bounds, start, nodes, budget=0, kept=()):
+        def raise_bounds(bounds, start, nodes, budget=0, kept=(), earlier=()):
             if not (kept or math.isinf(budget)):
                 yield from raising.raise_bounds(bounds, start, 0, budget=(searches - 1) * raising.LEAST_CHARGE)
 

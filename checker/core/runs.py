@@ -60,6 +60,8 @@ class Search(Run):
     """The one parameter in which it exceeds an earlier search, if any."""
     needs_trace: bool = False
     """Whether it repeats a search that found a violation, so that the user's state limit does not apply."""
+    stands_for: Parameters | None = None
+    """The same bounds with the clusters that it has shrunk. A counterexample counts only if it replays there."""
 
 
 @dataclass(frozen=True)

@@ -7,9 +7,11 @@ from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 
+from ...models.language.protocol import try_parameters
 from ...models.semantics import Outcome as Taken
 from ...models.semantics import System
 from ...models.semantics.walks import candidate_steps
+from ...traces.partial_replay import PartialReplayer
 from ..core import (
     Doubt,
     LimitExceeded,
@@ -25,6 +27,7 @@ from ..core import (
     StopReason,
     WalkOptions,
     decide,
+    verify_and_explain,
 )
 from ..core.runs import WALK_STEPS, Outcome, Run, Search, Walks
 from ..engines.native.engine import NativeExplorer, NativeWalker
@@ -96,6 +99,8 @@ def _perform(query: SearchQuery, run: Run, end: float) -> Outcome:
         return Outcome(run, invalid=result.warning)
     if run.is_trial and any(each.kind == "assertion" and each.name != query.ignored for each in result.violations):
         return Outcome(run, invalid=f"skipped these bounds: an assertion fails{query.describe_changes(run.parameters)}")
+    if isinstance(run, Search) and run.stands_for is not None and result.violations:
+        return _replay_on_declared_clusters(query, run, result)
     if (
         isinstance(run, Search)
         and result.exhaustive
@@ -105,6 +110,22 @@ def _perform(query: SearchQuery, run: Run, end: float) -> Outcome:
         # Limits are polled, so whether such a search finishes depends on the machine.
         result = decide(result, [Doubt(stop := _at_limit(run.limit), stop.reason)])
     return Outcome(run, result, is_untraced=not all(each.found for each in result.violations))
+
+
+def _replay_on_declared_clusters(query: SearchQuery, run: Search, result: Result) -> Outcome:
+    """Return the outcome with a violation only if its steps also work on the clusters that the search `stands_for`."""
+    assert run.stands_for is not None
+    violation = result.violations[0]
+    if violation.found is None:
+        return Outcome(run, UnconfirmedTrace(result).result, is_untraced=True)
+    sizes = {name: value for name, value in run.stands_for.items() if value != run.parameters[name]}
+    protocol = try_parameters(violation.trace.system.protocol, sizes)
+    trace = protocol and PartialReplayer(System(protocol, query.without), violation.trace).follow(violation.trace)
+    if not trace:
+        what = f"{violation.name} fails, but not by the same steps with the declared clusters"
+        return Outcome(run, invalid=f"skipped these bounds: {what}{query.describe_changes(run.parameters)}")
+    violation = replace(violation, found=verify_and_explain(trace), shortest=False)
+    return Outcome(run, replace(result, parameters=trace.system.protocol.parameters, violations=(violation,)))
 
 
 def _evaluate(query: SearchQuery, run: Run, end: float) -> Result | InvalidBounds:

@@ -58,9 +58,13 @@ def keep_only(monkeypatch, keep, *, walks_far=False):
     """Restrict automatic bounds to the initial search and the required runs that `keep` accepts."""
 
     def kept(*given):
-        walks, change, series = required.plan_required(*given)
+        walks, change, series, together, combinations = required.plan_required(*given)
+
+        def only(runs):
+            return list(filter(keep, runs))
+
         return required.Required(
-            [*filter(keep, walks)], [*filter(keep, change)], [[*filter(keep, each)] for each in series]
+            only(walks), only(change), list(map(only, series)), only(together), list(map(only, combinations))
         )
 
     monkeypatch.setattr(driver, "plan_required", kept)

@@ -34,11 +34,12 @@ from ..query import SearchQuery
 from ..scheduler import Scheduler, Series, Work, alone, is_violation
 from ..unbounded_network import has_messages
 from . import swarm
+from .combinations import search_affordable
 from .long_walks import LongWalks
 from .preparation import prepare_for_runs
 from .raising import STATE_BUDGET, TIME_SHARE, highest_outcome, keep_declared, raise_bounds, random_walks
 from .required import change_leader, count_nodes, has_costly_steps, is_small, lowest_walks, plan_required
-from .series import follow, on_network_of, search_bounded
+from .series import Known, follow, on_network_of, search_bounded
 
 MAX_UNBOUNDED_STATES = 500_000
 """States at the initial bounds after which the default check bounds messages. Each keeps its path, so more are slow."""
@@ -76,6 +77,7 @@ class AutomaticCheck:
         self._is_final = False
         searched = [each.parameters for each in self._required.runs if isinstance(each, Search)]
         walked = [each.parameters for each in self._required.runs if isinstance(each, Walks)]
+        walked += (each.parameters for each in self._long.combined_bounds)
         # Costly steps get much slower in a wide layout, and the initial search may be the only one that they allow.
         searched = [] if has_costly_steps(query.program) else searched
         self._search_ceiling = Ceiling(query.program, [bounds.given, *searched])
@@ -131,16 +133,26 @@ class AutomaticCheck:
             return [on_network_of(initial, each) for each in runs if is_resized or not is_final]
 
         earlier = initial if has_costly_steps(program) else None
-        series = [follow(needed(each), bounds, earlier) for each in self._required.series]
-        outcomes = yield [change_leader(needed(self._required.leader_change)), *series]
-        highest, nodes = highest_outcome([initial, *outcomes]), count_nodes(program)
+        required, only_pruning = self._required, bounds.scope(deadlock=self._query.options.deadlock).only_pruning
+        outcomes = [initial]
+        outcomes += yield [
+            change_leader(needed(required.leader_change)),
+            follow(needed(required.together), bounds, earlier),
+        ]
+        known = Known(tuple(outcomes), only_pruning)
+        outcomes += yield [follow(needed(each), bounds, earlier, known) for each in required.series]
+        known = Known(tuple(outcomes), only_pruning)
+        last = [search_affordable(needed(each), bounds, known) for each in required.combinations]
+        highest, nodes = highest_outcome(outcomes), count_nodes(program)
         # A higher value of these covers no lower one. The series and the walks keep the clusters of a large model.
         names = [name for name in bounds.order if name not in (*bounds.scope().only_pruning, *bounds.clusters)]
         if is_small(program):
             names += [name for name in bounds.clusters if highest.run.parameters[name] != bounds.given[name]]
-        kept = keep_declared(bounds, names)
-        raising = [raise_bounds(bounds, initial, nodes, budget=STATE_BUDGET / 2, kept=each) for each in kept]
-        yield raising if self._budget else [raise_bounds(bounds, highest, nodes), *raising]
+        if not self._budget:
+            last.append(raise_bounds(bounds, highest, nodes, earlier=outcomes))
+        for kept in keep_declared(bounds, names):
+            last.append(raise_bounds(bounds, initial, nodes, budget=STATE_BUDGET / 2, kept=kept, earlier=outcomes))
+        yield last
 
     def _initial(self) -> Series:
         is_unbounded = self._query.any_messages and has_messages(self._query.program)
@@ -168,7 +180,8 @@ class AutomaticCheck:
             threads = max(1, min(query.options.workers, self._memory.workers) // 2) if is_parallel else 1
             options = replace(options, ceiling=self._search_ceiling, threads=threads)
         elif isinstance(run, Walks) and run.focus is not None:
-            options = replace(options, ceiling=self._far_ceiling, focus=run.focus)
+            ceiling = self._walk_ceiling if run.focus.seeks_values else self._far_ceiling
+            options = replace(options, ceiling=ceiling, focus=run.focus)
             query = replace(query, begin=TracePrefix.of(self._lead)) if run.follows_lead else query
         else:
             options = replace(options, ceiling=self._walk_ceiling)

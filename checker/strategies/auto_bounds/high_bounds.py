@@ -34,6 +34,9 @@ EVENTS = 15
 MESSAGES_PER_PROCESS = 5
 """The room in a network without queues. Messages to a sleeping process pile up."""
 
+COMBINED_ROUNDS, COMBINED_MESSAGES = 4, 3
+"""The rounds, and the messages per process, of walks that seek values. A walk tends to waste one round."""
+
 
 class DeepBounds(NamedTuple):
     """Bounds, and the part of the usual number of walks that they can afford."""
@@ -66,6 +69,20 @@ def deep_bounds(program: Program, bounds: Bounds, base: Parameters, *, is_varied
     return found or DeepBounds(at_length(1), 1.0)
 
 
+def combined_bounds(program: Program, bounds: Bounds, base: Parameters, *, is_varied: bool) -> DeepBounds:
+    """Return bounds of at least `base` just above those of the searches, with few enough values to seek them all.
+
+    Only if `is_varied`, they have a third item, faults, a second symbol, and more of each other range.
+    """
+    ranges = {name: max(1, bounds.given[name]) + is_varied for name in _ranges(bounds)}
+    ranges |= dict.fromkeys(bounds.raisable_lengths, 2 + is_varied)
+    ranges |= dict.fromkeys(filter(None, (bounds.rounds, *bounds.budgets)), COMBINED_ROUNDS)
+    if is_varied:
+        base = bounds.raise_to(base, {name: 2 for name in bounds.order if bounds.roles[name] is ParameterRole.SYMBOLS})
+    parameters = _raise_all(program, bounds, base, ranges, int(is_varied), COMBINED_MESSAGES)
+    return DeepBounds(parameters, min(1.0, USUAL_WORDS / (_count_words(program, bounds, parameters) or 1)))
+
+
 def far_bounds(program: Program, bounds: Bounds, base: Parameters, by: int) -> Parameters:
     """Return `base` with every range and fault budget raised `by` that much, but sequences only as far as fits."""
 
@@ -82,14 +99,19 @@ def _ranges(bounds: Bounds) -> list[str]:
 
 
 def _raise_all(
-    program: Program, bounds: Bounds, base: Parameters, ranges: Mapping[str, int], faults: int
+    program: Program,
+    bounds: Bounds,
+    base: Parameters,
+    ranges: Mapping[str, int],
+    faults: int,
+    messages: int = MESSAGES_PER_PROCESS,
 ) -> Parameters:
     """Return `base` with at least these ranges and faults, as many symbols up to two, and room for their messages."""
     processes = sum(base[each.name] for each in program.clusters)
     least = dict(ranges)
     for name in bounds.order:
         if bounds.roles[name] is ParameterRole.CAPACITY:
-            room = 0 if isinstance(program.network, Fifo) else MESSAGES_PER_PROCESS * processes
+            room = 0 if isinstance(program.network, Fifo) else messages * processes
             least[name] = max(room, 3 * bounds.given[name])
         elif bounds.roles[name] in (ParameterRole.FAULTS, ParameterRole.SYMBOLS):
             least[name] = faults if bounds.roles[name] is ParameterRole.FAULTS else min(2, faults)

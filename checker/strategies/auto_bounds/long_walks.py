@@ -1,7 +1,7 @@
 """Long walks at high bounds, where a model gives reason to look further.
 
-They try a protocol on five servers, follow a broken design rule to its harm, take the steps that a candidate change
-adds, and keep each parameter that steps compute with at its declared value.
+They combine rounds, lengths and faults, try a protocol on five servers, follow a broken design rule to its harm, take
+the steps that a candidate change adds, and keep each parameter that steps compute with at its declared value.
 """
 
 from __future__ import annotations
@@ -27,17 +27,15 @@ from ..bounds import Bounds
 from ..changes import Change
 from ..query import SearchQuery
 from ..scheduler import Series
-from .high_bounds import deep_bounds, far_bounds
+from .combinations import LARGE_CLUSTER
+from .high_bounds import DeepBounds, combined_bounds, deep_bounds, far_bounds
 from .raising import keep_declared
-
-LARGE_CLUSTER = 5
-"""The least number of voters with which an entry can be on two of them and still be lost."""
 
 LONG_WALKS = 32_768
 """The walks of a run on a large cluster, which takes Raft about three seconds. Other runs get a fraction of it."""
 
-LARGE_RUNS, HARM_RUNS = 2, 14
-"""The runs on a large cluster, and those added once a rule has broken. About one in eight finds a late reply's harm."""
+HARM_RUNS = 15
+"""The runs on a large cluster that are added once a rule has broken. About one in eight finds a late reply's harm."""
 
 LONG_STEPS = 250
 """The length of a walk: enough for several elections on five servers."""
@@ -74,6 +72,18 @@ class LongWalks:
         """Return the focus of all runs for the query."""
         return replace(self._change.focus(missing), guides=self._guides)
 
+    @cached_property
+    def combined_bounds(self) -> list[DeepBounds]:
+        """The bounds of the walks that seek new values: with faults on the usual cluster, and on a large one."""
+        bounds, program = self._bounds, self._query.program
+        usual, large = self._with_voters(3), self._with_voters(LARGE_CLUSTER)
+        if bounds.rounds is None and not bounds.raisable_lengths and large == usual:
+            return []
+        found = [combined_bounds(program, bounds, usual, is_varied=True)]
+        if large != usual:
+            found.append(combined_bounds(program, bounds, large, is_varied=False))
+        return found
+
     def explore(self, earlier: Sequence[Outcome]) -> Series:
         """Walk on large and usual clusters, and with the declared values, after the `earlier` short walks."""
         bounds, reached = self._bounds, reached_by(earlier)
@@ -82,13 +92,18 @@ class LongWalks:
         if self._lead or broken or any(name in bounds.majorities for name in bounds.clusters):
             large = self._with_voters(LARGE_CLUSTER)
             sizes = [self._with_voters(3), *(self._with_sizes_of(each) for each in broken)]
-            runs += LARGE_RUNS * [self._deep(large, LONG_WALKS, focus)]
+            runs.append(self._deep(large, LONG_WALKS, focus))
             others = {tuple(each.values()): each for each in sizes if each != large}
             runs += (self._deep(each, LONG_WALKS // 4, focus) for each in others.values())
         for kept in keep_declared(bounds, bounds.computed):
             if (run := self._far(bounds.given, self.focus(), kept)).parameters != bounds.given:
                 runs.append(replace(run, purpose=f"declared {', '.join(kept)}"))
-        yield self._together(runs)
+        seeking = replace(focus, seeks_values=True)
+        combined = [
+            replace(self._run(parameters, math.ceil(share * LONG_WALKS), LONG_STEPS, seeking), purpose="combination")
+            for parameters, share in self.combined_bounds
+        ]
+        yield self._together([*combined, *runs])
 
     def pursue(self, earlier: Sequence[Outcome]) -> Series:
         """Look for the harm of a rule that any `earlier` run broke, and for the changed code that none reached."""

@@ -14,7 +14,7 @@ from ...core.runs import Outcome, Search, Walks
 from ...ir.roles import ParameterRole
 from ..bounds import Bounds
 from ..scheduler import Series
-from .series import GROWTH, on_network_of, search
+from .series import GROWTH, Known, on_network_of, search
 
 STATE_BUDGET = 2_000_000
 """The generated states for raising the bounds of a default check. It allows 16 searches at most."""
@@ -36,13 +36,20 @@ EXTRA_WALKS = 32_768
 
 
 def raise_bounds(
-    bounds: Bounds, start: Outcome, nodes: int, *, budget: float = STATE_BUDGET, kept: Collection[str] = ()
+    bounds: Bounds,
+    start: Outcome,
+    nodes: int,
+    *,
+    budget: float = STATE_BUDGET,
+    kept: Collection[str] = (),
+    earlier: Collection[Outcome] = (),
 ) -> Series:
-    """Raise each bound of an exhaustive search in turn, except those `kept`.
+    """Raise each bound of an exhaustive search in turn, except those `kept`, and repeat no `earlier` one that gave up.
 
     `nodes` is the size of the program. With an infinite `budget`, the searches are optional and limited by time.
     """
     only_pruning, is_timed = bounds.scope().only_pruning, math.isinf(budget)
+    too_large = Known([each for each in earlier if not each.is_exhaustive])
     dropped, careful = set(kept), set[str]()
     for name in cycle(bounds.order):
         result = start.result
@@ -68,7 +75,7 @@ def raise_bounds(
             run = replace(run, share=TIME_SHARE)
         else:  # one bound that is too large must not use up the budget
             run = replace(run, limit=int(budget / 2), bounded_limit=int(budget / 2))
-        outcome: Outcome = yield from search(on_network_of(start, run))
+        outcome: Outcome = yield from search(on_network_of(start, run), too_large)
         generated = outcome.result.generated_states if outcome.result is not None else 0
         budget -= max(min(generated, run.limit), LEAST_CHARGE, STATES_PER_NODE * nodes)
         if outcome.is_exhaustive and is_main:

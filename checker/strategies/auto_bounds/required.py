@@ -20,6 +20,7 @@ from ..bounds import Bounds
 from ..query import SearchQuery
 from ..scheduler import Series
 from ..unbounded_network import has_messages
+from .combinations import LARGE_CLUSTER, combinations
 from .raising import keeps_majorities
 from .series import Point, balanced_series, search_bounded, single_series
 
@@ -51,11 +52,16 @@ class Required(NamedTuple):
     walks: Sequence[Run]
     leader_change: Sequence[Run]
     series: Sequence[Sequence[Run]]
+    together: Sequence[Run] = ()
+    """The series that raises faults, rounds and lengths. It goes before the others, since it covers parts of them."""
+    combinations: Sequence[Sequence[Run]] = ()
+    """Further series, which go as far as the growth of the other searches allows."""
 
     @property
     def runs(self) -> list[Run]:
         """All of them."""
-        return [run for runs in (self.walks, self.leader_change, *self.series) for run in runs]
+        groups = self.walks, self.leader_change, self.together, *self.series, *self.combinations
+        return [run for runs in groups for run in runs]
 
 
 def plan_required(query: SearchQuery, bounds: Bounds, seed: int) -> Required:
@@ -75,11 +81,13 @@ def plan_required(query: SearchQuery, bounds: Bounds, seed: int) -> Required:
         seeded = [replace(each, seed=number) if isinstance(each, Walks) else each for each in runs]
         return list(map(_cheaper, seeded)) if is_costly else seeded
 
-    return Required(
-        [run for each in walks.values() for run in finish([each])],
-        finish(list(_leader_change(query, bounds))),
-        [finish(each) for each in (_without_repeats(series) if is_costly else series) if each],
-    )
+    seeded_walks = [run for each in walks.values() for run in finish([each])]
+    leader_change = finish(list(_leader_change(query, bounds)))
+    together, *others = map(finish, _without_repeats(series) if is_costly else series)
+    # A deadlock, or a search past a violation, says nothing about a larger cluster.
+    may_shrink = not (query.options.deadlock or query.options.go_on)
+    combined = [finish(_combination(query, bounds, each)) for each in combinations(bounds, may_shrink=may_shrink)]
+    return Required(seeded_walks, leader_change, list(filter(None, others)), together, combined)
 
 
 def change_leader(attempts: Sequence[Run]) -> Series:
@@ -206,6 +214,16 @@ def _series(query: SearchQuery, bounds: Bounds, points: Iterable[Point], *, lead
         is_resized = any(point.parameters[name] > max(3, bounds.given[name]) for name in bounds.resizable)
         run = replace(run, is_trial=is_resized and _is_unusual(bounds, 4))
         runs.setdefault((type(run), *point.parameters.values()), run)
+    return list(runs.values())
+
+
+def _combination(query: SearchQuery, bounds: Bounds, points: Iterable[Point]) -> list[Run]:
+    runs: dict[tuple[object, ...], Run] = {}
+    for point in points:
+        run = _search(query, point.parameters, "combination", point.unbounded, point.bounded)
+        is_large = any(bounds.given[name] < point.parameters[name] == LARGE_CLUSTER for name in bounds.resizable)
+        is_trial = point.stands_for is not None or (is_large and _is_unusual(bounds, LARGE_CLUSTER))
+        runs[*point.parameters.values()] = replace(run, is_trial=is_trial, stands_for=point.stands_for)
     return list(runs.values())
 
 

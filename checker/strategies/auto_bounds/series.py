@@ -37,6 +37,8 @@ class Point(NamedTuple):
     walks: bool = False
     covers: Parameters | None = None
     """The bounds whose complete search makes the walks needless, if they differ from `parameters`."""
+    stands_for: Parameters | None = None
+    """As in `Search`."""
 
 
 def balanced_series(bounds: Bounds) -> list[Point]:
@@ -46,11 +48,11 @@ def balanced_series(bounds: Bounds) -> list[Point]:
     second, third = _balanced(bounds, 2), _balanced(bounds, 3)
     return [
         Point(bounds.add_faults(bounds.shorten(bounds.allow_rounds(1), 1))),
-        Point(second),
+        Point(second, bounded=1_500_000),
         Point(third, 10_000_000),
-        Point(bounds.with_faults(_least(bounds, 2))),
-        Point(_least(bounds, 2, length=2), 1_800_000, 600_000),
-        Point(_least(bounds, 3, length=2), 1_800_000, 1_500_000),
+        Point(bounds.with_faults(least_bounds(bounds, 2))),
+        Point(least_bounds(bounds, 2, length=2), 1_800_000, 600_000),
+        Point(least_bounds(bounds, 3, length=2), 1_800_000, 1_500_000),
         Point(bounds.widen(), walks=True, covers=third),
     ]
 
@@ -58,30 +60,30 @@ def balanced_series(bounds: Bounds) -> list[Point]:
 def single_series(bounds: Bounds) -> Iterator[list[Point]]:
     """Yield a series for the rounds, the lengths, the voters, each other counter, the symbols and the faults."""
     if bounds.rounds is not None:
-        four = _least(bounds, 4)
-        yield [Point(_least(bounds, 3), 1_200_000, 750_000), Point(four, 3_000_000), Point(four, walks=True)]
+        four = least_bounds(bounds, 4)
+        yield [Point(least_bounds(bounds, 3), 1_200_000, 750_000), Point(four, 3_000_000), Point(four, walks=True)]
     if bounds.raisable_lengths:
         # a bound that no run uses up, such as the size of a batch, matters only for longer sequences
         sizes = {name: 2 for name in bounds.other_ranges if name not in bounds.counters}
-        long = bounds.with_faults(_least(bounds, 1, length=3))
+        long = bounds.with_faults(least_bounds(bounds, 1, length=3))
         events = {name: max(1, bounds.given[name]) for name in bounds.budgets if name not in bounds.item_counts}
-        two_rounds = bounds.raise_to(_least(bounds, 2, length=3), sizes)
+        two_rounds = bounds.raise_to(least_bounds(bounds, 2, length=3), sizes)
         fewer_events = bounds.set_to(long, events)
         yield [Point(long, 3_600_000), Point(fewer_events), Point(two_rounds), Point(long, walks=True)]
     if bounds.resizable:
-        second, third = (bounds.resize(_least(bounds, rounds), bounds.resizable, 4) for rounds in (2, 3))
+        second, third = (bounds.resize(least_bounds(bounds, rounds), bounds.resizable, 4) for rounds in (2, 3))
         if any(second[name] > bounds.given[name] and second[name] == 4 for name in bounds.resizable):
             yield [Point(second), Point(third), *[Point(third, walks=True)] * (third != second)]
     for name in bounds.other_ranges:
         if name in bounds.counters or not bounds.raisable_lengths:
             once, twice = ({name: max(1, bounds.given[name]) + by} for by in (1, 2))
             yield [
-                Point(bounds.raise_to(_least(bounds, 2, length=2), once), 1_800_000),
-                Point(bounds.raise_to(_least(bounds, 2), twice)),
+                Point(bounds.raise_to(least_bounds(bounds, 2, length=2), once), 1_800_000),
+                Point(bounds.raise_to(least_bounds(bounds, 2), twice)),
             ]
     symbols = {name: 2 for name in bounds.order if bounds.roles[name] is ParameterRole.SYMBOLS}
     if bounds.rounds is not None and any(bounds.given[name] < 2 for name in symbols):
-        third = bounds.raise_to(_least(bounds, 3), symbols)
+        third = bounds.raise_to(least_bounds(bounds, 3), symbols)
         yield [Point(third), Point(third, walks=True)]
     if bounds.rounds is not None:
         yield [Point(_balanced(bounds, 2), 5_000_000, 1_500_000)]
@@ -95,7 +97,7 @@ def _balanced(bounds: Bounds, rounds: int) -> Parameters:
     return bounds.with_faults(bounds.shorten(bounds.raise_to(bounds.allow_rounds(2), _levels(bounds, rounds, 2)), 2))
 
 
-def _least(bounds: Bounds, rounds: int, length: int = 1) -> Parameters:
+def least_bounds(bounds: Bounds, rounds: int, length: int = 1) -> Parameters:
     """Return bounds with three voters, no faults, and these many rounds and items in each sequence."""
     return bounds.set_to(bounds.without_faults(bounds.allow_rounds(2)), _levels(bounds, rounds, length))
 
@@ -113,8 +115,47 @@ def _levels(bounds: Bounds, rounds: int, length: int) -> Mapping[str, int]:
     return levels if bounds.rounds is None else levels | {bounds.rounds: rounds}
 
 
-def search(run: Search) -> Series:
+class Known(NamedTuple):
+    """The outcomes of earlier runs, and the parameters of which a higher value covers a lower one."""
+
+    outcomes: Sequence[Outcome] = ()
+    only_pruning: Collection[str] = ()
+
+    def answer(self, run: Search) -> Outcome | None:
+        """Return the outcome of a search that covers this one, or of the same search if that had too many states."""
+        for outcome in self.outcomes:
+            done, result = outcome.run, outcome.result
+            if not isinstance(done, Search) or result is None or outcome.unfinished:
+                continue
+            if (done.any_messages, done.capacity) != (run.any_messages, run.capacity):
+                continue
+            own_crashes, wanted_crashes = (each.any_crashes and each.any_messages for each in (done, run))
+            if result.exhaustive and not result.doubts:
+                if own_crashes >= wanted_crashes and covers(result.parameters, run.parameters, self.only_pruning):
+                    return outcome
+            elif own_crashes == wanted_crashes and done.parameters == run.parameters and 0 < run.limit <= done.limit:
+                return outcome
+        return None
+
+    def rules_out(self, run: Run) -> bool:
+        """Return whether a search on the unbounded network has a limit far below what a smaller one needed."""
+        if not isinstance(run, Search) or not run.any_messages or self.answer(run):
+            return False
+        smaller = (
+            each.result
+            for each in self.outcomes
+            if _is_unbounded(each) and is_within(each.run.parameters, run.parameters)
+        )
+        return any(each is not None and each.exhaustive and each.generated_states > 2 * run.limit for each in smaller)
+
+
+NOTHING_KNOWN = Known()
+
+
+def search(run: Search, known: Known = NOTHING_KNOWN) -> Series:
     """Run a search, on a bounded network if the unbounded one cannot decide it. Return the last outcome."""
+    if earlier := known.answer(run):
+        return earlier
     outcome: Outcome = yield run
     if outcome.bounded:
         outcome = yield from search_bounded(outcome)
@@ -135,12 +176,12 @@ def search_bounded(first: Outcome) -> Series:
     return outcome
 
 
-def follow(runs: Sequence[Run], bounds: Bounds, earlier: Outcome | None = None) -> Series:
+def follow(runs: Sequence[Run], bounds: Bounds, earlier: Outcome | None = None, known: Known = NOTHING_KNOWN) -> Series:
     """Do the runs of a series in order, except those that an earlier search covers or shows to be too large."""
-    only_pruning, rest = bounds.scope().only_pruning, list(runs)
+    only_pruning, rest = bounds.scope().only_pruning, [each for each in runs if not known.rules_out(each)]
     while rest := [each for each in rest if earlier is None or _is_open(each, earlier, only_pruning)]:
         run = rest.pop(0)
-        earlier = (yield from search(run)) if isinstance(run, Search) else (yield run)
+        earlier = (yield from search(run, known)) if isinstance(run, Search) else (yield run)
         if isinstance(run, Search) and run.any_messages and not _is_unbounded(earlier):
             rest = [
                 on_network_of(earlier, each) if is_within(run.parameters, each.parameters) else each for each in rest

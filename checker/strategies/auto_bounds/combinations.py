@@ -1,0 +1,112 @@
+"""Searches that raise several bounds at once, where the growth of the earlier searches says that they can finish."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from itertools import product
+
+from ....models.language.protocol import explicit_parameters
+from ...core import Parameters
+from ...core.runs import Outcome, Run, Search, is_within
+from ...ir.roles import ParameterRole
+from ..bounds import Bounds
+from ..scheduler import Series
+from .series import Known, Point, least_bounds, on_network_of, search
+
+LARGE_CLUSTER = 5
+"""The least number of voters with which an entry can be on two of them and still be lost."""
+
+UNBOUNDED_LIMIT, BOUNDED_LIMIT = 3_000_000, 750_000
+"""The generated states that the searches for one combination may cost on each network: a few seconds."""
+
+_Sizes = tuple[int, ...]
+
+
+def combinations(bounds: Bounds, *, may_shrink: bool) -> Iterator[list[Point]]:
+    """Yield the ways to cover three rounds with three items, and five voters, each from the cheapest to the best."""
+
+    def point(parameters: Parameters) -> Point:
+        return Point(parameters, UNBOUNDED_LIMIT, BOUNDED_LIMIT)
+
+    if bounds.rounds is not None and bounds.raisable_lengths:
+        deep = least_bounds(bounds, 3, length=3)
+        # One proposer or client can often play the parts of several, with a hundredth of the states.
+        kept = *bounds.majorities, *bounds.byzantine, *explicit_parameters(bounds.protocol)
+        thin = bounds.resize(deep, [name for name in bounds.clusters if name not in kept], 1)
+        has_voters = any(name in bounds.majorities for name in bounds.clusters)
+        points = [point(deep), point(bounds.with_faults(deep))]
+        if may_shrink and has_voters and thin != deep:
+            points.insert(0, point(thin)._replace(stands_for=deep))
+        yield points
+    if voters := [name for name in bounds.resizable if bounds.given[name] < LARGE_CLUSTER]:
+        second, third = (least_bounds(bounds, rounds) for rounds in (2, 3))
+        large = (bounds.resize(each, voters, LARGE_CLUSTER) for each in (second, bounds.with_faults(second), third))
+        yield [point(each) for each in large if any(each[name] == LARGE_CLUSTER for name in voters)]
+
+
+def search_affordable(attempts: Sequence[Run], bounds: Bounds, known: Known) -> Series:
+    """Do each search that the earlier ones predict to fit what is left of its limit, until one does not finish."""
+    earlier, spent = list(known.outcomes), 0
+    for run in attempts:
+        assert isinstance(run, Search)
+        for each in earlier:
+            if is_within(each.run.parameters, run.parameters):
+                run = on_network_of(each, run)
+        if known.answer(run) or spent + predict_states(run, bounds, earlier) >= run.limit:
+            continue
+        outcome: Outcome = yield from search(replace(run, limit=run.limit - spent))
+        if outcome.result is not None:
+            if not outcome.is_exhaustive:
+                return
+            spent += outcome.result.generated_states
+        elif run.stands_for is None:
+            return
+        earlier.append(outcome)
+
+
+def predict_states(run: Search, bounds: Bounds, earlier: Sequence[Outcome]) -> float:
+    """Estimate the states that a search generates, from the largest one below it and the growth along each bound.
+
+    Without a search below it, the estimate is 0.
+    """
+    finished: dict[_Sizes, int] = {}
+    exceeded: dict[_Sizes, int] = {}
+    for outcome in earlier:
+        done, result = outcome.run, outcome.result
+        if isinstance(done, Search) and result is not None and done.any_messages == run.any_messages:
+            if result.exhaustive:
+                finished[_sizes(bounds, done.parameters)] = max(1, result.generated_states)
+            else:  # its own count depends on the machine
+                exceeded[_sizes(bounds, done.parameters)] = done.limit + 1
+    wanted, costs = _sizes(bounds, run.parameters), exceeded | finished
+    below = [sizes for sizes in costs if all(low <= high for low, high in zip(sizes, wanted, strict=True))]
+    if not below:
+        return 0
+    base, growth = max(below, key=costs.__getitem__), _measure_growth(finished)
+    states = float(costs[base])
+    for axis, (low, high) in enumerate(zip(base, wanted, strict=True)):
+        states *= growth.get(axis, max(growth.values(), default=1.0)) ** (high - low)
+    return states
+
+
+def _sizes(bounds: Bounds, parameters: Parameters) -> _Sizes:
+    """Return the bounds that vary independently. Budgets and capacities follow them."""
+    faults = (name for name in bounds.order if bounds.roles[name] is ParameterRole.FAULTS)
+    return (
+        max((parameters[name] for name in faults), default=0),
+        max((parameters[name] for name in bounds.raisable_lengths), default=0),
+        parameters[bounds.rounds] if bounds.rounds else 0,
+        *(parameters[name] for name in (*bounds.clusters, *bounds.other_ranges)),
+        *(parameters[name] for name in bounds.order if bounds.roles[name] is ParameterRole.SYMBOLS),
+    )
+
+
+def _measure_growth(costs: Mapping[_Sizes, int]) -> dict[int, float]:
+    """Return the factor for one step along each axis, from the largest two searches that differ only there."""
+    growth = {}
+    for higher, lower in product(sorted(costs, key=costs.__getitem__), repeat=2):
+        axes = [axis for axis in range(len(higher)) if higher[axis] != lower[axis]]
+        if len(axes) == 1 and (steps := higher[axes[0]] - lower[axes[0]]) > 0:
+            growth[axes[0]] = max(1.0, costs[higher] / costs[lower]) ** (1 / steps)
+    return growth
