@@ -80,6 +80,8 @@ def _doubts_about(log: Log) -> Iterator[Doubt]:
     elif capped := [each for each in log.outcomes if each.capped and each.run.is_required]:
         bounds = format_bounds(capped[0].run.parameters)
         yield Doubt(f"{capped[0].capped} in a required search{f', with {bounds}' * bool(bounds)}", StopReason.STATES)
+    elif log.stop.reason is StopReason.VIOLATION:  # that of another phase, which has yet to confirm it
+        yield Doubt(log.stop, log.stop.reason)
     elif (stop := log.shortfall) and not log.is_timed:
         yield Doubt(f"{stop} before the required searches finished", stop.reason)
 

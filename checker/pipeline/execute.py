@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 import os
 import time
-from collections.abc import Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property, partial
 
@@ -17,6 +17,7 @@ from ...models.semantics.recovery import RecoveryScope
 from ...traces import Trace
 from ..core import Limits, ModelFailed, Options, Progress, Result, Statistics, TracePrefix
 from ..core.dead_candidates import require_progress
+from ..core.runs import Outcome, Run, Search
 from ..frontend import caching_on_disk, compile_model
 from ..runtime.deadline import Deadline
 from ..strategies.auto_bounds.driver import AutomaticCheck, count_workers, search_with_automatic_bounds
@@ -29,7 +30,7 @@ from ..strategies.pruned_steps import explain_pruned_steps
 from ..strategies.query import SearchQuery
 from ..strategies.recovery.bounds import recovery_bounds
 from ..strategies.recovery.search import StuckSearch, describe_stuck, is_answer
-from ..strategies.scheduler import Scheduler, Series, Work
+from ..strategies.scheduler import Scheduler, Series, Work, alone
 from ..strategies.shrinking import shrink_result
 from ..strategies.simulation import run_simulation
 from ..strategies.unbounded_network import check_unbounded_with_fallback
@@ -48,6 +49,9 @@ from .request import BoundsMode, CheckRequest
 from .rules import as_undecided, describe_later_error, find_earlier_violation, note_earlier_violation
 from .temporal import check_temporal_properties
 
+PREVIEW_STATES = 100_000
+"""The limit of an early search for a deadlock or a temporal violation. Its phase repeats it."""
+
 
 def run_check(protocol: Protocol, request: CheckRequest, progress: Progress = lambda statistics: None) -> Result:
     """Run the phases of a request and combine their results. Raises: `ModelError`, `ModelFailed`, `SelfCheckFailed`."""
@@ -63,25 +67,61 @@ def _run_phases(protocol: Protocol, request: CheckRequest, progress: Progress, s
         each.goal.name: _GoalCheck(protocol, each, each.goal, progress, scheduler) for each in phases if each.goal
     }
 
+    for check in recovery.values():
+        if check.work.budget is None:
+            scheduler.add(check.work)
+
     def run(phase: Phase, earlier: Sequence[PhaseResult]) -> PhaseResult:
         if phase.searches is not None:
             return _check_safety(phase, phase.searches, earlier, progress, scheduler)
         if phase.goal is not None:
-            return PhaseResult(phase, recovery[phase.goal.name].finish())
+            check = recovery[phase.goal.name]
+            return PhaseResult(phase, (check.untimed if scheduler.overtaking else check).finish())
         planned = plan_searches(protocol, phase.request)
         result = check_temporal_properties(planned, phase.temporal, phase.share, progress, is_alone=not earlier)
         return PhaseResult(phase, result)
 
-    ran, skipped = [run(first, ())], list[Phase]()
+    previews = _plan_previews(protocol, phases, recovery)
+    with scheduler.previewing(list(previews)):
+        ran, skipped = [run(first, ())], list[Phase]()
+    failing = previews[scheduler.overtaking] if scheduler.overtaking else None
     for planned in later:
         so_far = combine(Ranking(ran, skipped, request.expected), goals)
         phase = narrow(protocol, planned, ran, so_far)
-        if phase is not None and is_due(phase, so_far):
+        if phase is not None and (planned is failing if failing else is_due(phase, so_far)):
             ran.append(run(phase, ran))
         elif phase is not None:
             skipped.append(phase)
     ranking = Ranking(ran, skipped, request.expected)
     return _with_diagnosis(with_fallbacks(combine(ranking, goals), ran), ranking.lead)
+
+
+def _plan_previews(protocol: Protocol, phases: Sequence[Phase], goals: Mapping[str, _GoalCheck]) -> dict[Work, Phase]:
+    """Return a search at the initial bounds for each later phase, if its failure would make higher bounds needless."""
+    searches, previews = phases[0].searches, {}
+    if searches is None or searches.main.bounds is not BoundsMode.AUTOMATIC or searches.request.begin:
+        return {}
+    if any(each.request.keep_going or each.request.expected for each in phases):
+        return {}
+
+    def preview(phase: Phase, run: Run, end: float) -> Iterator[Outcome]:
+        planned = plan_searches(protocol, phase.request)
+        states = min(PREVIEW_STATES, phase.request.state_limit or PREVIEW_STATES)
+        limits = Limits(states=states, memory=planned.main.limits.memory)
+        main = replace(planned.main, bounds=BoundsMode.FIXED, limits=limits, unbounded_network=False)
+        planned = replace(planned, main=main)
+        if phase.temporal:
+            yield Outcome(run, check_temporal_properties(planned, phase.temporal, 1.0, lambda _: None, is_alone=False))
+        else:
+            yield Outcome(run, _explore(main, _compile(planned), _options(planned, main, lambda _: None)))
+
+    for phase in phases:
+        if phase.goal is not None:
+            previews[goals[phase.goal.name].untimed.work] = phase
+        elif phase.temporal or (phase.kind is PhaseKind.DEADLOCK and searches.safety and not previews):
+            run = Search(protocol.parameters, phase.kind.value, is_initial=True)
+            previews[Work(alone(run), partial(preview, phase))] = phase
+    return previews
 
 
 def _check_safety(
@@ -128,11 +168,18 @@ class _GoalCheck:
         # With fixed bounds there is one search, which has the user's limits and reports its own progress.
         self._is_sampled = choose_bounds(request) is BoundsMode.AUTOMATIC and not request.begin
         self._scheduler = scheduler if self._is_sampled else Scheduler(0)
-        self._work = Work(self._plan(), lambda run, end: self._search.perform(run, end), is_answer)
-        if self._is_sampled and explicit_seconds(request) is None:
-            scheduler.add(self._work)
-        else:
-            self._work.budget = Deadline.after(math.inf)
+        self.work = Work(self._plan(), lambda run, end: self._search.perform(run, end), is_answer)
+        if not self._is_sampled or explicit_seconds(request) is not None:
+            self.work.budget = Deadline.after(math.inf)
+
+    @cached_property
+    def untimed(self) -> _GoalCheck:
+        """The same check with the effort of a default check."""
+        if self.work.budget is None:
+            return self
+        request = replace(self._phase.request, bounds=BoundsMode.AUTOMATIC, seconds=None, time_limit=None)
+        phase = replace(self._phase, request=request)
+        return _GoalCheck(self._protocol, phase, self._goal, self._progress, self._scheduler)
 
     def _plan(self) -> Series:
         yield from self._search.plan()
@@ -163,7 +210,7 @@ class _GoalCheck:
     def finish(self) -> Result:
         """Wait for the runs, and return their result."""
         planned, statistics = self._planned, Statistics(within="recovery")
-        log = self._scheduler.finish(self._work, lambda _: self._progress(statistics) if self._is_sampled else None)
+        log = self._scheduler.finish(self.work, lambda _: self._progress(statistics) if self._is_sampled else None)
         options = _options(planned, planned.main, self._progress)
         result = replace(self._search.result(log), elapsed_seconds=statistics.elapsed)
         result = confirm_precondition(result, self._compiled, self._goal, options)

@@ -9,6 +9,7 @@ from __future__ import annotations
 import math
 import time
 from collections.abc import Callable, Generator, Iterable, Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from typing import Any, Self
 
@@ -38,10 +39,14 @@ STALLED_SECONDS = 12.0
 INITIAL_WAIT_SECONDS = 8.0
 """Time for which a violation waits for the initial search, whose counterexample would need no raised bounds."""
 
+PREVIEW_SHARE = 0.5
+"""The part of a plan's remaining budget for which its previews may occupy one worker."""
+
 CLEANUP_SECONDS = 5.0
 """Time for a worker to release its cluster or its nodes."""
 
 LOST = Stop("a worker process died; if memory ran out, set a lower --memory-limit", StopReason.WORKER_LOST)
+OVERTAKEN = Stop("another kind of property failed at the initial bounds", StopReason.VIOLATION)
 
 
 def alone(run: Run) -> Series:
@@ -127,6 +132,9 @@ class Scheduler:
         self._workers = workers
         self._works: list[Work] = []
         self._tasks: list[_Task] = []
+        self._previews: Sequence[Work] = ()
+        self.overtaking: Work | None = None
+        """The preview whose violation has ended another plan, if any."""
 
     def __enter__(self) -> Self:
         return self
@@ -141,6 +149,21 @@ class Scheduler:
             self._works.append(work)
         return work
 
+    @contextmanager
+    def previewing(self, works: Sequence[Work]) -> Iterator[None]:
+        """Do the initial searches of other plans right after that of the awaited one, and end it if one of them fails.
+
+        Afterwards, only the plans that were added continue.
+        """
+        self._previews = works
+        try:
+            yield
+        finally:
+            self._previews = ()
+            for work in works:
+                if work not in self._works:
+                    self._cancel(work, COMPLETED)
+
     def finish(self, work: Work, heartbeat: Callable[[Sequence[Run]], None] = lambda running: None) -> Log:
         """Run a plan to its end, and call `heartbeat` regularly. Raises: the errors of the plan and its runs."""
 
@@ -148,6 +171,7 @@ class Scheduler:
             self._begin(self.add(work))
             while any(not each.is_spare for each in self._of(work)):
                 heartbeat([each.run for each in self._of(work) if each.source])
+                self._preview(work)
                 self._launch(work)
                 self._collect(self._tasks)
                 self._expire()
@@ -195,6 +219,25 @@ class Scheduler:
             for number, series in enumerate(step):
                 if not work.is_ended:
                     self._advance(_Branch(work, series, (*branch.key, number), branch), None)
+
+    def _preview(self, awaited: Work) -> None:
+        """Start the previews that are due, or end the awaited plan for the first of them that has a violation."""
+        if awaited.is_ended or any(each.is_initial for each in self._of(awaited)):
+            return
+        is_first = True
+        for work in self._previews:
+            self._begin(work)
+            if is_first and any(map(is_violation, work.logged())):
+                self.overtaking, awaited.stop = work, OVERTAKEN
+                self._end(awaited)
+                return
+            for task in (each for each in self._of(work) if each.is_initial):
+                is_first = False
+                if task.source is None and self._has_idle_worker():
+                    self._start(task)
+                    if awaited.budget:
+                        seconds = PREVIEW_SHARE * awaited.budget.remaining / len(self._previews)
+                        task.end = task.started + seconds - GRACE_SECONDS
 
     def _launch(self, awaited: Work) -> None:
         """Start as many runs as there are idle workers. The awaited plan goes first."""

@@ -93,7 +93,7 @@ class StuckSearch:
 
     def plan(self) -> Series:
         """Yield the enumeration and, beside it, the sampling."""
-        runs: list[Run] = [Search(self._problem.system.protocol.parameters, self._goal.name)]
+        runs: list[Run] = [Search(self._problem.system.protocol.parameters, self._goal.name, is_initial=True)]
         if self._budget.wider:
             runs.append(Walks(highest([each.parameters for each in self._budget.wider]), self._goal.name))
         yield list(map(alone, runs))
