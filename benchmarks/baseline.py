@@ -87,6 +87,7 @@ CASES = (
     Case("viewstamped", "check viewstamped -p views=2 --symmetry", ("cold CPU s",)),
     Case("abd", "check abd -p operations=2 --symmetry", ("cold CPU s",)),
     Case("default-raft", "check raft", ("cold CPU s", "cold wall s", "steps")),
+    Case("default-zab", "check zab", ("cold CPU s", "cold wall s", "steps")),
 )
 
 MORE_CASES = (

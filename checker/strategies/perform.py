@@ -11,6 +11,7 @@ from ...models.language.protocol import try_parameters
 from ...models.semantics import Outcome as Taken
 from ...models.semantics import System
 from ...models.semantics.walks import candidate_steps
+from ...traces import Trace
 from ...traces.partial_replay import PartialReplayer
 from ..core import (
     Doubt,
@@ -92,15 +93,15 @@ def _perform(query: SearchQuery, run: Run, end: float) -> Outcome:
     except _NeedsReference:
         return Outcome(run, lacks_native=True)
     except ModelFailed as error:
-        if not run.is_trial:
+        if not run.is_trial or (error.found and _replay_on_declared_clusters(query, run, error.found)):
             raise
         return Outcome(run, invalid=f"skipped these bounds: {error.what}")
     if isinstance(result, InvalidBounds):
         return Outcome(run, invalid=result.warning)
+    if isinstance(run, Search) and run.stands_for is not None and result.violations:
+        return _confirm_on_declared_clusters(query, run, result)
     if run.is_trial and any(each.kind == "assertion" and each.name != query.ignored for each in result.violations):
         return Outcome(run, invalid=f"skipped these bounds: an assertion fails{query.describe_changes(run.parameters)}")
-    if isinstance(run, Search) and run.stands_for is not None and result.violations:
-        return _replay_on_declared_clusters(query, run, result)
     if (
         isinstance(run, Search)
         and result.exhaustive
@@ -112,15 +113,20 @@ def _perform(query: SearchQuery, run: Run, end: float) -> Outcome:
     return Outcome(run, result, is_untraced=not all(each.found for each in result.violations))
 
 
-def _replay_on_declared_clusters(query: SearchQuery, run: Search, result: Result) -> Outcome:
-    """Return the outcome with a violation only if its steps also work on the clusters that the search `stands_for`."""
-    assert run.stands_for is not None
+def _replay_on_declared_clusters(query: SearchQuery, run: Run, trace: Trace) -> Trace | None:
+    """Return a counterexample on the clusters that a search `stands_for`, if the same steps give one."""
+    if not isinstance(run, Search) or run.stands_for is None:
+        return None
+    sizes = {name: value for name, value in run.stands_for.items() if value != run.parameters[name]}
+    protocol = try_parameters(trace.system.protocol, sizes)
+    return None if protocol is None else PartialReplayer(System(protocol, query.without), trace).follow(trace)
+
+
+def _confirm_on_declared_clusters(query: SearchQuery, run: Search, result: Result) -> Outcome:
     violation = result.violations[0]
     if violation.found is None:
         return Outcome(run, UnconfirmedTrace(result).result, is_untraced=True)
-    sizes = {name: value for name, value in run.stands_for.items() if value != run.parameters[name]}
-    protocol = try_parameters(violation.trace.system.protocol, sizes)
-    trace = protocol and PartialReplayer(System(protocol, query.without), violation.trace).follow(violation.trace)
+    trace = _replay_on_declared_clusters(query, run, violation.found)
     if not trace:
         what = f"{violation.name} fails, but not by the same steps with the declared clusters"
         return Outcome(run, invalid=f"skipped these bounds: {what}{query.describe_changes(run.parameters)}")

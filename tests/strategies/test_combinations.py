@@ -8,6 +8,7 @@ from typing import Annotated
 import pytest
 
 from quorate.checker import check_for, replay
+from quorate.checker.core import ModelFailed
 from quorate.checker.core.focus import Focus
 from quorate.checker.core.runs import Search
 from quorate.checker.engines.native import running
@@ -68,8 +69,9 @@ def test_combinations_are_searched_as_far_as_their_budget_is_predicted_to_last(l
         (ended(at(10), exhaustive=False), at(), True),
         (ended(at(reigns=2), exhaustive=False), at(), True),
         (ended(at(), 500), at(100, reigns=2), False),
+        (ended(at(), 500), at(100, lines=2), True),
     ],
-    ids=["covered", "not pruning", "crashes", "network", "gave up", "higher limit", "smaller", "too large"],
+    ids=["covered", "not pruning", "crashes", "network", "gave up", "higher limit", "smaller", "too large", "other"],
 )
 def test_a_search_is_left_out_only_if_its_outcome_is_known(earlier, run, is_repeated):
     runs = runs_of(follow([run], bounds_of(Realm()), known=Known([earlier], ["reigns"])), ended)
@@ -119,6 +121,23 @@ def test_a_violation_on_a_shrunk_cluster_counts_only_if_it_replays_on_the_declar
     spared = check_for(NeedsTwoHeralds())
     assert spared.verdict == "holds"
     assert any("heralds=1" in each for each in spared.warnings)
+
+
+class AssertingBaron(Baron):
+    def audit(self) -> None:
+        assert self.crowned < 2
+
+
+class RaisingBaron(Baron):
+    def audit(self) -> None:
+        require((True, True)[self.crowned])
+
+
+def test_a_step_that_fails_on_a_shrunk_cluster_is_replayed_too(monkeypatch):
+    keep_only(monkeypatch, lambda run: run.parameters["heralds"] == 1)
+    assert check_for(Announced.with_process(AssertingBaron)()).violation.name == "assertion"
+    with pytest.raises(ModelFailed, match="IndexError"):
+        check_for(Announced.with_process(RaisingBaron)())
 
 
 Digit = Annotated[int, Range(0, 7)]

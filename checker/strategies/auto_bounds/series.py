@@ -138,15 +138,13 @@ class Known(NamedTuple):
         return None
 
     def rules_out(self, run: Run) -> bool:
-        """Return whether a search on the unbounded network has a limit far below what a smaller one needed."""
+        """Return whether a search on the unbounded network has a limit far below what a part of it needed."""
         if not isinstance(run, Search) or not run.any_messages or self.answer(run):
             return False
-        smaller = (
-            each.result
-            for each in self.outcomes
-            if _is_unbounded(each) and is_within(each.run.parameters, run.parameters)
-        )
-        return any(each is not None and each.exhaustive and each.generated_states > 2 * run.limit for each in smaller)
+        # Another value of a parameter that does not only prune may show a bug within the first states.
+        unbounded = filter(_is_unbounded, self.outcomes)
+        parts = (each.result for each in unbounded if covers(run.parameters, each.run.parameters, self.only_pruning))
+        return any(each is not None and each.exhaustive and each.generated_states > 2 * run.limit for each in parts)
 
 
 NOTHING_KNOWN = Known()
