@@ -57,6 +57,9 @@ MAX_INVARIANTS = 63 - STATES_AT
 MAX_STEP_INVARIANTS = 63 - STEPS_AT
 MAX_WITNESSES = 63
 
+FULL_NETWORK = "the room for messages"
+"""The bound that prunes a step of a walk instead of overflowing the slots. The reference engine has no such bound."""
+
 MAX_SENT = 64
 """Maximum messages sent per step before falling back to the reference engine."""
 

@@ -13,6 +13,7 @@ from ....core import SelfCheckFailed
 from ..contract import (
     CUT,
     ERROR,
+    FULL_NETWORK,
     KIND,
     NUMBER,
     NUMBER_AT,
@@ -25,7 +26,6 @@ from ..contract import (
     WITHIN,
     names_in,
 )
-from ..layout.network import FULL_NETWORK
 from .frontier import WorkItem
 from .memory import Region, RegionAllocator, signed
 from .model import NativeModel

@@ -22,9 +22,6 @@ MAX_BIT_STORE_SIZE = 512
 BITS_PER_BROADCAST = 32
 """Further bits for each route of a broadcast that shares its bits. Its copies would fill about two slots."""
 
-FULL_NETWORK = "the room for messages"
-"""The bound that prunes a step of a walk instead of a `SlotOverflow`. Walks need not take every step."""
-
 
 class SlotOverflow(Exception):
     """A state has more in-flight messages than the layout has slots. Retry with more slots."""

@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ......models.language import Bag, Fifo
+from ...contract import FULL_NETWORK
 from ...layout.bitsets import bit_cells, make_bit_set
-from ...layout.network import FULL_NETWORK, BagLayout, BitStore, FifoLayout, SetLayout, SlotStore
+from ...layout.network import BagLayout, BitStore, FifoLayout, SetLayout, SlotStore
 from ...layout.reps import CELL_BITS
 from ...layout.room import MESSAGES
 from ..effects import disconnects
