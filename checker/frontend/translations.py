@@ -16,7 +16,7 @@ from typing import Any
 from ...models.language import Map, Protocol
 from ...models.language.external import reject_external
 from ...models.language.literals import StringLiteral
-from ...models.language.memo import unchanging_models
+from ...models.language.memo import once_per_check, unchanging_models
 from ...models.semantics.facts import ModelFacts, set_facts
 from .. import ir
 from ..ir.facts import find_facts
@@ -51,8 +51,7 @@ def compile_model(model: Protocol | type[Protocol]) -> ir.Program:
     """
     reject_external(model)
     cls = model if isinstance(model, type) else type(model)
-    inputs = fingerprint_of(cls)
-    program, facts = _reuse_or_translate(cls, inputs) if inputs else _translate(cls)
+    program, facts = _translation_of(cls)
     set_facts(cls, facts)
     return program
 
@@ -65,6 +64,12 @@ def caching_on_disk(is_on: bool) -> Iterator[None]:
         yield
     finally:
         _uses_disk.reset(token)
+
+
+@once_per_check
+def _translation_of(cls: type[Protocol]) -> tuple[ir.Program, ModelFacts]:
+    inputs = fingerprint_of(cls)
+    return _reuse_or_translate(cls, inputs) if inputs else _translate(cls)
 
 
 def _reuse_or_translate(cls: type[Protocol], inputs: Fingerprint) -> tuple[ir.Program, ModelFacts]:

@@ -5,6 +5,7 @@ import signal
 import pytest
 
 from quorate.checker.core.runs import Search
+from quorate.checker.frontend import compile as front_end
 from quorate.checker.pipeline import execute
 from quorate.checker.pipeline.request import CheckRequest
 from quorate.models.language import Cluster, always_eventually, cluster, invariant, require
@@ -76,3 +77,10 @@ def test_an_early_failure_that_its_phase_does_not_repeat_is_no_pass(endless_high
     assert holds.verdict == "holds"
     monkeypatch.setattr(execute._GoalCheck, "finish", lambda self: holds)
     assert execute.run_check(mirror.Lossy(), CheckRequest(seconds=seconds)).verdict == "inconclusive"
+
+
+def test_the_phases_share_one_translation_of_a_model_that_cannot_be_cached(monkeypatch):
+    translated, translate = [], front_end.translate
+    monkeypatch.setattr(front_end, "translate", lambda cls: translated.append(cls) or translate(cls))
+    execute.run_check(Unfair(), CheckRequest(exactly=True, recovery=True, engine="reference"))
+    assert translated.count(Unfair) == 1
