@@ -10,13 +10,14 @@ import sys
 import time
 from collections.abc import Iterator
 from functools import cache as once
-from itertools import accumulate
+from itertools import accumulate, islice
 from pathlib import Path
 from typing import NamedTuple
 
 MAX_BYTES = 256 << 20
 LISTINGS = 64
 """The mean number of checks of a cache's size while as much is written as it holds. Each reads thousands of files."""
+FEW_FILES = 64
 SUFFIX = ".native"
 STALE_SECONDS = 3600  # age at which a temporary file counts as abandoned
 _TEMPORARY_PREFIX, _TEMPORARY_SUFFIX = ".quorate-", ".partial"
@@ -62,8 +63,13 @@ class Cache:
             self.folder.mkdir(mode=0o700, parents=True, exist_ok=True)
             data = _pack(key, content)
             self._replace(self.folder, key, data)
-            if self._is_due(data):
+            if self._is_small(self.folder) or self._is_due(data):
                 self._shrink(self.folder)
+
+    def _is_small(self, folder: Path) -> bool:
+        """Return whether a folder is cheap enough to list after every write."""
+        with os.scandir(folder) as entries:
+            return next(islice(entries, FEW_FILES, None), None) is None
 
     def _is_due(self, data: bytes) -> bool:
         """Draw whether to list the folder, with a chance that grows with the entry. The digest is the random number."""
