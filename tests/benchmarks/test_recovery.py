@@ -10,7 +10,8 @@ ROOT = Path(__file__).parent.parent.parent
 
 
 @pytest.mark.parametrize(
-    ("model", "status", "expected"), [("paxos", 0, "| holds |"), ("consensus", 1, "does not check")]
+    ("model", "status", "expected"),
+    [(f"{ROOT}/tests/recovery/mirror.py:Mirroring", 0, "| holds |"), ("consensus", 1, "does not check")],
 )
 def test_a_model_gets_a_row_only_if_it_has_a_goal(model, status, expected):
     command = [sys.executable, "-m", "benchmarks.recovery", model]
