@@ -32,4 +32,4 @@ def test_raft_is_explored_with_three_terms_two_entries_and_any_crashes():
     assert result.verdict == "holds"
     assert [result.parameters[name] for name in ("terms", "entries", "crashes")] == [3, 2, ANY]
     others = [{**result.parameters, **each.changed} for each in result.coverage.also_explored]
-    assert [max(each[name] for each in others) for name in ("terms", "entries", "servers")] == [4, 3, 4]
+    assert [max(each[name] for each in others) for name in ("terms", "entries", "servers")] == [4, 3, 5]

@@ -173,7 +173,7 @@ def test_deep_bug_is_found_without_walks_or_time(model, name, value):
 def test_a_pass_names_the_other_bounds_that_it_covered():
     result = check_for(Realm())
     assert (result.verdict, result.parameters["reigns"], result.parameters["lines"]) == ("holds", 3, 2)
-    assert {"reigns=4", "lines=3", "barons=4"} <= set(summarise_others(result.coverage).replace(";", "").split())
+    assert {"reigns=4", "lines=3", "barons=5"} <= set(summarise_others(result.coverage).replace(";", "").split())
     assert result.warnings == ()
 
 
