@@ -125,7 +125,6 @@ RAFT_MUTANTS = mutants(Raft, "single_leader_per_epoch", "vote_once")
         ),
     ],
 )
-@pytest.mark.usefixtures("given_bounds")  # for the search that follows a failed proof, which decides nothing here
 def test_no_mutant_is_proved(mutant: Mutant, invariant: str, options: dict[str, Any]) -> None:
     wanted = dict.fromkeys((invariant, *(["vote_once"] if mutant.breaks == "vote_once" else [])))
     found = proof(mutant.instance(), *wanted, lemmas=None, **options)

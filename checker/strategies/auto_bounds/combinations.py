@@ -31,7 +31,7 @@ def combinations(bounds: Bounds, *, may_shrink: bool) -> Iterator[list[Point]]:
 
     if bounds.rounds is not None and bounds.raisable_lengths:
         deep = least_bounds(bounds, 3, length=3)
-        # One proposer or client can often play the parts of several, with a hundredth of the states.
+        # One proposer or client can often play the parts of several, with far fewer states.
         kept = *bounds.majorities, *bounds.byzantine, *explicit_parameters(bounds.protocol)
         thin = bounds.resize(deep, [name for name in bounds.clusters if name not in kept], 1)
         has_voters = any(name in bounds.majorities for name in bounds.clusters)
