@@ -30,7 +30,7 @@ from ..strategies.pruned_steps import explain_pruned_steps
 from ..strategies.query import SearchQuery
 from ..strategies.recovery.bounds import recovery_bounds
 from ..strategies.recovery.search import StuckSearch, describe_stuck, is_answer
-from ..strategies.scheduler import Scheduler, Series, Work, alone
+from ..strategies.scheduler import Scheduler, Series, Work, alone, is_violation
 from ..strategies.shrinking import shrink_result
 from ..strategies.simulation import run_simulation
 from ..strategies.unbounded_network import check_unbounded_with_fallback
@@ -76,7 +76,9 @@ def _run_phases(protocol: Protocol, request: CheckRequest, progress: Progress, s
             return _check_safety(phase, phase.searches, earlier, progress, scheduler)
         if phase.goal is not None:
             check = recovery[phase.goal.name]
-            return PhaseResult(phase, (check.untimed if scheduler.overtaking else check).finish())
+            if any(map(is_violation, check.untimed.work.logged())):  # a timed search might not find it again
+                check = check.untimed
+            return PhaseResult(phase, check.finish())
         planned = plan_searches(protocol, phase.request)
         result = check_temporal_properties(planned, phase.temporal, phase.share, progress, is_alone=not earlier)
         return PhaseResult(phase, result)
