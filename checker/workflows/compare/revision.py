@@ -8,6 +8,7 @@ import sys
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
+from functools import cache
 from pathlib import Path
 
 from ....models.language import ModelError
@@ -59,21 +60,31 @@ class RevisionFile:
                 )
 
 
+_recordings: dict[object, list[Path]] = {}
+
+
 @contextmanager
 def record_opened_files() -> Iterator[list[Path]]:
     """Collect the paths that Python opens inside the block."""
-    opened: list[Path] = []
-    active = True
+    _install_hook()
+    key = object()
+    _recordings[key] = []
+    try:
+        yield _recordings[key]
+    finally:
+        del _recordings[key]
+
+
+@cache
+def _install_hook() -> None:
+    """Add the audit hook once. It cannot be removed, and Python calls it for much else, such as each `id()`."""
 
     def record(event: str, arguments: tuple[object, ...]) -> None:
-        if active and event == "open" and isinstance(arguments[0], str | bytes | os.PathLike):
-            opened.append(Path(os.fsdecode(arguments[0])))
+        if event == "open" and isinstance(arguments[0], str | bytes | os.PathLike):
+            for opened in list(_recordings.values()):
+                opened.append(Path(os.fsdecode(arguments[0])))
 
     sys.addaudithook(record)
-    try:
-        yield opened
-    finally:
-        active = False  # An audit hook cannot be removed.
 
 
 def revised(model: str) -> RevisionFile | None:
