@@ -90,7 +90,10 @@ def find_method(cls: type, name: str, after: type | None = None) -> tuple[Functi
 
 def defining_class(cls: type, name: str) -> type:
     """Return the class in which Python finds an attribute, or `cls` if there is none."""
-    return next((base for base in cls.__mro__ if name in vars(base)), cls)
+    for base in cls.__mro__:
+        if name in base.__dict__:
+            return base
+    return cls
 
 
 def is_property(cls: type, name: str) -> bool:

@@ -28,6 +28,8 @@ from .types import (
 
 def fits(actual: Type, wanted: Type) -> bool:
     """Return whether every value of `actual` is a value of `wanted`, ignoring bounds."""
+    if actual == wanted:
+        return True
     match actual, wanted:
         case Never(), _:
             return True

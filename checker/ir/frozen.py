@@ -23,9 +23,12 @@ class Frozen:
         cls._defaults = cls._defaults | {name: vars(cls)[name] for name in own if name in vars(cls)}
 
     def __init__(self, *items: Any, **named: Any) -> None:
-        own, names = vars(self), self.__match_args__
-        own.update(self._defaults, **dict(zip(names, items, strict=False)), **named)
-        if len(own) != len(names) or len(items) > len(names):
+        own, names = self.__dict__, self.__match_args__
+        own |= self._defaults
+        own |= zip(names, items)  # noqa: B905 - the keyword would double the time of this call
+        own |= named
+        is_repeated = named and not named.keys().isdisjoint(names[: len(items)])
+        if len(own) != len(names) or len(items) > len(names) or is_repeated:
             raise TypeError(f"{type(self).__name__} has the fields {', '.join(names)}")
 
     def replaced(self, **changes: Any) -> Self:
@@ -36,10 +39,10 @@ class Frozen:
         raise AttributeError(f"{type(self).__name__} is immutable")
 
     def __eq__(self, other: object) -> bool:
-        return self is other or (type(other) is type(self) and vars(other) == vars(self))
+        return self is other or (type(other) is type(self) and other.__dict__ == self.__dict__)
 
     def __hash__(self) -> int:
-        return hash((type(self), *map(vars(self).__getitem__, self.__match_args__)))
+        return hash((type(self), *map(self.__dict__.__getitem__, self.__match_args__)))
 
     def __repr__(self) -> str:
         return f"{type(self).__name__}({', '.join(f'{name}={value!r}' for name, value in vars(self).items())})"
@@ -48,4 +51,9 @@ class Frozen:
 class Node(Frozen):
     """An IR node with a source location."""
 
+    __slots__ = ("_descendants",)  # the cache of `walk`, which is no field and so must stay out of `vars`
+
     place: Place
+
+    def __getstate__(self) -> dict[str, Any]:
+        return vars(self)

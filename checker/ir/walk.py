@@ -30,13 +30,25 @@ def _parts(fields: tuple[str, ...]) -> tuple[str, ...]:
 
 
 def walk(*nodes: Node) -> Iterator[Node]:
-    """Yield these nodes and their descendants in pre-order."""
-    todo = list(reversed(nodes))
+    """Return these nodes and their descendants in pre-order."""
+    found: list[Node] = []
+    for node in nodes:
+        below = getattr(node, "_descendants", None)
+        if below is None:
+            below = _descendants(node)
+            object.__setattr__(node, "_descendants", below)  # dozens of analyses walk the same statements
+        found.append(node)
+        found += below
+    return iter(found)
+
+
+def _descendants(root: Node) -> list[Node]:
+    found, todo = [], [root]
     while todo:
         node = todo.pop()
-        yield node
+        found.append(node)
         own = node.__dict__
-        for name in _parts(node.__match_args__)[::-1]:  # `children`, inlined: this loop dominates most analyses
+        for name in _parts(node.__match_args__)[::-1]:  # `children`, inlined for speed
             value = own[name]
             if type(value) is str:
                 continue
@@ -46,6 +58,7 @@ def walk(*nodes: Node) -> Iterator[Node]:
                 for each in reversed(value):
                     if isinstance(each, Node):
                         todo.append(each)
+    return found[1:]
 
 
 def map_children(node: N, change: Callable[[Any], Node]) -> N:

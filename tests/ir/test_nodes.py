@@ -1,5 +1,8 @@
 """Dispatch tables cover every IR node, and the verifier rejects malformed programs."""
 
+import copy
+import pickle
+
 import pytest
 
 from quorate.checker import ir
@@ -65,3 +68,19 @@ def test_verifier_names_the_violated_rule(stmt: ir.Stmt, rule: str) -> None:
     with pytest.raises(IllegalProgram, match=f"nowhere:1:1: {rule}") as raised:
         verify(program.replaced(functions={**program.functions, name: spoilt}))
     assert raised.value.rule == rule
+
+
+def test_a_walk_leaves_no_trace_in_a_node_or_its_copies() -> None:
+    yes, no = (ir.Literal(HERE, ir.Bool(), value) for value in (True, False))
+    node = ir.Return(HERE, yes)
+    stored = pickle.dumps(node)
+    assert list(ir.walk(node)) == list(ir.walk(node)) == [node, yes]
+    assert pickle.dumps(node) == stored
+    assert node == copy.copy(node) == ir.Return(HERE, yes)
+    assert list(ir.walk(node.replaced(value=no)))[1:] == [no]
+
+
+@pytest.mark.parametrize(("items", "named"), [((), {}), ((HERE, None, None), {}), ((HERE, None), {"value": None})])
+def test_a_node_takes_each_field_once(items, named) -> None:
+    with pytest.raises(TypeError):
+        ir.Return(*items, **named)
