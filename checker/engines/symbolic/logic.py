@@ -22,7 +22,7 @@ def _id(formula: z3.ExprRef) -> int:
     return address
 
 
-def _operator(formula: z3.ExprRef) -> int | None:
+def operator_of(formula: z3.ExprRef) -> int | None:
     """Return the `Z3_OP_*` code of a formula, or None for a quantifier. `z3.is_and` and the like are much slower."""
     context, ast = _CONTEXT.ref(), formula.ast
     if z3.Z3_get_ast_kind(context, ast) != z3.Z3_APP_AST:
@@ -88,7 +88,7 @@ def neg(formula: Formula) -> Formula:
     """Return the negation."""
     if isinstance(formula, bool):
         return not formula
-    operator = _operator(formula)
+    operator = operator_of(formula)
     if operator == z3.Z3_OP_NOT:
         return _operands(formula)[0]
     if operator == z3.Z3_OP_OR:
@@ -195,7 +195,7 @@ def is_true_in(model: z3.ModelRef, formula: Formula) -> bool:
 def _find_definition(variables: Sequence[z3.ExprRef], body: z3.BoolRef) -> tuple[z3.ExprRef, z3.ExprRef] | None:
     """Find a conjunct `variable == term` and return its two sides."""
     for part in conjuncts(body):
-        if _operator(part) == z3.Z3_OP_EQ:
+        if operator_of(part) == z3.Z3_OP_EQ:
             for one, other in permutations((part.arg(0), part.arg(1))):
                 for variable, term in _isolate(one, other):
                     if _id(variable) in map(_id, variables) and not _occurs(variable, term):
@@ -206,7 +206,7 @@ def _find_definition(variables: Sequence[z3.ExprRef], body: z3.BoolRef) -> tuple
 def _isolate(one: z3.ExprRef, other: z3.ExprRef) -> Iterator[tuple[z3.ExprRef, z3.ExprRef]]:
     """Yield `one == other` solved for `one`, and for each of its two addends."""
     yield one, other
-    if _operator(one) == z3.Z3_OP_ADD and one.num_args() == 2:
+    if operator_of(one) == z3.Z3_OP_ADD and one.num_args() == 2:
         yield from ((addend, other - rest) for addend, rest in permutations(one.children()))
 
 
@@ -222,7 +222,7 @@ def _flatten(formula: z3.BoolRef, operator: int) -> Iterator[z3.BoolRef]:
         if _id(part := pending.pop()) in seen:
             continue
         seen.add(_id(part))
-        if _operator(part) == operator:
+        if operator_of(part) == operator:
             pending += reversed(_operands(part))
         else:
             yield part
@@ -234,7 +234,7 @@ def _occurs(variable: z3.ExprRef, term: z3.ExprRef) -> bool:
 
 def _fold_reflexive(formula: z3.BoolRef) -> Formula:
     """Simplify `t == t` to True."""
-    if _operator(formula) == z3.Z3_OP_EQ and formula.arg(0).eq(formula.arg(1)):
+    if operator_of(formula) == z3.Z3_OP_EQ and formula.arg(0).eq(formula.arg(1)):
         return True
     return formula
 

@@ -12,7 +12,7 @@ from functools import cached_property
 
 import z3
 
-from .logic import Formula, conjuncts, neg
+from .logic import Formula, conjuncts, neg, operator_of
 
 _EFFORT = 20_000
 _COMPARISONS = frozenset({z3.Z3_OP_LT, z3.Z3_OP_LE, z3.Z3_OP_GT, z3.Z3_OP_GE})
@@ -24,6 +24,8 @@ class RangeFacts:
 
     _lower_bounds: dict[int, tuple[z3.FuncDeclRef, int]] = field(default_factory=dict)
     _comparisons: dict[int, tuple[Formula, list[z3.BoolRef]]] = field(default_factory=dict)
+    _literals: dict[int, tuple[Formula, list[z3.BoolRef] | None]] = field(default_factory=dict)
+    _terms: dict[int, tuple[z3.ExprRef, list[z3.BoolRef]]] = field(default_factory=dict)
     _answers: dict[frozenset[int], bool] = field(default_factory=dict)
 
     @cached_property
@@ -56,29 +58,43 @@ class RangeFacts:
         """Return the comparisons among the conjuncts of a formula, and the bounds of the symbols that they compare."""
         if isinstance(formula, bool):
             return []
-        if formula.get_id() not in self._comparisons:
-            comparisons = [part for part in conjuncts(formula) if _is_comparison(_atom(part))]
-            bounds = [bound for part in comparisons for side in _atom(part).children() for bound in self._bounds(side)]
-            # The entry keeps the formula alive, so that its number is not reused.
-            self._comparisons[formula.get_id()] = formula, comparisons + bounds
-        return self._comparisons[formula.get_id()][1]
+        if formula.ast.value not in self._comparisons:
+            comparisons, bounds = [], []
+            for part in conjuncts(formula):
+                if (own := self._bounds_in(part)) is not None:
+                    comparisons.append(part)
+                    bounds += own
+            # The entry keeps the formula alive, so that its address is not reused.
+            self._comparisons[formula.ast.value] = formula, comparisons + bounds
+        return self._comparisons[formula.ast.value][1]
 
-    def _bounds(self, term: z3.ExprRef) -> Iterator[z3.BoolRef]:
+    def _bounds_in(self, literal: z3.BoolRef) -> list[z3.BoolRef] | None:
+        """Return the bounds of the symbols in a comparison, or None for any other formula."""
+        if literal.ast.value not in self._literals:
+            atom = literal.arg(0) if operator_of(literal) == z3.Z3_OP_NOT else literal
+            bounds = None
+            if _is_comparison(atom):
+                bounds = [bound for side in atom.children() for bound in self._bounds(side)]
+            self._literals[literal.ast.value] = literal, bounds
+        return self._literals[literal.ast.value][1]
+
+    def _bounds(self, term: z3.ExprRef) -> list[z3.BoolRef]:
+        if term.ast.value not in self._terms:
+            self._terms[term.ast.value] = term, list(self._find_bounds(term))
+        return self._terms[term.ast.value][1]
+
+    def _find_bounds(self, term: z3.ExprRef) -> Iterator[z3.BoolRef]:
         pending, seen = [term], set[int]()
         while pending:
-            if (part := pending.pop()).get_id() in seen or not z3.is_int(part):
+            if (part := pending.pop()).ast.value in seen or not isinstance(part, z3.ArithRef):
                 continue
-            seen.add(part.get_id())
-            if part.decl().kind() != z3.Z3_OP_UNINTERPRETED:
+            seen.add(part.ast.value)
+            if operator_of(part) != z3.Z3_OP_UNINTERPRETED:
                 pending += part.children()
             elif known := self._lower_bounds.get(part.decl().get_id()):
                 yield part >= known[1]
 
 
-def _atom(literal: z3.BoolRef) -> z3.BoolRef:
-    atom: z3.BoolRef = literal.arg(0) if z3.is_not(literal) else literal
-    return atom
-
-
 def _is_comparison(atom: z3.BoolRef) -> bool:
-    return bool(z3.is_app(atom) and (atom.decl().kind() in _COMPARISONS or (z3.is_eq(atom) and z3.is_int(atom.arg(0)))))
+    operator = operator_of(atom)
+    return operator in _COMPARISONS or (operator == z3.Z3_OP_EQ and isinstance(atom.arg(0), z3.ArithRef))
