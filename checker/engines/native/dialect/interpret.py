@@ -44,7 +44,10 @@ def interpret(
 def _add_default_return(function: ast.FunctionDef) -> None:
     """Make bare and implicit returns return 0."""
     function.decorator_list = []
-    for node in ast.walk(function):
+    statements = list(function.body)
+    while statements:
+        node = statements.pop()
+        statements += [*getattr(node, "body", ()), *getattr(node, "orelse", ())]
         if isinstance(node, ast.Return) and node.value is None:
             node.value = ast.copy_location(ast.Constant(0), node)
     end = ast.Return(ast.Constant(0))

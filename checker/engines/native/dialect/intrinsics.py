@@ -43,17 +43,16 @@ class Words:
         self.cells = cells
         self.offset = offset
 
+    # Machine code does not wrap negative indices as a list would.
     def __getitem__(self, i: int) -> Word:
-        return self.cells[self._position(i)]
-
-    def __setitem__(self, i: int, x: int) -> None:
-        self.cells[self._position(i)] = wrap(x)
-
-    def _position(self, i: int) -> int:
-        # Machine code does not wrap negative indices as a list would.
         if i < 0 or self.offset + i < 0:
             raise IndexError(f"cell {i} of a pointer at {self.offset}")
-        return self.offset + i
+        return self.cells[self.offset + i]
+
+    def __setitem__(self, i: int, x: int) -> None:
+        if i < 0 or self.offset + i < 0:
+            raise IndexError(f"cell {i} of a pointer at {self.offset}")
+        self.cells[self.offset + i] = int(x) if 0 <= x < HIGHEST else wrap(x)
 
 
 def cells(n: int) -> Words:

@@ -56,6 +56,8 @@ class _BitAllocator:
 
     def __init__(self) -> None:
         self.used: list[int] = []
+        self._first: dict[int, int] = {}
+        """For each width, the first word that may still have room."""
 
     def cells(self, ranges: Sequence[CellRange]) -> list[BitField]:
         """Allocate a bit field for each range and return them in input order."""
@@ -65,7 +67,10 @@ class _BitAllocator:
 
     def _spot(self, bits: int) -> tuple[int, int]:
         """Allocate `bits` bits and return their word and shift."""
-        word = next((n for n, used in enumerate(self.used) if used + bits <= WORD_BITS), len(self.used))
+        word = self._first.get(bits, 0)
+        while word < len(self.used) and self.used[word] + bits > WORD_BITS:
+            word += 1
+        self._first[bits] = word
         if word == len(self.used):
             self.used.append(0)
         self.used[word] += bits
