@@ -15,7 +15,7 @@ from ...models.language import ModelError, Process, Protocol
 from ...models.language.arithmetic import names_in
 from ...models.language.decorators import CostRole, find_cost_method
 from ...models.language.fields import FieldDeclaration, ParameterDescriptor
-from ...models.language.memo import once_per_check
+from ...models.language.memo import once_per_check, unchanging_models
 from ...models.language.protocol import cluster_classes, source_class
 from ...models.language.recovery import recovery_functions
 from ...models.semantics.properties import interface
@@ -37,6 +37,7 @@ _TYPO_SIMILARITY = 0.8
 
 
 @once_per_check
+@unchanging_models()
 def check_unused(program: ir.Program) -> tuple[str, ...]:
     """Return warnings for unused process classes and methods that may be used elsewhere.
 

@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 from ...models.language import ModelError, Protocol
 from ...models.language.errors import suggest_names
+from ...models.language.memo import unchanging_models
 from ...models.language.never import NeverInvariant
 from ...models.language.protocol import reject_assignments, with_never
 from ...models.language.temporal import temporal_declarations
@@ -26,6 +27,7 @@ class CompiledProblem(NamedTuple):
     warnings: tuple[str, ...]
 
 
+@unchanging_models()
 def compile_problem(
     protocol: Protocol,
     names: Iterable[str] | None,
@@ -62,6 +64,7 @@ def add_never_property(
     return with_never(type(protocol), condition)(**protocol.parameters), (str(condition), *(known or ()))
 
 
+@unchanging_models()
 def build_problem(
     program: Program,
     protocol: Protocol,

@@ -34,9 +34,14 @@ def names_in(bound: Bound) -> list[str]:
     if isinstance(bound, int) or len(bound) > MAX_LENGTH:
         return []
     try:
-        return [node.id for node in ast.walk(_parse(bound)) if isinstance(node, ast.Name)]
+        return list(_names_in(bound))
     except SyntaxError:
         return []  # reported when the bound is evaluated
+
+
+@lru_cache(1024)
+def _names_in(bound: str) -> tuple[str, ...]:
+    return tuple(node.id for node in ast.walk(_parse(bound)) if isinstance(node, ast.Name))
 
 
 @lru_cache(1024)

@@ -74,14 +74,18 @@ def reject_stale_modules() -> None:
     """
     stale = {}
     for name, module in sys.modules.copy().items():
-        # Plain attribute access would trigger lazy modules.
-        namespace = object.__getattribute__(module, "__dict__") if issubclass(type(module), ModuleType) else {}
-        spec = namespace.get("__spec__")
+        if type(module) is ModuleType:
+            spec = module.__dict__.get("__spec__")
+        elif issubclass(type(module), ModuleType):  # plain attribute access would trigger a lazy module
+            spec = object.__getattribute__(module, "__dict__").get("__spec__")
+        else:
+            continue
         if isinstance(spec, ModuleSpec):
-            if name not in _verified or _verified[name][0] is not spec:
-                _verified[name] = spec, _stale_cache(spec)
-            if cache := _verified[name][1]:
-                stale[str(spec.origin)] = cache
+            known = _verified.get(name)
+            if known is None or known[0] is not spec:
+                known = _verified[name] = spec, _stale_cache(spec)
+            if known[1]:
+                stale[str(spec.origin)] = known[1]
     if stale:
         advice = f"delete {' and '.join(map(str, stale.values()))}, and run again"
         because = "Python reuses cached bytecode when an edit keeps a file's size and whole-second modification time"

@@ -124,7 +124,7 @@ def _hints(model: type[Any]) -> dict[str, Any]:
 
 
 def _check(model: type[Any], name: str, value: object, hints: Mapping[str, Any]) -> None:
-    hint = hints.get(name, parameter_type({**model._clusters, **model._defaults}[name]))
+    hint = hints.get(name) or parameter_type({**model._clusters, **model._defaults}[name])
     base, *extra = typing.get_args(hint) if typing.get_origin(hint) is typing.Annotated else [hint]
     if isinstance(base, type) and issubclass(base, StringLiteral):
         what = f"the parameter {name} of {model.__name__} is a Literal of strings, which is not supported"

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from ..language import Crash, ModelError, Protocol
 from ..language.external import is_external
+from ..language.memo import unchanging_models
 from .choices import choices
 from .faults import ByzantineSemantics, FaultEffect
 from .forgery import Forgeries, minimal_witness
@@ -38,6 +39,7 @@ class System(Instance):
     it is the only initial state. `nodes` runs the real code of external processes, and is None without them.
     """
 
+    @unchanging_models()
     def __init__(self, protocol: Protocol, without: Iterable[str] = (), first: State | None = None) -> None:
         _require_assertions()
         super().__init__(protocol)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 
 from ....models.language import Protocol
+from ....models.language.memo import unchanging_models
 from ...core import FinishedRun, Progress, Result
 from ...core.proof import Obligation, Proof
 from ...strategies.problem import compile_problem
@@ -60,7 +61,8 @@ def prove(
         seed=seed,
         jobs=jobs,
     )
-    return ProofDriver(protocol, request, progress, stage).run()
+    with unchanging_models():
+        return ProofDriver(protocol, request, progress, stage).run()
 
 
 def bmc(
