@@ -9,6 +9,7 @@ from quorate.checker import Limits
 from quorate.checker.core import symmetry_of
 from quorate.checker.frontend import check_unused
 from quorate.checker.ir.facts import find_facts
+from quorate.checker.pipeline import execute
 from quorate.checker.reduction.network_reads import find_network_reads
 from quorate.models.mutants import MUTANTS, STUCK_MUTANTS
 from quorate.models.semantics import Outcome, PropertyEvaluator, System
@@ -37,6 +38,18 @@ ALL_MUTANTS = {**MUTANTS, **STUCK_MUTANTS}
 
 SHALLOW = [name for name, mutant in MUTANTS.items() if mutant.breaks and mutant.length <= 8]
 """The mutants whose counterexample is searched for here. `benchmarks.protocols` searches for all of them."""
+
+
+@pytest.fixture
+def one_diagnosis(monkeypatch):
+    """Sample a model for the causes of state explosion after its first search. The others would repeat those walks."""
+    diagnose = execute.diagnose
+
+    def first(*arguments):
+        monkeypatch.setattr(execute, "diagnose", lambda *_: None)
+        return diagnose(*arguments)
+
+    monkeypatch.setattr(execute, "diagnose", first)
 
 
 def check_translation(cls):
@@ -89,7 +102,7 @@ def check_searches(name, symmetry):
 
 
 @pytest.mark.parametrize("name", MODELS)
-def test_engines_agree_on_protocol(name):
+def test_engines_agree_on_protocol(name, one_diagnosis):
     cls = MODELS[name].model
     program = compile_once(cls)
     check_translation(cls)

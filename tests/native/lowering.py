@@ -6,8 +6,9 @@ import importlib.util
 import itertools
 import re
 import sys
+from array import array
 from collections.abc import Iterator, Mapping, Sequence
-from ctypes import Array, c_int64
+from ctypes import c_int64
 from functools import lru_cache, partial
 from pathlib import Path
 from random import Random
@@ -70,7 +71,7 @@ class LoweringHarness:
         self.code = code
         context = Context(self.program, self.system, self.code.packing.layout)
         self._memo = slice(context.memo, context.memory)
-        self._scratch = Words([0] * self.code.scratch)
+        self._scratch = Words(array("q", [0]) * self.code.scratch)
         self.kernels = interpret(self.code.text, self.code.constants, self.code.tables)
         self.machine = compile_kernels(self.code) if compiled else None
         # The same few states are encoded repeatedly.
@@ -183,7 +184,7 @@ class LoweringHarness:
 
     def _dirty_scratch(self) -> Words:
         """Return scratch memory that is garbage, except for what the kernels remember about earlier states."""
-        cells = [-7] * self.code.scratch
+        cells = array("q", [-7]) * self.code.scratch
         cells[self._memo] = self._scratch.cells[self._memo]
         self._scratch = Words(cells)
         return self._scratch
@@ -192,13 +193,13 @@ class LoweringHarness:
         """Interpret a kernel. If it is also compiled, assert equal results and outputs, ignoring scratch memory."""
         if self.machine is None:
             return self.kernels[kernel](*given)
-        arrays = [(c_int64 * len(w.cells))(*w.cells) if isinstance(w, Words) else c_int64(w) for w in given]
-        passed = [array if isinstance(array, Array) else array.value for array in arrays]
+        arrays = [array("q", w.cells) if isinstance(w, Words) else w for w in given]
+        passed = [(c_int64 * len(each)).from_buffer(each) if isinstance(each, array) else each for each in arrays]
         found = self.kernels[kernel](*given)
         assert self.machine.function(kernel, len(given))(*passed) == found, kernel
-        for array, words in zip(arrays[2:], given[2:], strict=True):
-            if isinstance(words, Words) and isinstance(array, Array) and found >= 0:
-                assert list(array) == words.cells, kernel
+        for cells, words in zip(arrays[2:], given[2:], strict=True):
+            if isinstance(words, Words) and found >= 0:
+                assert cells.tolist() == words.cells, kernel
         return found
 
     def _entry(self, tag: int, words: tuple[int, ...]) -> Entry:
@@ -231,7 +232,7 @@ class LoweringHarness:
         """Compare each witness separately."""
         view = self.system.filled_view(state)
         for number, name in enumerate(self.code.witnesses):
-            memory = Words([-7] * self.code.scratch)
+            memory = Words(array("q", [-7]) * self.code.scratch)
             found = self._run("witness", Words(list(self.words(state))), memory, 1 << number)
             try:
                 assert found == (self.seen[name](view) << number), f"{name} in {state}"
