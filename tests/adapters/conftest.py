@@ -44,7 +44,7 @@ def etcd_node(go, tmp_path_factory):
 def rust_node(tmp_path_factory):
     """The adapter of the `raft` crate."""
     cargo = shutil.which("cargo", path=PATH) or give_up("Rust is not installed: install it with rustup")
-    target = tmp_path_factory.mktemp("target")
+    target = Path(os.environ.get("CARGO_TARGET_DIR") or tmp_path_factory.mktemp("target")).absolute()
     command = [cargo, "build", "--release", "--locked", "--target-dir", target]
     subprocess.run(command, cwd=ROOT / "adapters" / "raft-rs", env={**os.environ, "PATH": PATH}, check=True)
     return target / "release" / "raft-node"
