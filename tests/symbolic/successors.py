@@ -50,11 +50,11 @@ class EnginePair:
         return merge_states(list(zip(worlds, here, strict=True))), here
 
     def _concrete(self, state: State) -> Steps:
-        """Return the reference successors without `sent`, which symbolic states do not track."""
+        """Return the reference successors."""
         found: Steps = defaultdict(set)
         for step, tried in self.system.attempts(state):
             if isinstance(tried, Outcome):
-                found[step.title].add(tried.state._replace(sent=frozenset()))
+                found[step.title].add(tried.state)
             elif isinstance(tried, StepFailed):
                 found[step.title].add(None)
         return found

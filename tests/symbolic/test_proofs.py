@@ -296,7 +296,6 @@ def test_invalid_quorum_system_is_rejected(protocol: Protocol, named: list[str])
         ("picks", {"any": ["members"]}, "Member.nth(0)"),
         ("sums", {"any": ["members"]}, "sum(self.votes.values())"),
         ("counts_values", {"any": ["members"]}, "len(self.votes.values())"),
-        ("remembers", {}, "self.sent(Word)"),
     ],
 )
 def test_unsupported_construct_is_reported_at_its_line(name, options, code, snapshot) -> None:

@@ -84,10 +84,6 @@ class UnsupportedConstructs(Protocol):
         return len(self.votes.values()) > 0
 
     @invariant
-    def remembers(self) -> bool:
-        return not self.sent(Word)
-
-    @invariant
     def befriends(self) -> bool:
         """A tautology, provable for any size."""
         return self.is_enough(self.friends) or not self.is_enough(self.friends)

@@ -249,7 +249,8 @@ class PollInQueue(Poll):
 
 
 @expect_summary(
-    "6 states, 10 steps, most cuts 2, one_at_a_time after 2, one_word after 2, no symbolic result: ...sent..."
+    "6 states, 10 steps, most cuts 2, one_at_a_time after 2, one_word after 2, in_order by induction, "
+    "at_most_twice by induction"
 )
 class Remembered(InSet):
     """The message history is part of the state."""

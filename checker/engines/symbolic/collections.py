@@ -462,12 +462,11 @@ def _to_seq(f: SymbolicFrame, e: ir.ToSeq) -> Value:
 
 
 def _sent(f: SymbolicFrame, e: ir.Sent) -> Value:
-    if not isinstance(f.context.program.network, MessageSet):
+    if not (f.context.keeps_sent or isinstance(f.context.program.network, MessageSet)):
         raise unsupported_error(
             e.place,
-            "sent() can be encoded only for a MessageSet network",
-            because="other networks discard messages on delivery",
-            instead="use self.under_way(...), or record the messages in a @history method",
+            "cannot encode sent(), because a message class has too many values",
+            instead="lift the bounds of its fields, or record what matters in a @history method",
         )
     return _under_way(f, e)
 
@@ -476,10 +475,11 @@ def _under_way(f: SymbolicFrame, e: ir.Sent | ir.UnderWay) -> Value:
     state, sent = f.value(e.owner), _item_type(e)
     (message,) = ir.parts(sent)
     skip = e.skip if isinstance(e, ir.UnderWayAfter) else 0
+    held = state.sent if isinstance(e, ir.Sent) and f.context.keeps_sent else state
 
     def of_each_class() -> Iterator[v.GuardedItem]:
         for record in ir.variants(message):
-            for element in set_items(state.under_way(t.SentT(record), skip)):
+            for element in set_items(held.under_way(t.SentT(record), skip)):
                 *ends, content = element.item.items
                 yield v.GuardedItem(
                     element.guard, v.SymTuple((*ends, inject_variant(message, record, content))), element.variables
@@ -487,7 +487,7 @@ def _under_way(f: SymbolicFrame, e: ir.Sent | ir.UnderWay) -> Value:
 
     if isinstance(message, t.UnionT):
         return collect_set(f, sent, of_each_class(), of_each_class)
-    return state.under_way(sent, skip)
+    return held.under_way(sent, skip)
 
 
 COLLECTIONS: MappingProxyType[type[ir.Expr], Callable[[SymbolicFrame, Any], Value]] = MappingProxyType(

@@ -13,7 +13,7 @@ from typing import Any, cast
 
 import z3
 
-from ....models.language import ModelError, Ref
+from ....models.language import MessageSet, ModelError, Ref
 from ....models.language.arithmetic import names_in
 from ....models.language.parsing import parse_python
 from ....models.semantics.properties import properties
@@ -62,6 +62,16 @@ class EncodingContext(Instance):
     def ranges(self) -> RangeFacts:
         """The known bounds of the symbols created in this context."""
         return RangeFacts()
+
+    @cached_property
+    def keeps_sent(self) -> bool:
+        """Whether states record the messages sent so far beside the network."""
+        nodes = ir.walk(*self.program.functions.values())
+        if isinstance(self.program.network, MessageSet) or not any(isinstance(node, ir.Sent) for node in nodes):
+            return False
+        # A queue can hold messages that are too many for a set. Properties that do not call `sent` remain provable.
+        bounded = (route.message for route in self.routes if not self.is_unbounded(route.message))
+        return self.sparse or not any(self.has_more_values_than(each, MAX_DOMAIN_SIZE) for each in bounded)
 
     @cached_property
     def _with_cuts(self) -> tuple[ir.Program, tuple[CutStep, ...]]:

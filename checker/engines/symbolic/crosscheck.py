@@ -48,7 +48,7 @@ class CrossCheck:
         for taken in candidates:
             if taken is not None and taken.enabled is not False:
                 solver = _solver([taken.enabled, *taken.facts, _same_fields(taken.state, target)])
-                if _without_sent(after) in enumerate_models(solver, partial(decode_state, system, taken.state)):
+                if self._as_encoded(after) in enumerate_models(solver, partial(decode_state, system, taken.state)):
                     self.count += 1
                     return
         raise SelfCheckFailed(f"the encoding lacks the step {step.title} from {before} to {after}")
@@ -79,9 +79,12 @@ class CrossCheck:
                     move, *(decode_state(self._system, w, evaluate) for w in (hypothesis.states[0], taken.state))
                 )
 
+    def _as_encoded(self, state: State) -> State:
+        return state if self._induction.context.keeps_sent else state._replace(sent=frozenset())
+
     def _repeat(self, move: Move, before: State, after: State) -> None:
         ends = [(step, tried) for step, tried in self._system.attempts(before) if step.title == move.title]
-        same = (step for step, end in ends if isinstance(end, Outcome) and _without_sent(end.state) == after)
+        same = (step for step, end in ends if isinstance(end, Outcome) and self._as_encoded(end.state) == after)
         # In a state that may be unreachable, whether something raises can depend on the order of a set.
         if (step := next(same, None)) is not None:
             self.count += 1
@@ -118,8 +121,3 @@ def _solver(formulas: Sequence[Formula]) -> z3.Solver:
 def _same_fields(one: SymbolicState, other: SymbolicState) -> Formula:
     pairs = [(one.shared, other.shared), *((fields, other.processes[ref]) for ref, fields in one.processes.items())]
     return all_of(equal(a[name], b[name]) for a, b in pairs for name in a)
-
-
-def _without_sent(state: State) -> State:
-    """Drop the record of all messages ever sent, which symbolic states do not keep."""
-    return state._replace(sent=frozenset())

@@ -16,6 +16,7 @@ from . import faults, networks
 from . import values as v
 from .context import EncodingContext
 from .logic import Formula, is_true_in
+from .networks.network import ModelDecoder
 from .symbolic_state import Fields, SymbolicState
 from .values import Value
 
@@ -31,6 +32,7 @@ def evaluator(model: z3.ModelRef) -> Evaluate:
 def decode_state(system: System, state: SymbolicState, evaluate: Evaluate) -> State:
     """Return the concrete state. All types must be bounded."""
     context = state.context
+    decoder = ModelDecoder(evaluate, lambda type_, value: decode_value(context, type_, value, evaluate))
     return State(
         _locals(context, context.program.shared, system.shape.fields, state.shared, evaluate),
         tuple(
@@ -45,7 +47,7 @@ def decode_state(system: System, state: SymbolicState, evaluate: Evaluate) -> St
         ),
         networks.decode_network(system, state.network, evaluate, decode_value),
         tuple(_fault(context, kept, evaluate) for kept in state.faults),
-        frozenset(),
+        frozenset(state.sent.envelopes(decoder) if state.sent else ()),
     )
 
 

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import replace
 from typing import Any
 
 from ....models.language import Bag, Byzantine, Crash
 from ....models.semantics import State, System
-from ....models.semantics.state import Locals
+from ....models.semantics.state import Envelope, Locals
 from ... import ir
 from . import values as v
 from .context import EncodingContext
@@ -15,6 +16,7 @@ from .faults import FaultState, SymbolicByzantine, SymbolicCrashes, SymbolicPart
 from .frame import GuardedSend
 from .lifting import lift
 from .networks import SymbolicNetwork, empty
+from .networks.history import empty_history
 from .networks.unordered import UnorderedEncoding
 from .symbolic_state import Fields, SymbolicState
 
@@ -22,12 +24,14 @@ from .symbolic_state import Fields, SymbolicState
 def encode_state(context: EncodingContext, system: System, state: State) -> SymbolicState:
     """Return the symbolic form of a state."""
     processes = zip(system.refs, state.processes, strict=True)
+    history = empty_history(context)
     return SymbolicState(
         context,
         _fields(context, context.program.shared, [f.name for f in system.shape.fields], state.shared),
         {ref: _process(context, system, ref, fields) for ref, fields in processes},
         encode_network(context, system, state),
         tuple(_fault(context, *pair) for pair in zip(context.program.faults, state.faults, strict=True)),
+        sent=_send_all(history, sorted(state.sent, key=system.key)) if history else None,
     )
 
 
@@ -43,15 +47,20 @@ def _fields(context: EncodingContext, declared: tuple[ir.Field, ...], names: lis
 
 def encode_network(context: EncodingContext, system: System, state: State) -> SymbolicNetwork:
     """Return the network of a state, by sending its messages again in order."""
-    network = empty(context)
-    for envelope in system.network_semantics.contents(state.network):
+    network = _send_all(empty(context), system.network_semantics.contents(state.network))
+    if isinstance(network, UnorderedEncoding) and isinstance(context.program.network, Bag):
+        network = replace(network, left=v.constant(state.network[0]))
+    return network
+
+
+def _send_all(network: SymbolicNetwork, envelopes: Iterable[Envelope]) -> SymbolicNetwork:
+    context = network.context
+    for envelope in envelopes:
         type_ = context.accepted(envelope.target)[type(envelope.message)]
         sending = GuardedSend(True, v.constant(envelope.target), type_, lift(context, type_, envelope.message))
         network, cut, failed = network.send(envelope.source, [sending], [])
         assert not cut
         assert not failed
-    if isinstance(network, UnorderedEncoding) and isinstance(context.program.network, Bag):
-        network = replace(network, left=v.constant(state.network[0]))
     return network
 
 

@@ -131,6 +131,8 @@ class StateMatcher:
             fields = context.class_of(ref).fields
             matches += [self._cached(f.type, groups.read_field(process, f.name), own[f.name]) for f in fields]
         matches += self._network(symbolic.network, state)
+        if symbolic.sent is not None:
+            matches += self._routes(symbolic.sent, state.sent)
         return matches + [self._fault(*pair) for pair in zip(symbolic.faults, state.faults, strict=True)]
 
     def _cached(self, type_: t.Type, value: Value, concrete: Any) -> Formula:
@@ -208,14 +210,17 @@ class StateMatcher:
         if isinstance(network, UnorderedEncoding):
             if network.left is not None and isinstance(self.context.program.network, Bag) and self.context.refs:
                 yield _scalar(network.left, state.network[0])
-            yield all(any(self.carries(route, each) for route in network.held) for each in envelopes)
-            for route in network.held:
-                yield self._unordered(network, route, [each for each in envelopes if self.carries(route, each)])
+            yield from self._routes(network, envelopes)
             return
         encoded = network.spans if isinstance(network, PositionEncoding) else network.held
         for ends in dict.fromkeys((*encoded, *(each[:2] for each in envelopes))):
             queue = [each.message for each in envelopes if each[:2] == ends]
             yield from (self._positions if isinstance(network, PositionEncoding) else self._queue)(network, ends, queue)
+
+    def _routes(self, network: UnorderedEncoding, envelopes: Collection[Envelope]) -> Iterator[Formula]:
+        yield all(any(self.carries(route, each) for route in network.held) for each in envelopes)
+        for route in network.held:
+            yield self._unordered(network, route, [each for each in envelopes if self.carries(route, each)])
 
     def slot(self, ref: Ref[Any]) -> Ref[Any]:
         """Return the process that stands for `ref` in moves and routes."""

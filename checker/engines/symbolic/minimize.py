@@ -38,6 +38,7 @@ def minimize_model(formulas: Sequence[Formula], state: SymbolicState, model: z3.
 def preferences(state: SymbolicState) -> Iterator[Formula]:
     """Yield the soft constraints. The network comes first, because fewer messages help readability most."""
     yield from _prefer_simple(getattr(state.network, "held", {}))
+    yield from _prefer_simple(getattr(state.sent, "held", {}))
     yield from _prefer_all_simple(faulty_processes(state.faults).values())
     for fields in (*state.processes.values(), state.shared):
         for value in fields.values():

@@ -40,17 +40,16 @@ class Footprint:
     messages: frozenset[type]
     faults: bool
     positions: bool
+    sent: frozenset[type]
 
     @staticmethod
     def of(program: ir.Program, property_: ir.Property) -> Footprint:
         """Compute the read set of a property."""
         function = program.functions[property_.function]
-        reads = (node for node in walk_reachable(program, function) if isinstance(node, ir.Sent | ir.UnderWay))
-        messages = (message for node in reads for sent in ir.parts(node.type) for message in ir.parts(sent))
-        classes = frozenset(record.cls for message in messages for record in ir.variants(message))
+        sent, under_way = (_message_classes(program, function, kind) for kind in (ir.Sent, ir.UnderWay))
         faults = any(isinstance(node, ir.IsDown) for node in walk_reachable(program, function))
         positions = any(isinstance(node, ir.UnderWayAfter) for node in walk_reachable(program, function))
-        return Footprint(fields_read(program, function), classes, faults, positions)
+        return Footprint(fields_read(program, function), under_way, faults, positions, sent)
 
     def is_same(self, one: SymbolicState, other: SymbolicState) -> bool:
         """Return whether nothing in the read set was assigned between two states."""
@@ -60,8 +59,16 @@ class Footprint:
             return False
         if self.messages and not one.network.has_same_messages(other.network, self.messages):
             return False
+        if self.sent and not (one.sent or one.network).has_same_messages(other.sent or other.network, self.sent):
+            return False
         pairs = [(one.shared, other.shared), *((one.processes[r], other.processes[r]) for r in one.processes)]
         return all(a.get(name) is b.get(name) for a, b in pairs for name in self.fields)
+
+
+def _message_classes(program: ir.Program, function: ir.Function, query: type[ir.Expr]) -> frozenset[type]:
+    reads = (node for node in walk_reachable(program, function) if isinstance(node, query))
+    messages = (message for node in reads for sent in ir.parts(node.type) for message in ir.parts(sent))
+    return frozenset(record.cls for message in messages for record in ir.variants(message))
 
 
 def needed_histories(program: ir.Program, properties: Iterable[ir.Property]) -> tuple[str, ...]:

@@ -19,6 +19,7 @@ from .fresh import VariableFactory
 from .groups import GroupFields, actor_fields
 from .logic import Formula, implies, neg
 from .maps import normalize_map
+from .networks.history import arbitrary_history, empty_history
 from .statements import EXPRESSIONS, STATEMENTS
 from .symbolic_state import Fields, SymbolicState
 from .values import Value, constant
@@ -31,7 +32,8 @@ def default_state(context: EncodingContext) -> SymbolicState:
     processes = {ref: _defaults(context, context.class_of(ref).fields) for ref in context.refs}
     groups = {ref.cluster: _uniform(fields) for ref, fields in processes.items() if ref.cluster in context.any_clusters}
     shared = _defaults(context, context.program.shared)
-    return SymbolicState(context, shared, processes, networks.empty(context), faults.initial_states(context), groups)
+    network, sent = networks.empty(context), empty_history(context)
+    return SymbolicState(context, shared, processes, network, faults.initial_states(context), groups, sent)
 
 
 def _uniform(fields: Fields) -> GroupFields:
@@ -64,7 +66,8 @@ def arbitrary_state(context: EncodingContext, source: VariableFactory, name: str
         for ref in context.refs
     }
     network = networks.arbitrary(context, source, name)
-    state = SymbolicState(context, shared, processes, network, faults.arbitrary_states(context, source, name), groups)
+    broken, sent = faults.arbitrary_states(context, source, name), arbitrary_history(network, source, name)
+    state = SymbolicState(context, shared, processes, network, broken, groups, sent)
     for ref, is_faulty in faults.faulty_processes(state.faults).items():
         source.known += [implies(is_faulty, fact) for fact in _idle(state, ref)]
     return state
@@ -78,7 +81,8 @@ def _idle(state: SymbolicState, ref: Ref[Any]) -> Iterator[Formula]:
         with suppress(ModelError):  # assuming less is sound
             yield equal(state.processes[ref][field.name], default(context, field))
     for message in dict.fromkeys(route.message for route in context.routes if route.source == ref):
-        yield neg(any_member(state.under_way(ir.SentT(message)), lambda sent: equal(sent.items[0], constant(ref))))
+        messages = (state.sent or state.network).under_way(ir.SentT(message))
+        yield neg(any_member(messages, lambda sent: equal(sent.items[0], constant(ref))))
 
 
 def _arbitrary_group(source: VariableFactory, ref: Ref[Any], prefix: str) -> GroupFields:

@@ -28,6 +28,8 @@ class SymbolicState:
     network: Any = None
     faults: tuple[Any, ...] = ()
     groups: Mapping[str, Any] = field(default_factory=dict)
+    sent: Any = None
+    """The history of messages, if the context keeps one."""
 
     def under_way(self, sent: t.SentT, skip: int = 0) -> v.Set:
         """Return the in-flight messages of a class, apart from the first `skip` of each queue."""

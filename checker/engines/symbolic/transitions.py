@@ -100,6 +100,8 @@ class StepEncoder:
         network, cut, failed = connected.send(ref, effects.sends, effects.defined)
         effects.failed = disj(effects.failed, conj(effects.enabled, failed))
         effects.enabled = conj(effects.enabled, neg(cut))
+        if state.sent is not None:
+            state = replace(state, sent=state.sent.send(ref, effects.sends, effects.defined)[0])
         return self._build_transition(before, replace(state, network=network), effects, source)
 
     def complete(

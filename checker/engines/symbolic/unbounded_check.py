@@ -309,8 +309,8 @@ def _splice(one: State, other: State, random: Random) -> State:
         return tuple(map(random.choice, zip(mine, theirs, strict=True)))
 
     processes = tuple(map(mix, one.processes, other.processes))
-    network = random.choice((one.network, other.network))
-    return one._replace(shared=mix(one.shared, other.shared), processes=processes, network=network)
+    network, sent = random.choice(((one.network, one.sent), (other.network, other.sent)))
+    return one._replace(shared=mix(one.shared, other.shared), processes=processes, network=network, sent=sent)
 
 
 def _describe(system: System, state: State) -> str:

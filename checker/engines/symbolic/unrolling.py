@@ -84,6 +84,7 @@ def _choose_state(test: Formula, one: SymbolicState, other: SymbolicState) -> Sy
         shared=_merge(test, one.shared, other.shared),
         processes={ref: _merge(test, one.processes[ref], other.processes[ref]) for ref in other.processes},
         network=one.network.merge(test, other.network),
+        sent=other.sent if one.sent is other.sent else one.sent.merge(test, other.sent),
         faults=tuple(_fault(test, a, b) for a, b in zip(one.faults, other.faults, strict=True)),
     )
 

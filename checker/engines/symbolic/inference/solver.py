@@ -17,7 +17,6 @@ from ..fresh import VariableFactory
 from ..instances import SmallInstance
 from ..logic import Formula, any_of, as_term, conj, implies, neg
 from ..minimize import preferences
-from ..networks.network import SymbolicNetwork
 from ..networks.unordered import UnorderedEncoding
 from ..properties import Footprint, encode_property
 from ..symbolic_state import Fields, SymbolicState
@@ -146,18 +145,14 @@ def _merge_changes(
     def fields(known: Fields, old: Fields, new: Fields) -> Fields:
         return {**known, **{name: choose(chosen, value, known[name]) for name, value in changed(old, new).items()}}
 
-    known, old, new = merged.network, before.network, after.network
-    if (
-        isinstance(known, UnorderedEncoding)
-        and isinstance(old, UnorderedEncoding)
-        and isinstance(new, UnorderedEncoding)
-    ):
+    def messages(known: Any, old: Any, new: Any) -> Any:
+        if not isinstance(known, UnorderedEncoding):
+            return known if new is old else new.merge(chosen, known)
         routes = changed(old.held, new.held)
         same = {route: known.held[route] for route in routes if route in known.held}
         part = replace(new, held=routes).merge(chosen, replace(known, held=same))
-        network: SymbolicNetwork = replace(part, held={**known.held, **part.held})
-    else:
-        network = known if new is old else new.merge(chosen, known)
+        return replace(part, held={**known.held, **part.held})
+
     blank = replace(merged, shared={}, processes={}, network=networks.empty(merged.context))
     return replace(
         merge_states([(blank, True), (replace(blank, faults=after.faults), chosen)]),
@@ -165,5 +160,6 @@ def _merge_changes(
         processes={
             ref: fields(each, before.processes[ref], after.processes[ref]) for ref, each in merged.processes.items()
         },
-        network=network,
+        network=messages(merged.network, before.network, after.network),
+        sent=messages(merged.sent, before.sent, after.sent),
     )
