@@ -78,6 +78,17 @@ class ObligationResult:
 
 
 @dataclass(frozen=True)
+class InductionGap:
+    """The part of a counterexample's assumed state that matters, as text."""
+
+    fields: Mapping[str, list[str]]
+    """The fields and messages by owner."""
+    unreached: tuple[str, ...]
+    """A few of those that occur together in none of the `sampled` reachable states."""
+    sampled: int
+
+
+@dataclass(frozen=True)
 class LeftOut:
     """A property that a proof does not cover. If it is `searched`, a violation of it refutes the model all the same."""
 
@@ -143,6 +154,8 @@ class Proof:
     """The checks outside the given parameters, if the proof lifts a bound and its obligations were proved."""
     left_out: tuple[LeftOut, ...] = ()
     """The properties of the model that the proof says nothing about."""
+    established: tuple[str, ...] = ()
+    """The lemmas in `inferred`, if they are inductive although the invariants are not proved."""
 
     def __bool__(self) -> bool:
         return self.answer is Answer.PROVED

@@ -13,18 +13,22 @@ from ....models.language.parameters import dependent_parameters
 from ....models.language.proofs import declared_proof, proof_ghosts
 from ...core import ModelFailed, SelfCheckFailed, Violation
 from ...core.proof import Answer, Proof
-from ...engines.symbolic.prove import Progress, ProofOptions
+from ...engines.symbolic.prove import Progress, ProofOptions, Prover
 from ...frontend.overrides import specification_warnings
+from ...ir import Broadcast, Send, Sent, walk
 from ...runtime.resources import available_cpus
 from .goal import ProofModel, choose_goal, describe_error, has_own_lemmas, left_out
 from .induction import ProofAttempt
-from .inference import infer_lemmas
+from .inference import Inferred, infer_lemmas
 from .request import ProofRequest
 from .scope import Scope, Scopes, disabled_faults, fixed_limits
 from .search import ViolationSearch
 
 INFERENCE_SECONDS = 300.0
-"""The time for lemma inference unless the user sets a limit."""
+"""The time for each pass of lemma inference unless the user sets a limit."""
+
+REMAINDER_SECONDS = 10.0
+"""The time for each obligation of the lemmas that a failed inference leaves."""
 
 SEARCH_SECONDS = 240.0
 """The time for the search for a violation unless the user sets a limit. Its fixed work ends far sooner."""
@@ -125,7 +129,7 @@ class ProofDriver:
         return _Result(proof, model, scope, tuple(f"bound kept on {kept}; without it, {why}" for why in reasons[:1]))
 
     def _repair(self, failed: _Result) -> _Result | None:
-        """Look for other lemmas if the induction failed and the invariants seem true. Return only a decided proof."""
+        """Look for other lemmas if the induction failed and the invariants seem true."""
         if failed.proof or _is_inductive(failed.proof) or self._search.thorough:
             return None
         # Inherited proof classes must not break a proof for which a subclass has its own lemmas.
@@ -142,29 +146,56 @@ class ProofDriver:
             return False
         return request.invariants is None or bool(model.lemmas or declared_proof(type(model.protocol)))
 
-    def _infer(self, failed: _Result) -> _Result | None:
+    def _infer(self, failed: _Result) -> _Result:
+        """Infer lemmas about each view of the messages in turn. Without a proof, add those that hold to the result."""
+        views = [False]
+        if _uses(failed.model, Send, Broadcast):
+            views = [False, True] if failed.proof.lemmas and not _uses(failed.model, Sent) else [True, False]
+        remainders: list[Inferred] = []
+        errors: list[ModelError] = []
+        for history in views:
+            try:
+                if result := self._infer_with(failed, history, remainders):
+                    return result
+            except ModelError as error:
+                errors.append(error)
+        why = f"failed: {describe_error(errors[0])}" if errors else "found no proof"
+        self._warnings.append(f"lemma inference {why}")
+        for each in remainders:
+            if self._are_proved(each, failed.scope):
+                return failed._replace(proof=replace(failed.proof, inferred=each.source, established=each.lemmas))
+        return failed
+
+    def _are_proved(self, found: Inferred, scope: Scope) -> bool:
+        """Return whether lemmas are inductive by themselves."""
+        options = replace(self._options, unbounded=scope, time_limit=min(REMAINDER_SECONDS, self._request.seconds))
+        try:
+            prover = Prover(found.protocol, ProofModel.compile(found.protocol).program, options)
+            proof = prover.prove((), prover.find_lemmas(found.lemmas))
+        except ModelError:
+            return False
+        if proof.interrupted:
+            raise KeyboardInterrupt
+        return bool(proof)
+
+    def _infer_with(self, failed: _Result, history: bool, remainders: list[Inferred]) -> _Result | None:
         """Infer lemmas, starting from those of the failed proof, and prove them in the ordinary way."""
         request, proof = self._request, failed.proof
         self._stage("inferring lemmas")
-        try:
-            inferred = infer_lemmas(
-                failed.model.protocol,
-                proof.invariants,
-                proof.lemmas,
-                unbounded=failed.scope,
-                seconds=request.time_limit or INFERENCE_SECONDS,
-                seed=request.seed,
-            )
-            result = (
-                self._attempt_again(failed, ProofModel.compile(inferred.protocol), inferred.lemmas, ())
-                if inferred
-                else None
-            )
-        except ModelError as error:
-            self._warnings.append(f"lemma inference failed: {describe_error(error)}")
+        inferred = infer_lemmas(
+            failed.model.protocol,
+            proof.invariants,
+            proof.lemmas,
+            unbounded=failed.scope,
+            seconds=request.time_limit or INFERENCE_SECONDS,
+            seed=request.seed,
+            history=history,
+            on_failure=remainders.append,
+        )
+        if inferred is None:
             return None
-        if inferred is None or result is None:
-            self._warnings.append("lemma inference found no proof")
+        result = self._attempt_again(failed, ProofModel.compile(inferred.protocol), inferred.lemmas, ())
+        if result is None:
             return None
         unused = [name for name in inferred.dropped if name not in result.proof.lemmas]
         dropped = {**proof.dropped, **dict.fromkeys(unused, "inference did not keep"), **result.proof.dropped}
@@ -222,6 +253,10 @@ class ProofDriver:
             warnings=(*self._warnings, *proof.warnings, *result.notes, *specification_warnings(model.program)),
             elapsed_seconds=time.monotonic() - self._started,
         )
+
+
+def _uses(model: ProofModel, *kinds: type) -> bool:
+    return any(isinstance(node, kinds) for node in walk(*model.program.functions.values()))
 
 
 def _is_inductive(proof: Proof) -> bool:

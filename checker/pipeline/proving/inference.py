@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 import itertools
-from collections.abc import Iterator, Mapping, Sequence
+import math
+import time
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
+from functools import partial
 from typing import Any, NamedTuple
 
 from ....models.language import Protocol
@@ -17,6 +20,9 @@ from ... import ir
 from ...frontend.compile import lower_protocol
 from ...frontend.scope import CompilationAborted
 from ...runtime.pool import run_forked
+
+SEARCH_SHARE = 0.9
+"""The share of the time in which lemmas are added. The rest is for finding out which of them are inductive."""
 
 
 @dataclass(frozen=True)
@@ -38,7 +44,7 @@ class _Draft(NamedTuple):
 
     source: str
     names: Mapping[str, Any]
-    lemmas: tuple[str, ...]
+    goals: tuple[str, ...]
 
 
 def infer_lemmas(
@@ -49,22 +55,33 @@ def infer_lemmas(
     unbounded: Sequence[str],
     seconds: float | None,
     seed: int,
+    history: bool = False,
+    on_failure: Callable[[Inferred], object] = lambda lemmas: None,
 ) -> Inferred | None:
     """Search for lemmas that make the invariants inductive and, if possible, show that no step fails.
 
-    `seeds` are declared lemmas to start from. `unbounded` names the parameters whose bounds the proof will lift. Return
-    None if no lemmas are found within `seconds`. The model must compile, and the names must exist.
+    `seeds` are declared lemmas to start from. `unbounded` names the parameters whose bounds the proof will lift. With
+    `history`, the lemmas speak of the messages sent so far instead of those in flight. Return None if no lemmas are
+    found within `seconds`; `on_failure` then gets any that seem inductive by themselves. The model must compile, and
+    the names must exist.
 
     Raises: `ModelError` if the model cannot be encoded.
     """
-    drafts: list[_Draft | None] = [None]
+    deadline = math.inf if seconds is None else time.monotonic() + SEARCH_SHARE * seconds
+    work = partial(_drafts, protocol, invariants, seeds, unbounded, seed, history, deadline)
+    drafts = [_Draft("", {}, ())]
     with suppress(TimeoutError):  # the last draft stands
-        for each in run_forked(lambda: _drafts(protocol, invariants, seeds, unbounded, seed), seconds=seconds):
+        for each in run_forked(work, seconds=seconds):
             drafts.append(each)
-    if (draft := drafts[-1]) is None:
-        return None
-    dropped = tuple(name for name in seeds if name not in (*draft.lemmas, *invariants))
-    return Inferred(_extended(protocol, draft.source, draft.names), draft.lemmas, draft.source, dropped)
+    source, names, goals = drafts[-1]
+    lemmas = tuple(name for name in goals if name not in invariants)
+    dropped = tuple(name for name in seeds if name not in (*lemmas, *invariants))
+    inferred = Inferred(_extended(protocol, source, names), lemmas, source, dropped)
+    if set(invariants) <= set(goals):
+        return inferred
+    if lemmas:
+        on_failure(inferred)
+    return None
 
 
 def _extended(protocol: Protocol, source: str, names: Mapping[str, Any]) -> Protocol:
@@ -77,9 +94,15 @@ def _extended(protocol: Protocol, source: str, names: Mapping[str, Any]) -> Prot
 
 
 def _drafts(
-    protocol: Protocol, invariants: Sequence[str], seeds: Sequence[str], unbounded: Sequence[str], seed: int
-) -> Iterator[_Draft | None]:
-    """Yield better and better results. None withdraws the earlier ones."""
+    protocol: Protocol,
+    invariants: Sequence[str],
+    seeds: Sequence[str],
+    unbounded: Sequence[str],
+    seed: int,
+    history: bool,
+    deadline: float,
+) -> Iterator[_Draft]:
+    """Yield the results of `search_lemmas`."""
     # z3 takes a third of a second to load, which no other command should pay
     from ...engines.symbolic.context import EncodingContext
     from ...engines.symbolic.inference import source
@@ -92,7 +115,7 @@ def _drafts(
     cls = type(protocol)
     names = Namespace(model_globals(cls))
     compiler = _IncrementalCompiler(cls, names.values)
-    ghosts = list(source.ghosts(compiler.program, names))
+    ghosts = list((source.history if history else source.ghosts)(compiler.program, names))
     if ghosts:
         text = "\n\n".join(ghost.source for ghost in ghosts)
         protocol = _extended(protocol, text, source.globals_used(text, names))
@@ -100,13 +123,10 @@ def _drafts(
     free = dependent_parameters(cls, tuple(unbounded))
     program, hidden = sliced(compiler.program, (*invariants, *seeds), [ghost.name for ghost in ghosts])
     context = EncodingContext(program, dict(protocol.parameters), free, failures=True)
-    candidates = Candidates(protocol, Grammar(context, names, hidden), compiler.compile, seed)
-    for needs in search_lemmas(protocol, context, candidates, invariants, seeds, seed):
-        if needs is None:
-            yield None
-            continue
-        text, lemmas = source.write(needs, candidates.clauses, ghosts, names, type(protocol))
-        yield _Draft(text, source.globals_used(text, names), tuple(n for n in lemmas if n not in invariants))
+    candidates = Candidates(protocol, Grammar(context, names, hidden, history), compiler.compile, seed)
+    for needs in search_lemmas(protocol, context, candidates, invariants, seeds, seed, deadline):
+        text, goals = source.write(needs, candidates.clauses, ghosts, names, type(protocol))
+        yield _Draft(text, source.globals_used(text, names), tuple(goals))
 
 
 class _IncrementalCompiler:

@@ -195,9 +195,9 @@ def _confirm_complete(case, result):
             raise MismatchError("untrue complete, misses states", f"{result.parameters} has fewer than {bounds}")
 
 
-def proof(case, bounds, *, any_size=False):
+def proof(case, bounds, *, any_size=False, infer=False):
     groups = [name for name, size in case.sizes.items() if size > 1] + ["values"] * ("values" in case.numbers)
-    result = prove(case.model(), any=groups if any_size else (), infer=False, jobs=1, time_limit=PROOF_SECONDS)
+    result = prove(case.model(), any=groups if any_size else (), infer=infer, jobs=1, time_limit=PROOF_SECONDS)
     if result.violation:
         case.confirm_violation(result.violation, bounds)
     elif result:
@@ -252,6 +252,7 @@ MODES = {
     "expect": (claims.expect, _always),
     "prove": (proof, _is_provable),
     "prove-any": (partial(proof, any_size=True), lambda case: _has_groups(case) and _is_provable(case)),
+    "prove-inferred": (partial(proof, infer=True), _is_provable),
     "native": (partial(exactly, engine="native"), _always),
     "native-symmetry": (partial(symmetry, engine="native"), _has_groups),
     "native-unbounded": (partial(unbounded, engine="native"), _has_messages),
@@ -266,5 +267,5 @@ MODES = {
 }
 """Each mode, and the models to which it applies."""
 
-RAISE_BOUNDS = ("automatic", "prove", "prove-any", "command", "command-pass")
+RAISE_BOUNDS = ("automatic", "prove", "prove-any", "prove-inferred", "command", "command-pass")
 """The modes that start from the declared bounds and must cover higher ones by themselves."""

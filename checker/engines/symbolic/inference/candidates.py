@@ -12,6 +12,7 @@ from .....models.semantics import State, System
 from .....models.semantics.properties import properties
 from .....models.semantics.views import View
 from .... import ir
+from .derivation import MAX_GUARDS, derive_templates
 from .grammar import MAX_LITERALS, Grammar
 from .samples import Sampler, enlarged
 from .seeds import Compiler, split_seed
@@ -47,6 +48,7 @@ class Candidates:
         self.clauses: dict[str, Clause] = {}
         self.compiled = {each.name: each for each in context.program.properties}
         self.dropped: set[str] = set()
+        self.reads_history = grammar.history
         self._protocol = protocol
         self._context = context
         self._names = names
@@ -58,6 +60,7 @@ class Candidates:
         invariants = context.program.invariants
         self._invariants = [p.name for p in invariants if not reads_any(context.program, p.function, grammar.hidden)]
         self._templates = self._grammar.templates()
+        self._derived = derive_templates(grammar) if grammar.history else []
         self._views: list[View] = []
         self._tables: list[Table] = []
         self._verdicts: dict[str, tuple[int, bool]] = {}
@@ -122,8 +125,19 @@ class Candidates:
         declared = self._declared[name]
         return bool(attempt(declared.function, [declared.argument(view)]))
 
+    def derived(self, state: State) -> Iterator[str]:
+        """Yield the candidates that follow the steps and are false in a state, those with the fewest guards first."""
+        view = self._sampler.view(state)
+        rows = [(template, row) for template in self._derived for row in template.rows(view.protocol)]
+        for length in range(MAX_GUARDS + 1):
+            for template, row in rows:
+                for clause in template.separate(row, length, self._tables):
+                    if clause.text not in self.dropped:
+                        self.clauses[clause.text] = clause
+                        yield clause.text
+
     def excluding(self, state: State) -> Iterator[str]:
-        """Yield the candidates that are false in a state, the cheapest first."""
+        """Yield the other candidates that are false in a state, the cheapest first."""
         view, rows = self._sampler.view(state), dict[Template, list[Row]]()
         postponed: list[Clause] = []
         for cost in range(MAX_LITERALS + 2):

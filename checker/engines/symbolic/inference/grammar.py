@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import itertools
+import json
 import math
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
@@ -10,6 +11,7 @@ from functools import cached_property, partial
 
 from .....models.language import Byzantine, MessageSet, Process, is_faulty
 from .....models.language.arithmetic import names_in
+from .....models.language.literals import StringLiteral
 from .... import ir
 from ....ir.callgraph import reachable_functions, walk_reachable
 from ....ir.features import HEARD
@@ -33,9 +35,13 @@ _COMPUTED = (ir.Arithmetic, ir.Rank, ir.Generator, ir.For, ir.Conditional, ir.If
 
 
 class Grammar:
-    """The templates of a program. They do not read the `hidden` fields."""
+    """The templates of a program. They do not read the `hidden` fields.
 
-    def __init__(self, context: EncodingContext, names: Namespace, hidden: frozenset[str]) -> None:
+    With `history`, they speak of the messages sent so far, and otherwise of those in flight.
+    """
+
+    def __init__(self, context: EncodingContext, names: Namespace, hidden: frozenset[str], history: bool) -> None:
+        self.history = history
         self.context = context
         self.program = context.program
         self.names = names
@@ -52,7 +58,7 @@ class Grammar:
         ]
 
     @cached_property
-    def _liars(self) -> tuple[type[Process], ...]:
+    def liars(self) -> tuple[type[Process], ...]:
         """The classes whose processes may be Byzantine."""
         return tuple(fault.of for fault in self.program.faults if isinstance(fault, Byzantine))
 
@@ -61,26 +67,34 @@ class Grammar:
     def _ranges(self, suffix: str) -> Iterator[tuple[Loop, ...]]:
         """Yield the things to quantify over. A member of a process's set takes two loops."""
         for cluster in self.program.clusters:
-            loop = self._loop(self._own(cluster.name, ir.SeqT(cluster.process)), suffix)
+            loop = self.loop(self.processes(cluster), suffix)
             yield from self._nested(loop, suffix)
         types = (each for field in self.program.shared for each in _types_in(field.type))
         for symbol in dict.fromkeys(each for each in types if isinstance(each, ir.SymbolT)):
-            yield from self._nested(self._loop(self._domain(symbol), suffix), suffix)
+            yield from self._nested(self.loop(self._domain(symbol), suffix), suffix)
         for message in dict.fromkeys(route.message for route in self.context.routes):
-            sent = ir.SetT(ir.SentT(message))
-            arguments = self.names.name(message.cls) + ", correct_only=True" * bool(self._liars)
-            yield (self._loop(self._own(f"under_way({arguments})", sent), suffix),)
+            yield (self.loop(self.messages(message), suffix),)
         for each in self._global_terms:
             if isinstance(each.type, ir.SetT) and not isinstance(each.type.item, ir.EnumT | ir.SymbolT | ir.SetT):
-                yield (self._loop(each, suffix),)
+                yield (self.loop(each, suffix),)
+
+    def processes(self, cluster: ir.ClusterOf) -> Term:
+        """Return the term for the processes of a cluster."""
+        return self._own(cluster.name, ir.SeqT(cluster.process))
+
+    def messages(self, message: ir.RecordT) -> Term:
+        """Return the term for the messages of a class."""
+        arguments = self.names.name(message.cls) + ", correct_only=True" * bool(self.liars)
+        return self._own(f"{'sent' if self.history else 'under_way'}({arguments})", ir.SetT(ir.SentT(message)))
 
     def _nested(self, loop: Loop, suffix: str) -> Iterator[tuple[Loop, ...]]:
         yield (loop,)
         for each in self._terms((loop,), follow=False):
             if isinstance(each.type, ir.SetT) and loop.variable.text in each.variables and not each.guards:
-                yield loop, self._loop(each, f"{suffix}", taken=loop.variable.text)
+                yield loop, self.loop(each, f"{suffix}", taken=loop.variable.text)
 
-    def _loop(self, source: Term, suffix: str, taken: str = "") -> Loop:
+    def loop(self, source: Term, suffix: str, taken: str = "") -> Loop:
+        """Return a quantifier over a collection, whose variables end in `suffix`."""
         item = ir.parts(source.type)[0]
         used = {taken}
 
@@ -114,7 +128,7 @@ class Grammar:
         results = [self._own(f"{_method(f)}()", f.returns) for f in helpers]
         sets = [each for each in results if isinstance(each.type, ir.SetT)]
         records = [each for each in results if isinstance(each.type, ir.RecordT)]
-        return [*(part for each in (*fields, *sets) for part in self._components(each)), *records]
+        return [*(part for each in (*fields, *sets) for part in self.components(each)), *records]
 
     def _helpers(self, owner: ir.Type) -> list[ir.Function]:
         return [function for function in self._useful_functions if function.owner == owner]
@@ -145,25 +159,25 @@ class Grammar:
 
     def _terms(self, loops: Sequence[Loop], follow: bool) -> list[Term]:
         """Return the terms under some quantifiers. With `follow`, include the processes that a variable refers to."""
-        terms = [part for loop in loops for each in loop.terms for part in self._components(each)]
+        terms = [part for loop in loops for each in loop.terms for part in self.components(each)]
         owned = {each.text for each in terms if isinstance(each.type, ir.ProcessT)}
         keys = [each for each in terms if not (each.parts and each.parts[0].text in owned and each.form != "{0}.id")]
         for key in keys if follow else ():
             if isinstance(key.type, ir.RefT) and key.form != "{0}.id" and (cluster := self._cluster(key.type)):
-                terms += self._components(term("{0}[{1}]", cluster.process, self._own(cluster.name, ir.Never()), key))
+                terms += self.components(term("{0}[{1}]", cluster.process, self._own(cluster.name, ir.Never()), key))
         terms += self._global_terms
         for each in list(terms):
             if isinstance(each.type, ir.MapT):
                 form = "{0}.get({1})" if isinstance(each.type, ir.DictT) else "{0}[{1}]"
                 for key in _matching(keys, each.type.key) if not getattr(each.type, "boxed", False) else ():
-                    terms += self._components(term(form, each.type.value, each, key))
+                    terms += self.components(term(form, each.type.value, each, key))
         return terms
 
     def _cluster(self, ref: ir.RefT) -> ir.ClusterOf | None:
         clusters = [each for each in self.program.clusters if issubclass(each.process.classes[0], ref.cls)]
         return clusters[0] if len(clusters) == 1 else None
 
-    def _components(self, whole: Term) -> Iterator[Term]:
+    def components(self, whole: Term) -> Iterator[Term]:
         """Yield a term and the terms that select its parts."""
         match whole.type:
             case ir.Int(lo=int(lo), hi=str(hi)) if lo > 0 and hi.endswith(f"+ {lo}"):
@@ -174,11 +188,11 @@ class Grammar:
                 for i, end in enumerate(("sender", "to")):
                     classes = {self.context.class_of(route.ends[i]).type.classes[0] for route in routes}
                     yield term(f"{{0}}.{end}", ir.RefT(classes.pop() if len(classes) == 1 else Process), whole)
-                yield from self._components(term("{0}.message", message, whole))
+                yield from self.components(term("{0}.message", message, whole))
                 return
         yield whole
         for part in self._selections(whole):
-            yield from self._components(part)
+            yield from self.components(part)
 
     def _selections(self, whole: Term) -> Iterator[Term]:
         match whole.type:
@@ -186,6 +200,10 @@ class Grammar:
                 yield whole.unwrapped()
             case ir.SeqT(most=most):
                 yield term("len({0})", ir.Int(0, most), whole)
+            case ir.MapT(key=key, value=value) if not getattr(whole.type, "boxed", False):
+                for each in self.constants(key):
+                    form = f"{{0}}.get({each})" if isinstance(whole.type, ir.DictT) else f"{{0}}[{each}]"
+                    yield term(form, value, whole)
             case ir.TupleT(items=items):
                 yield from (term(f"{{0}}[{i}]", item, whole) for i, item in enumerate(items))
             case ir.RecordT(names=names, items=items):
@@ -197,7 +215,7 @@ class Grammar:
             case ir.ProcessT(classes=(cls,)):
                 if not whole.form:
                     yield term("{0}.id", ir.RefT(cls), whole)
-                if issubclass(cls, self._liars):
+                if issubclass(cls, self.liars):
                     yield term(f"{self.names.name(is_faulty)}({{0}})", ir.Bool(), whole)
                 fields_ = next(each.fields for each in self.program.processes if each.type == whole.type)
                 yield from (term(f"{{0}}.{field.name}", field.type, whole) for field in fields_)
@@ -230,15 +248,30 @@ class Grammar:
     def atoms(self, loops: Sequence[Loop], follow: bool) -> list[Term]:
         """Return the atoms under some quantifiers."""
         terms = self._terms(loops, follow)
-        tests = (each for one in terms for each in self._tests(one))
-        pairs = (each for pair in itertools.combinations(terms, 2) for each in _comparisons(*pair))
+        tests = (each for one in terms for each in self.tests(one))
+        pairs = (each for pair in itertools.combinations(terms, 2) for each in comparisons(*pair))
         # Values are built from the parts of one quantified thing, not from unrelated terms.
         groups = [self._terms(each, follow=False) for each in grouped(loops)]
         built = (each for parts in groups for each in (*self._quorums(terms, parts), *self._calls(terms, parts)))
         members = (each for parts in groups for each in self._memberships(terms, parts))
         return list(dict.fromkeys([*members, *tests, *pairs, *(replace(each, is_rich=True) for each in built)]))
 
-    def _tests(self, one: Term) -> Iterator[Term]:
+    def constants(self, type_: ir.Type) -> list[str]:
+        """Return each value of a Boolean, an enum or a small constant range, as part of a form."""
+        match type_:
+            case ir.Bool():
+                return ["True", "False"]
+            case ir.EnumT(cls=cls) if issubclass(cls, StringLiteral):
+                quoted = (json.dumps(each, ensure_ascii=False) for each in cls)
+                return [each.replace("{", "{{").replace("}", "}}") for each in quoted]
+            case ir.EnumT(cls=cls):
+                return [f"{self.names.name(cls)}.{each.name}" for each in cls]
+            case ir.Int(lo=int(lo), hi=int(hi)) if hi - lo <= MAX_CONSTANTS:
+                return list(map(str, range(lo, hi + 1)))
+        return []
+
+    def tests(self, one: Term) -> Iterator[Term]:
+        """Yield the atoms about a single term."""
         match one.type:
             case ir.Bool():
                 yield replace(one, denial=f"not {one.text}")
@@ -251,10 +284,16 @@ class Grammar:
                 for value in range(lo, int(hi or 0)) if is_small else [lo] * ((_family(one.type), lo) in self._blanks):
                     yield atom(f"{{0}} > {value}", f"{{0}} {'==' if value == lo else '<='} {value}", one)
             case ir.EnumT(cls=cls):
-                for member in (f"{self.names.name(cls)}.{each.name}" for each in cls):
-                    yield atom(f"{{0}} is {member}", f"{{0}} is not {member}", one)
-            case ir.SetT(item=ir.EnumT(cls=cls)):
-                for member in (f"{self.names.name(cls)}.{each.name}" for each in cls):
+                same, differs = ("==", "!=") if issubclass(cls, StringLiteral) else ("is", "is not")
+                for member in self.constants(one.type):
+                    yield atom(f"{{0}} {same} {member}", f"{{0}} {differs} {member}", one)
+            case ir.UnionT(items=records):
+                for record in records:
+                    yield atom(f"isinstance({{0}}, {self.names.name(record.cls)})", "", one)
+            case ir.DictT(key=key) if not self.context.is_unbounded(key):
+                yield atom("len({0}) > 0", "len({0}) == 0", one)
+            case ir.SetT(item=ir.EnumT() | ir.Bool() as item):
+                for member in self.constants(item):
                     yield atom(f"{member} in {{0}}", f"{member} not in {{0}}", one)
             case ir.SetT(item=item) if not self.context.is_unbounded(item):
                 yield atom("len({0}) > 0", "len({0}) == 0", one)
@@ -291,7 +330,7 @@ class Grammar:
 
     def _quorums(self, terms: list[Term], parts: list[Term]) -> Iterator[Term]:
         """Yield quorum tests of stored sets, and of the processes that a global set relates to other terms."""
-        receivers = [each for each in terms if isinstance(each.type, ir.ProcessT) and each.type in self._counting]
+        receivers = [each for each in terms if isinstance(each.type, ir.ProcessT) and each.type in self.counting]
         sets = [each for each in terms if isinstance(each.type, ir.SetT)]
         voters = [each for each in sets if isinstance(ir.parts(each.type)[0], ir.RefT)]
         for relation in (each for each in sets if each.variables == {SELF.text}):
@@ -309,7 +348,7 @@ class Grammar:
                 yield atom("{0}.is_quorum({1})", "", receiver, each)
 
     @cached_property
-    def _counting(self) -> set[ir.Type | None]:
+    def counting(self) -> set[ir.Type | None]:
         """The process types that test quorums."""
         functions = list(reachable_functions(self.program, *self.program.steps))
         built_in = {node.owner.type for node in ir.walk(*functions) if isinstance(node, ir.Majority)}
@@ -324,8 +363,9 @@ class Grammar:
                     yield from (atom(form, "", owner, *arguments) for arguments in _combinations(parts, types))
 
 
-def _comparisons(one: Term, other: Term) -> Iterator[Term]:
-    if _is_comparable(one.type, other.type) and not isinstance(one.type, ir.Bool | ir.EnumT):
+def comparisons(one: Term, other: Term) -> Iterator[Term]:
+    """Yield the atoms that compare two terms."""
+    if is_comparable(one.type, other.type) and not isinstance(one.type, ir.Bool | ir.EnumT):
         if isinstance(one.type, ir.Int):
             yield atom("{0} < {1}", "{0} >= {1}", one, other)
             yield atom("{0} > {1}", "{0} <= {1}", one, other)
@@ -333,7 +373,8 @@ def _comparisons(one: Term, other: Term) -> Iterator[Term]:
             yield atom("{0} == {1}", "{0} != {1}", one, other)
 
 
-def _is_comparable(one: ir.Type, other: ir.Type) -> bool:
+def is_comparable(one: ir.Type, other: ir.Type) -> bool:
+    """Return whether two types hold the same kind of value."""
     if isinstance(one, ir.Int) and isinstance(other, ir.Int):
         return _family(one) == _family(other)
     if isinstance(one, ir.RefT) and isinstance(other, ir.RefT):
@@ -349,7 +390,7 @@ def _family(type_: ir.Type) -> object:
 
 
 def _matching(terms: Iterable[Term], type_: ir.Type) -> list[Term]:
-    return [each for each in terms if _is_comparable(each.type, type_)]
+    return [each for each in terms if is_comparable(each.type, type_)]
 
 
 def _combinations(terms: list[Term], types: Sequence[ir.Type]) -> Iterator[tuple[Term, ...]]:

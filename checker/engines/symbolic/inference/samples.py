@@ -62,6 +62,10 @@ class Sampler:
         return view
 
     def sample(self, steps: int, starts: Sequence[State] = ()) -> list[View]:
+        """Return views of `states`."""
+        return list(map(self.view, self.states(steps, starts)))
+
+    def states(self, steps: int, starts: Sequence[State] = ()) -> list[State]:
         """Walk for about this many steps from `starts`, by default the initial states, and return the new states."""
         starts, states = starts or self.initial, list[State]()
         while starts and steps > 0:
@@ -70,7 +74,7 @@ class Sampler:
             self._seen.update(new)
             states += new
             steps -= len(walk) if new else WALK_STEPS  # end sooner if the state space is small
-        return list(map(self.view, states))
+        return states
 
     def _walk(self, state: State | None) -> Iterator[State]:
         weights: dict[object, float] = {}

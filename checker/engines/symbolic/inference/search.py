@@ -10,6 +10,7 @@ from __future__ import annotations
 import itertools
 import logging
 import math
+import time
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 
@@ -18,6 +19,7 @@ from .... import ir
 from ..context import EncodingContext
 from ..induction import Induction
 from ..instances import SmallInstance, instances
+from ..networks.sets import MAX_DENSE_MESSAGES
 from .candidates import Candidates
 from .samples import enlarged
 from .slicing import relaxed
@@ -30,10 +32,13 @@ CTIS_PER_BATCH = 30
 """More states are sampled after this many CTIs, because a long search is often the pursuit of a false lemma."""
 
 CLAUSE_CTIS = 10
-"""A clause with more CTIs of its own is dropped. It is probably false in a state that the samples lack."""
+"""A clause that needs more guesses from the grammar is dropped. It is probably false in a state that samples lack."""
 
 FAILURE_CTIS = 40
 """The most CTIs per instance for the goal that no step fails, without which the other lemmas are still useful."""
+
+MAX_REMAINDER = 12
+"""The most lemmas that a failed search offers, besides those that they need."""
 
 NO_FAILURE = ""
 """The name of the goal that no step fails."""
@@ -51,16 +56,23 @@ def search_lemmas(
     invariants: Sequence[str],
     seeds: Sequence[str],
     seed: int,
-) -> Iterator[Needs | None]:
-    """Yield better and better inductive sets. None withdraws the earlier ones.
+    deadline: float,
+) -> Iterator[Needs]:
+    """Yield better and better inductive sets. One without the invariants withdraws the earlier ones.
+
+    No lemma is added after the monotonic `deadline`.
 
     Lemmas found in one instance may rely on its bounds, so the search ends when a larger instance needs no others.
     """
     seeds = [name for name in seeds if name not in invariants]
-    pool = _Pool(candidates, [name for name in (*invariants, *seeds) if not candidates.is_on_steps(name)], seeds)
+    pool = _Pool(
+        candidates, [name for name in (*invariants, *seeds) if not candidates.is_on_steps(name)], seeds, deadline
+    )
     known: Needs = {}
     goals = [*invariants, NO_FAILURE]
-    for instance in _instances(protocol, context):
+    for number, instance in enumerate(_instances(protocol, context)):
+        if number > 1 and candidates.reads_history and _is_sparse(instance.induction.context):
+            return  # its few messages per route would show less than the histories of the previous instance
         _LOG.debug("instance %s", dict(instance.protocol.parameters))
         search = _Search(pool, StepSolver(instance, candidates.use(instance.protocol), seed), known)
         is_inductive = search.establish(invariants)
@@ -70,14 +82,20 @@ def search_lemmas(
             goals = list(invariants)
             is_inductive = search.establish(goals)  # new samples may have refuted one of their lemmas
         if not is_inductive:
-            yield None
+            if not (known and pool.is_late):
+                yield {}
+                yield search.remainder()
             return
-        kept = [*goals, *search.inductive_seeds()]
+        kept = [*goals, *search.inductive(seeds)]  # a bounded core may omit seeds that the unbounded proof needs
         yield (inferred := search.result(kept))
         if inferred.keys() - {NO_FAILURE} <= known.keys():
             return
         search.minimize(kept)
         yield (known := search.result(kept))
+
+
+def _is_sparse(context: EncodingContext) -> bool:
+    return any(context.has_more_values_than(route.message, MAX_DENSE_MESSAGES) for route in context.routes)
 
 
 def _instances(protocol: Protocol, context: EncodingContext) -> Iterator[SmallInstance]:
@@ -97,7 +115,12 @@ class _Pool:
     candidates: Candidates
     active: list[str]
     seeds: Sequence[str]
+    deadline: float
     counterexamples: int = 0
+
+    @property
+    def is_late(self) -> bool:
+        return time.monotonic() > self.deadline
 
 
 class _Search:
@@ -129,9 +152,16 @@ class _Search:
         """Return the established goals with the lemmas that they need."""
         return {name: self._needs[name] for name in self._closure(goals)}
 
-    def inductive_seeds(self) -> list[str]:
-        """Return the seeds that need no further lemmas. A bounded core may omit some that the unbounded proof needs."""
-        open_ = [name for name in self._pool.seeds if name in self._pool.active and name not in self._needs]
+    def remainder(self) -> Needs:
+        """Give up the goals, and return some of the clauses so far that are inductive without any declared property."""
+        active = self._pool.active
+        active[:] = [name for name in active if name in self._candidates.clauses]
+        self._needs = {}
+        return self.result(self.inductive(active)[:MAX_REMAINDER])
+
+    def inductive(self, names: Sequence[str]) -> list[str]:
+        """Return those of the lemmas that need no further ones."""
+        open_ = [name for name in names if name in self._pool.active and name not in self._needs]
         open_ = [name for name in open_ if self._candidates.holds_initially(name)]
         while True:
             assumed = [name for name in self._pool.active if name in self._needs or name in open_]
@@ -139,7 +169,7 @@ class _Search:
             cores = {name: core for name in open_ if (core := self._support(name, settled)) is not None}
             if len(cores) == len(open_):
                 self._needs |= cores
-                return [name for name in self._pool.seeds if name in settled]
+                return [name for name in names if name in settled]
             open_ = list(cores)
 
     def minimize(self, goals: Sequence[str]) -> None:
@@ -175,10 +205,12 @@ class _Search:
         spare = [each for each in active if each in self._needs or each in self._earlier or each in self._pool.seeds]
         spare = list(dict.fromkeys([*spare, *[name] * is_lemma]))
         core = self._support(name, spare)
-        attempts = itertools.count()
+        guesses = 0
         while core is None and (core := self._support(name, active)) is None:
-            if next(attempts) == CLAUSE_CTIS and name in candidates.clauses:
+            if guesses == CLAUSE_CTIS and name in candidates.clauses:
                 return False
+            if self._pool.is_late:
+                self._last = 0
             if self._pool.counterexamples >= self._last:
                 return True
             if self._pool.counterexamples % CTIS_PER_BATCH == 0:
@@ -188,6 +220,9 @@ class _Search:
             if is_lemma and not candidates.holds_in_samples(name):
                 return False
             state, model = self._solver.counterexample(candidates.compiled.get(name), self._compiled(active))
+            if any(map(self._assume, candidates.derived(state))):
+                continue
+            guesses += 1
             if not any(map(self._assume, candidates.excluding(state))):
                 _LOG.debug("no candidate excludes %s", state)
                 if is_lemma:

@@ -3,23 +3,21 @@
 from __future__ import annotations
 
 import ast
-import re
 import sys
 import textwrap
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Annotated, Any
 
 from .....models import language
 from .....models.language.fields import StorageClass
 from .... import ir
 from .terms import Clause, Namespace
+from .wording import break_lines, describe, lemma_name
 
 WIDTH = 116
 """The line length, leaving room for the indentation of a class body."""
-
-MAX_USERS = 2
-"""The most goals that the docstring of a lemma names."""
 
 
 @dataclass(frozen=True)
@@ -59,6 +57,16 @@ def ghosts(program: ir.Program, names: Namespace) -> Iterator[Ghost]:
                     yield Ghost(name, "\n".join(lines))
 
 
+def history(program: ir.Program, names: Namespace) -> Iterator[Ghost]:
+    """Yield a member that makes states record their messages while no lemma calls `sent` yet."""
+    handled = [handler.message for process in program.processes for handler in process.handlers]
+    if handled and not isinstance(program.network, language.MessageSet):
+        name = unused_name("keeps_history", program.cls, ())
+        liars = ", correct_only=True" * any(isinstance(each, language.Byzantine) for each in program.faults)
+        test = f"all(True for _ in self.sent({names.name(handled[0].cls)}{liars}))"
+        yield Ghost(name, f"@{names.name(language.lemma)}\ndef {name}(self) -> bool:\n    return {test}")
+
+
 def _annotation(type_: ir.Type, names: Namespace) -> str:
     if isinstance(type_, ir.Int):
         hint = Annotated[int, language.Range(type_.lo or 0, type_.hi or 0)]
@@ -90,25 +98,14 @@ def write(
     """Return the source of the clauses among some goals, with the ghosts that they read, and the names of all goals."""
     titles: dict[str, str] = {}
     for goal in filter(None, needs):
-        titles[goal] = unused_name(_lemma_name(clauses[goal]), cls, list(titles.values())) if goal in clauses else goal
+        titles[goal] = unused_name(lemma_name(clauses[goal]), cls, list(titles.values())) if goal in clauses else goal
     members = []
     for goal in (each for each in needs if each in clauses):
-        users = [titles.get(user, "excluding failed steps") for user in needs if user != goal and goal in needs[user]]
         hint = _hint([titles[each] for each in needs[goal] if each != goal], names)
-        members.append(
-            f"@{names.name(language.lemma)}\n{hint}{_method(titles[goal], clauses[goal], users[:MAX_USERS])}"
-        )
+        members.append(f"@{names.name(language.lemma)}\n{hint}{_method(titles[goal], clauses[goal])}")
     text = "\n\n".join(members)
     text = "\n\n".join([*(ghost.source for ghost in known if f"self.{ghost.name}" in text), *members])
     return f"{_import_comments(globals_used(text, names), cls)}\n\n{text}\n" if text else "", list(titles.values())
-
-
-def _lemma_name(clause: Clause) -> str:
-    """Return a name made of what a clause ranges over and the first attributes that it reads."""
-    text = " ".join([*(loop.text.partition(" in ")[2] for loop in clause.loops), *clause.disjuncts])
-    words = (a or b for a, b in re.findall(r"under_way\((\w+)|\.(?!under_way|message\b|id\b|domain\b)([a-z]\w*)", text))
-    snake = [re.sub(r"(?<=[a-z])(?=[A-Z])", "_", word).lower() for word in dict.fromkeys(words)]
-    return "_".join(["about", *snake[:3]])
 
 
 def _hint(lemmas: Sequence[str], names: Namespace) -> str:
@@ -119,19 +116,14 @@ def _hint(lemmas: Sequence[str], names: Namespace) -> str:
     return "".join(f"{each}\n" for each in lines if lemmas)
 
 
-def _method(name: str, clause: Clause, users: Sequence[str]) -> str:
-    """Return a lemma method. `users` are the goals that need it."""
-    summary = textwrap.fill(
-        f'"""Needed for {", ".join(users)}."""', WIDTH, initial_indent="    ", subsequent_indent="    "
-    )
-    body = f"    return {clause.text}"
-    if len(body) > WIDTH:
-        first, *rest = clause.disjuncts
-        joined = [" or ".join(clause.disjuncts)]
-        lines = joined if len(joined[0]) + 8 <= WIDTH else [first, *(f"or {each}" for each in rest)]
-        inside = "".join(f"        {line}\n" for line in (*lines, *(loop.text for loop in clause.loops)))
-        body = f"    return {'all' * bool(clause.loops)}(\n{inside}    )"
-    return f"def {name}(self) -> bool:\n{summary}\n{body}"
+def _method(name: str, clause: Clause) -> str:
+    """Return a lemma method."""
+    summary = textwrap.wrap(f'"""{describe(clause)}"""', WIDTH - 4, break_long_words=False, break_on_hyphens=False)
+    first, *rest = break_lines(clause.text, WIDTH - len("    return "))
+    body = [f"return {first}", *rest]
+    if rest and not clause.loops:
+        body = ["return (", *(f"    {line}" for line in (first, *rest)), ")"]
+    return "\n    ".join([f"def {name}(self) -> bool:", *summary, *body])
 
 
 def globals_used(source: str, names: Namespace) -> dict[str, Any]:
@@ -152,6 +144,8 @@ def _import_comments(used: Mapping[str, Any], cls: type) -> str:
         homes.sort(key=lambda home: (home != "typing" or value is not Annotated, "._" in home))
         home = next((each for each in homes if getattr(sys.modules.get(each), own, None) is value), None)
         if home is not None:
+            if "." not in home and (file := getattr(sys.modules[home], "__file__", None)):
+                home = Path(file).stem.replace("__init__", home)  # a model file is loaded under another name
             modules.setdefault(home, []).append(name if own == name else f"{own} as {name}")
     lines = [f"#   from {module} import {', '.join(imported)}" for module, imported in sorted(modules.items())]
     return "\n".join(["# These members need:", *lines]) if lines else ""

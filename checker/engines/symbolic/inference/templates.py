@@ -13,6 +13,7 @@ from operator import itemgetter
 from typing import Any, NamedTuple
 
 from .....models.language import Protocol
+from ....core import SelfCheckFailed
 from .tables import Table, attempt, ordered
 from .terms import SELF, Clause, Loop, Namespace, Term, subterms
 
@@ -45,7 +46,9 @@ class Template:
         cost: int,
         longest: int,
         fixed: int = 0,
+        title: str = "",
     ) -> None:
+        self.title = title
         self.names = names
         self.loops = loops
         self.cost = cost
@@ -81,7 +84,7 @@ class Template:
         return attempt(self.names.function(term), [self._value(part, binding) for part in term.parts])
 
     @cached_property
-    def _program(self) -> tuple[list[Term], list[tuple[Callable[..., Any], Any]], list[int]]:
+    def _program(self) -> tuple[list[Term], list[tuple[Term, Callable[..., Any], Any]], list[int]]:
         """The variables, a step for each distinct subterm, and the positions of the atoms among all their values."""
         variables = [SELF, *(loop.variable for loop in self.loops)]
         terms = list(subterms(self.atoms, set(variables)))
@@ -89,16 +92,18 @@ class Template:
         steps = []
         for term in terms:
             first, *rest = (place[part] for part in term.parts)
-            steps.append((self.names.function(term), itemgetter(first, *rest) if rest else _single(first)))
+            steps.append((term, self.names.function(term), itemgetter(first, *rest) if rest else _single(first)))
         return variables, steps, [place[atom] for atom in reversed(self.atoms)]
 
     def _row(self, binding: dict[Term, Any]) -> Row:
         variables, steps, atoms = self._program
         values = [binding[variable] for variable in variables]
-        for function, arguments in steps:
+        for term, function, arguments in steps:
             try:
                 values.append(function(*arguments(values)))
-            except Exception:  # see `attempt`
+            except Exception as error:  # see `attempt`
+                if _is_ill_formed(error, arguments(values)):
+                    raise SelfCheckFailed(f"lemma inference cannot evaluate {term.text}: {error}") from error
                 values.append(None)
         digits = "0" + "".join([_DIGITS.get(values[number], "?") for number in atoms])
         return Row(int(digits.translate(_TRUE), 2), int(digits.translate(_FALSE), 2))
@@ -109,7 +114,7 @@ class Template:
         Under two independent quantifiers, only `connected` clauses are yielded, or else only the others.
         """
         fixed = (1 << self.fixed) - 1
-        if row.true & fixed:
+        if row.true & fixed or (self.title and fixed & ~row.false):
             return
         defined = row.true | row.false
 
@@ -123,13 +128,19 @@ class Template:
         separators = (_hitting_sets(differences, size, allowed, fixed, self._rich, late) for size, allowed in searches)
         for chosen in itertools.chain.from_iterable(separators):
             literals = tuple((self.atoms[bit.bit_length() - 1], not row.true & bit) for bit in _bits(chosen))
-            clause = Clause(self.loops, literals)
+            clause = Clause(self.loops, literals, self.title)
             binding = next(filter(None, (table.counterexample(clause) for table in samples)), None)
             if binding is not None:
                 self._rows.append(self._row(binding))
                 late.append(difference(self._rows[-1]))
             elif (not self.cost or clause.is_connected) == connected:
                 yield clause
+
+
+def _is_ill_formed(error: Exception, arguments: Sequence[Any]) -> bool:
+    """Return whether a term would raise this error in any state. In a well-typed one, only a None can cause it."""
+    meets_none = "NoneType" in str(error) or any(each is None for each in arguments)
+    return isinstance(error, NameError | AttributeError | TypeError) and not meets_none
 
 
 def _single(index: int) -> Any:

@@ -28,6 +28,8 @@ class Term:
     denial: str = field(default="", compare=False)
     is_rich: bool = field(default=False, compare=False)
     """Whether an atom builds a value or calls a method. A clause has at most one, or it might hold by coincidence."""
+    words: str = field(default="", compare=False)
+    """The meaning of an atom whose text is hard to read."""
 
     @cached_property
     def variables(self) -> frozenset[str]:
@@ -90,6 +92,8 @@ class Clause:
 
     loops: tuple[Loop, ...]
     literals: tuple[tuple[Term, bool], ...]
+    title: str = field(default="", compare=False)
+    """A name for the lemma, if its template has one."""
 
     @property
     def disjuncts(self) -> list[str]:
