@@ -1,35 +1,40 @@
-"""CPU time of lemma inference without any given lemmas, and of the proof that checks its result."""
+"""Time of whole proofs that start without any lemma."""
 
 from __future__ import annotations
 
 import argparse
 import os
+import time
 from typing import NamedTuple
 
 from quorate.checker import prove
-from quorate.checker.pipeline.proving.inference import infer_lemmas
 from quorate.models.language import Protocol
 from quorate.models.paxos import Paxos
 from quorate.models.raft import Raft
 from quorate.models.two_phase_commit import TwoPhaseCommit
 
+from .unproved import commit, echo, fencing, moving_lock, register, synod, terms, vote_once
+
 
 class Case(NamedTuple):
-    """An invariant to prove, with the parameters whose bounds are lifted."""
+    """A protocol, with the invariants to prove unless they are those of its default proof."""
 
     protocol: Protocol
-    invariant: str
-    unbounded: tuple[str, ...]
+    invariants: tuple[str, ...] | None = None
 
 
 CASES = {
-    "two_phase_commit": Case(TwoPhaseCommit(), "consistent", ()),
-    "raft": Case(
-        Raft(entries=1, values=1, batch=1),
-        "single_leader_per_epoch",
-        ("terms", "requests", "messages", "crashes", "duplicates"),
-    ),
-    "paxos": Case(Paxos(values=2), "agreement", ("ballots", "proposer_crashes", "acceptor_crashes", "learner_crashes")),
+    "commit": Case(commit.Commit()),
+    "echo": Case(echo.Broadcast()),
+    "fencing": Case(fencing.Fencing()),
+    "moving_lock": Case(moving_lock.Token()),
+    "register": Case(register.Register()),
+    "terms": Case(terms.Terms()),
+    "vote_once": Case(vote_once.VoteOnce()),
+    "synod": Case(synod.Synod()),
+    "two_phase_commit": Case(TwoPhaseCommit(), ("consistent",)),
+    "raft": Case(Raft(), ("single_leader_per_epoch",)),
+    "paxos": Case(Paxos(), ("agreement",)),
 }
 
 
@@ -38,17 +43,12 @@ def cpu_seconds() -> float:
     return sum(os.times()[:4])
 
 
-def measure(name: str, seed: int, seconds: float) -> str:
+def measure(name: str, seed: int, seconds: float | None) -> str:
     """Return the table row of a case."""
-    protocol, invariant, unbounded = CASES[name]
-    started = cpu_seconds()
-    lemmas = infer_lemmas(protocol, [invariant], [], unbounded=unbounded, seconds=seconds, seed=seed)
-    inferred = cpu_seconds()
-    start = f"| `{name}` | `{invariant}` | {seed} | {inferred - started:.1f} |"
-    if lemmas is None:
-        return f"{start} none | | |"
-    proof = prove(lemmas.protocol, [invariant], lemmas.lemmas, unbounded=unbounded, seed=seed, jobs=1, infer=False)
-    return f"{start} {len(lemmas.lemmas)} | {cpu_seconds() - inferred:.1f} | {'proved' if proof else 'not proved'} |"
+    cpu, wall = cpu_seconds(), time.monotonic()
+    proof = prove(*CASES[name], (), infer=True, seed=seed, time_limit=seconds)
+    times = f"{time.monotonic() - wall:.0f} | {cpu_seconds() - cpu:.0f}"
+    return f"| `{name}` | {seed} | {proof.outcome} | {', '.join(proof.unbounded)} | {len(proof.lemmas)} | {times} |"
 
 
 def main() -> None:
@@ -56,9 +56,9 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--case", action="append", choices=CASES, help="default: all")
     parser.add_argument("--seed", action="append", type=int, help="default: 0")
-    parser.add_argument("--seconds", type=float, default=300.0, help="time limit of each inference")
+    parser.add_argument("--seconds", type=float, help="as --time-limit of quorate prove")
     arguments = parser.parse_args()
-    print("| model | invariant | seed | inference CPU s | lemmas | proof CPU s | result |\n" + "|---" * 7 + "|")
+    print("| model | seed | result | unbounded | lemmas | wall s | CPU s |\n" + "|---" * 7 + "|")
     for name in arguments.case or CASES:
         for seed in arguments.seed or [0]:
             print(measure(name, seed, arguments.seconds), flush=True)
