@@ -112,7 +112,7 @@ def test_language_guide_lock_needs_durable_holder() -> None:
 def test_tutorial_output_and_diagram_match() -> None:
     for name, source in zip(("lock.py", "lease.py"), blocks("docs/start.md", "python"), strict=True):
         Path(name).write_text(source)
-    assert_console_examples("docs/start.md", count=5)
+    assert_console_examples("docs/start.md", count=6)
     assert Path("lost.svg").read_text() == (ROOT / "docs/start.svg").read_text()
 
 

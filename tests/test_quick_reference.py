@@ -32,7 +32,7 @@ def check_edited(old, new, prelude=""):
 
 
 def test_console_examples_match():
-    assert_console_examples(PAGE, count=2)
+    assert_console_examples(PAGE, count=3)
 
 
 def test_commands_give_the_described_results():

@@ -16,10 +16,13 @@ from ...models.language.protocol import as_instance_of
 from ...models.semantics import System
 from ..core.proof import Obligation, Proof
 from ..loading.model import ModelSpec
+from ..reporting.console import keep_verdict, print_stderr
+from ..reporting.proof_brief import brief_report
 from ..reporting.proof_json import as_json
 from ..reporting.proof_text import ProofReport, counterexamples, report, summary
 from ..reporting.text import property_summaries
 from ..runtime.exit_status import ExitStatus
+from ..workflows.saved_lemmas import LemmaFile
 from . import options
 from .command import Subcommand
 from .driver import OutputOptions, ResultRenderer, relativise_paths, run_and_report
@@ -47,11 +50,13 @@ from .progress import ProgressMeter, format_clock
 @click.option(
     "--infer/--no-infer", default=None, help="Force or disable the inference of lemmas after a failed induction."
 )
+@click.option("--save-lemmas", is_flag=True, help="Add the inferred lemmas to the model's file, as a proof class.")
 @options.names("--unbounded", "Prove for all values of these bound parameters.")
 @options.names("--any", "Prove for any size of these clusters or symbol classes.", "any_number")
 @click.option("--k", type=click.IntRange(min=1), default=1, show_default=True, help="Depth of k-induction.")
 @options.solver
 @click.option("--jobs", type=click.IntRange(min=1), metavar="N", help="Solver processes. Default: one per core.")
+@click.option("-v", "--verbose", is_flag=True, help="Print every obligation and the whole counterexample of a failure.")
 @options.reporting
 def command(
     spec: ModelSpec,
@@ -60,6 +65,7 @@ def command(
     no_lemmas: bool,
     houdini: tuple[str, ...],
     infer: bool | None,
+    save_lemmas: bool,
     unbounded: tuple[str, ...],
     any_number: tuple[str, ...],
     k: int,
@@ -78,11 +84,16 @@ def command(
     if no_lemmas and lemmas:
         raise click.UsageError("--no-lemmas cannot be combined with --lemma")
     chosen = lemmas if lemmas or no_lemmas else None
+    if save_lemmas and (chosen is not None or infer is False):
+        raise click.UsageError("--save-lemmas cannot be combined with --no-infer, --lemma or --no-lemmas")
+    files: list[LemmaFile] = []
 
     def search(protocol: Protocol, progress: ProgressMeter) -> ProofReport:
         from .. import prove
         from ..pipeline.proving.scope import without_presets
 
+        if save_lemmas:
+            files.append(LemmaFile(protocol))
         started = time.monotonic()
 
         def show_stage(description: str) -> None:
@@ -99,13 +110,21 @@ def command(
             seed=seed,
             jobs=jobs,
             houdini=houdini,
-            infer=infer,
+            infer=save_lemmas or infer,
             progress=make_proof_progress(spec, progress),
             stage=show_stage,
         )
         return _make_proof_report(proof, protocol, is_default=not invariants)
 
-    run_and_report(spec, search, OutputOptions(**report), PROOF_RENDERER)
+    def save(account: ProofReport, _: object) -> None:
+        for file in files:
+            with keep_verdict():
+                if file.save(account.proof):
+                    print_stderr(relativise_paths(f"saved the lemmas as {file.name} in {file.path}"))
+                else:
+                    print_stderr("no lemmas were inferred, so none were saved")
+
+    run_and_report(spec, search, OutputOptions(**report), replace(PROOF_RENDERER, deliver=save))
 
 
 def make_proof_progress(spec: ModelSpec, progress: ProgressMeter) -> Callable[[int, int, Obligation], None]:
@@ -161,6 +180,12 @@ def _has_begun(account: ProofReport) -> bool:
     return proof.checked_states > 0 or any(outcome.seconds > 0 for outcome in proof.outcomes)
 
 
+def _brief(account: ProofReport) -> str:
+    from ..pipeline.proving.explanation import explain_gap  # it imports z3, which `--help` does not need
+
+    return brief_report(account, explain_gap)
+
+
 PROOF_RENDERER = ResultRenderer[ProofReport](
     _with_model_name,
     report,
@@ -172,4 +197,5 @@ PROOF_RENDERER = ResultRenderer[ProofReport](
     warnings=lambda account: account.proof.warnings,
     unfinished=lambda account: not account.proof.failures,
     has_begun=_has_begun,
+    brief=_brief,
 )

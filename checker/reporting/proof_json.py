@@ -41,6 +41,7 @@ def _header(proof_report: ProofReport) -> dict[str, Any]:
         "lemmas": list(proof.lemmas),
         "dropped": list(proof.dropped),
         "inferred": proof.inferred or None,
+        "established": list(proof.established),
         "meanings": dict(proof_report.meanings),
     }
 

@@ -48,11 +48,11 @@ def report(proof_report: ProofReport) -> str:
     """Return the full report."""
     proof = proof_report.proof
     blocks = [
-        _headline(proof),
+        headline(proof),
         format_labelled_rows(_summary_rows(proof)),
         _steps(proof),
         _properties("invariants", proof.invariants, proof_report),
-        _properties("lemmas", proof.lemmas, proof_report),
+        _properties("lemmas", tuple(n for n in proof.lemmas if f"def {n}(" not in proof.inferred), proof_report),
         _inferred(proof),
         "\n".join(f"{click.style('warning', fg='yellow')}: {warning}" for warning in proof.warnings),
         format_proof_counterexample(proof),
@@ -119,7 +119,8 @@ def _bounds(proof: Proof) -> str:
     return " ".join(f"{name}={_value(proof, name, value)}" for name, value in proof.parameters.items())
 
 
-def _headline(proof: Proof) -> str:
+def headline(proof: Proof) -> str:
+    """Return the outcome, the model and its parameters."""
     label = _status_label(proof)
     padding = " " * (_LABEL_WIDTH - len(click.unstyle(label)))
     return f"{label}{padding}  {click.style(proof.model, bold=True)}  {_bounds(proof)}".rstrip()
@@ -262,7 +263,8 @@ def _inferred(proof: Proof) -> str:
         return ""
     decorator = f"@proof_of({', '.join(map(json.dumps, proof.invariants))})"
     body = textwrap.indent(textwrap.dedent(proof.inferred).strip("\n"), "    ")
-    return f"inferred lemmas; to keep them, paste them into a subclass marked {decorator}\n\n{body}"
+    title = "established lemmas" if proof.established else "inferred lemmas"
+    return f"{title}; to keep them, use --save-lemmas or paste them into a subclass marked {decorator}\n\n{body}"
 
 
 def format_proof_counterexample(proof: Proof) -> str:

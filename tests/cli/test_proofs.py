@@ -97,7 +97,7 @@ def test_proof_report_shows_its_scope(quorate, folder, engine, snapshot):
 
 def test_failed_obligation_shows_its_counterexample(quorate, engine, snapshot):
     engine("prove", failed)
-    result = quorate(*PROVE)
+    result = quorate(*PROVE, "-v")
     assert (result.exit_code, result.stderr) == (1, "")
     assert result.stdout == snapshot
     assert mentions(result.stdout, "NOT PROVED", "count  5 -> 6\n", "small")
@@ -111,7 +111,7 @@ def test_initiation_failure_is_reported_first(quorate: Quorate, engine: StubEngi
 
     engine("prove", find)
     assert mentions(
-        quorate(*PROVE).stdout,
+        quorate(*PROVE, "-v").stdout,
         "covered",
         INITIATION.describe_failure(),
         "1 more",
@@ -121,14 +121,16 @@ def test_initiation_failure_is_reported_first(quorate: Quorate, engine: StubEngi
 
 def test_failure_without_a_trace_is_explained(quorate: Quorate, engine: StubEngine) -> None:
     engine("prove", lambda protocol: proof(ObligationResult(BROKEN, Answer.NOT_INDUCTIVE, 0.5)))
-    result = quorate(*PROVE)
+    assert mentions(quorate(*PROVE).stdout, "next", "solver", "cluster")
+    result = quorate(*PROVE, "-v")
     assert result.exit_code == 1
     assert mentions(result.stdout, "counterexample: go_up", "solver", "cluster")
 
 
 def test_solver_timeout_is_unknown(quorate: Quorate, engine: StubEngine) -> None:
     engine("prove", lambda protocol: proof(*proved(INITIATION, PRESERVED), UNDECIDED))
-    result = quorate(*PROVE)
+    assert mentions(quorate(*PROVE).stdout, "UNKNOWN  ", f"{BROKEN}: timeout", "--time-limit")
+    result = quorate(*PROVE, "-v")
     assert result.exit_code == 3
     assert result.stdout.startswith("UNKNOWN  ")
     assert f"\n    unknown        {BROKEN}: timeout  (60.00 s)\n" in result.stdout
@@ -191,6 +193,7 @@ FIELDS: dict[str, Any] = {
     "invariants": NAMES,
     "lemmas": NAMES,
     "dropped": NAMES,
+    "established": NAMES,
     "meanings": {"type": "object", "additionalProperties": {"type": "string"}},
     "verdict": ANSWER,
     "reason": {"type": "string", "minLength": 1},

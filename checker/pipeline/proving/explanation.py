@@ -1,0 +1,79 @@
+"""Reduce a counterexample to induction to the fields that matter, and find what is unreachable about it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import reduce
+from itertools import combinations
+from operator import and_
+from random import Random
+
+from ....models.semantics import Envelope, State, Step, System
+from ....traces import Trace
+from ....traces.show import show
+from ... import ir
+from ...core.proof import InductionGap
+from ...engines.symbolic.inference.samples import Sampler
+from ...frontend import compile_model
+from ...ir.callgraph import fields_read, walk_reachable
+
+SAMPLE_STEPS = 5000
+
+MAX_FACTS = 3
+"""The most facts that are named as never occurring together."""
+
+MAX_CANDIDATES = 60
+
+Fact = tuple[str, str, object]
+"""A process, a field and its value. The protocol's own fields have no process, and a message has no field."""
+
+
+def explain_gap(trace: Trace) -> InductionGap:
+    """Describe the state before the last step of a trace that starts in an assumed state."""
+    system, step = trace.system, trace.moments[-1].step
+    state = trace.moments[max(trace.length - 1, 0)].state
+    assert state is not None
+    relevant = list(_relevant_facts(system, state, step, trace.violated))
+    samples = [set(_facts(system, each)) for each in Sampler(system.protocol, Random(0)).states(SAMPLE_STEPS)]
+    where = {fact: {i for i, each in enumerate(samples) if fact in each} for fact in relevant[:MAX_CANDIDATES]}
+    groups = (some for size in range(1, MAX_FACTS + 1) for some in combinations(where, size))
+    unreached = next((some for some in groups if not reduce(and_, map(where.__getitem__, some))), ())
+    fields: dict[str, list[str]] = {}
+    for owner, name, value in relevant:
+        fields.setdefault(owner, []).append(_describe(("", name, value)))
+    return InductionGap(fields, tuple(map(_describe, unreached)), len(samples))
+
+
+def _facts(system: System, state: State) -> Iterator[Fact]:
+    for field, value in zip(system.shape.fields, state.shared, strict=True):
+        yield "", field.name, value
+    for ref, values in zip(system.refs, state.processes, strict=True):
+        for field, value in zip(system.shape.shapes[ref.cluster].fields, values, strict=True):
+            yield repr(ref), field.name, value
+    for where, envelopes in (("in flight", system.under_way(state)), ("ever sent", state.sent)):
+        for envelope in sorted(envelopes, key=system.key):
+            yield where, "", envelope
+
+
+def _relevant_facts(system: System, state: State, step: Step, violated: str) -> Iterator[Fact]:
+    """Yield what the property reads of any process, and what the step reads of its own."""
+    program = compile_model(system.protocol)
+    claims = [program.functions[each.function] for each in program.properties if each.name == violated]
+    methods = [program.functions[name] for name in program.steps if name.rpartition(".")[2] == step.name]
+    everywhere, own = fields_read(program, *claims), fields_read(program, *methods)
+    nodes = walk_reachable(program, *claims, *methods)
+    reads_messages = any(isinstance(node, ir.Sent | ir.UnderWay | ir.Heard | ir.HeardWhere) for node in nodes)
+    for owner, name, value in _facts(system, state):
+        if not name:
+            matters = reads_messages or (owner, value) == ("in flight", step.envelope)
+        else:
+            matters = name in everywhere or (name in own and (step.process is None or owner == repr(step.process)))
+        if matters:
+            yield owner, name, value
+
+
+def _describe(fact: Fact) -> str:
+    owner, name, value = fact
+    if isinstance(value, Envelope):
+        return f"{show(value.message)} from {value.source} to {value.target} {owner}".rstrip()
+    return f"{owner}.{name}={show(value)}".removeprefix(".")

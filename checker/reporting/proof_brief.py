@@ -1,0 +1,67 @@
+"""The short report of a proof that failed without a violation: the verdict, the next step, and the gap."""
+
+from __future__ import annotations
+
+import textwrap
+from collections.abc import Callable, Iterator, Sequence
+
+from ...traces import Trace
+from ...traces.export.text import annotate_steps, format_headline
+from ...traces.show import pluralise
+from ..core.proof import InductionGap, Proof
+from .proof_text import ProofReport, headline, reason, report
+from .text import format_labelled_rows
+
+WIDTH = 110
+
+MAX_OWNERS, MAX_CHANGES, MAX_WARNINGS = 6, 3, 2
+"""Limits in lines, which keep the report and the notes on its trace files within 25."""
+
+
+def brief_report(account: ProofReport, explain: Callable[[Trace], InductionGap]) -> str:
+    """Return the short report, or the full one if the proof is decided or interrupted."""
+    proof = account.proof
+    if proof or proof.violation or proof.interrupted:
+        return report(account)
+    rows = [("reason", reason(proof)), ("next", _next_step(proof))]
+    if proof.failure and proof.failure.trace and proof.failure.trace.from_anywhere:
+        rows += _gap_rows(proof.failure.trace, explain(proof.failure.trace))
+    if proof.established:
+        count = pluralise(len(proof.established), "lemma")
+        rows.append(("lemmas", f"{count} established, which --save-lemmas adds to the model's file:"))
+        rows += _rows("", textwrap.wrap(", ".join(proof.established), WIDTH, max_lines=2, placeholder=" ..."), 2)
+    rows += _rows("warning", proof.warnings, MAX_WARNINGS)
+    rows.append(("more", "-v prints the obligations, the lemmas and the whole counterexample"))
+    return f"{headline(proof)}\n\n{format_labelled_rows(rows)}"
+
+
+def _next_step(proof: Proof) -> str:
+    if proof.failure is None:
+        return "try a longer --time-limit or another --seed, or keep a bound with -p"
+    obligation, trace = proof.failure.obligation, proof.failure.trace
+    if trace is None:
+        return "the solver found no counterexample in a small cluster; fix the bounds with -p to see one"
+    if not trace.from_anywhere:
+        return f"correct or remove {obligation.property or obligation.action}, which fails in a reachable state"
+    return "if the state below cannot occur, add a @lemma that says why; if it can, the claim is false"
+
+
+def _gap_rows(trace: Trace, gap: InductionGap) -> Iterator[tuple[str, str]]:
+    width = max(map(len, gap.fields), default=0)
+    lines = [f"{owner:{width}}  {'  '.join(fields)}".strip() for owner, fields in gap.fields.items()]
+    yield from _rows("state", [line if len(line) <= WIDTH else f"{line[: WIDTH - 3]}..." for line in lines], MAX_OWNERS)
+    if trace.length:
+        *_, (_, notes) = annotate_steps(trace)
+        yield "step", format_headline(trace, trace.length)
+        yield from _rows("", [f"  {note}" for note in notes], MAX_CHANGES)
+    samples = pluralise(gap.sampled, "sampled state")
+    if gap.unreached:
+        yield "unseen", f"none of {samples} has {' with '.join(gap.unreached)}"
+    else:
+        yield "unseen", f"no few facts set this state apart from {samples}"
+
+
+def _rows(title: str, lines: Sequence[str], most: int) -> list[tuple[str, str]]:
+    if len(lines) > most:
+        lines = [*lines[: most - 1], f"and {len(lines) - most + 1} more"]
+    return [("" if number else title, line) for number, line in enumerate(lines)]

@@ -1,0 +1,136 @@
+"""Proofs of protocols that come without lemmas, the report of a failure, and saved lemmas."""
+
+import json
+from pathlib import Path
+
+import pytest
+
+from quorate.checker.pipeline.proving import driver
+
+from .conftest import mentions
+
+MODELS = Path(__file__).parents[2] / "benchmarks" / "unproved"
+UNHURRIED = ("--time-limit", "1h", "--jobs", "1")
+
+BUGS = {
+    "vote_once": ("voted: bool = durable", "voted: bool = volatile"),
+    "commit": ("self.ready == self.members(Participant)", "len(self.ready) > 1"),
+    "echo": (">= 3", ">= 2"),
+    "register": ("m.epoch > self.promised", "m.epoch >= self.promised"),
+}
+
+RELAY = """\
+from typing import Annotated
+
+from quorate.models.language import Protocol, Range, action, invariant, shared
+
+Count = Annotated[int, Range(0, "most")]
+
+
+class Relay(Protocol):  # caf\xe9
+    most: int = 2
+    made: Count = shared(0)
+    shipped: Count = shared(0)
+    received: Count = shared(0)
+    colour: bool = shared(False)
+
+    @action
+    def make(self) -> None:
+        self.made += 1
+
+    @action
+    def ship(self) -> None:
+        self.shipped = self.made
+
+    @action
+    def take(self) -> None:
+        self.received = self.shipped
+
+    @invariant
+    def safe(self) -> bool:
+        return self.received <= self.made
+"""
+
+
+@pytest.fixture
+def run(quorate):
+    """Return a function that gives the JSON report of a command on `own.py`."""
+    return lambda command, *options: json.loads(quorate(command, "own.py", *options, "--format", "json").stdout)
+
+
+@pytest.mark.parametrize("name", BUGS)
+def test_saved_lemmas_prove_a_protocol_but_not_its_broken_twin(name, folder, run):
+    file = folder / "own.py"
+    file.write_text((MODELS / f"{name}.py").read_text())
+    found = run("prove", "--save-lemmas", *UNHURRIED)
+    assert (found["outcome"], found["warnings"]) == ("proved", [])
+    assert "self.sent(" in file.read_text()
+    file.write_text(file.read_text().replace(*BUGS[name], 1))
+    broken = run("prove", *UNHURRIED)
+    assert (broken["outcome"], broken["lemmas"], broken["warnings"]) == ("violated", found["lemmas"], [])
+
+
+def test_ci_uses_saved_lemmas_and_check_keeps_its_counts(folder, run, quorate, monkeypatch):
+    (folder / "own.py").write_text((MODELS / "vote_once.py").read_text())
+    before = run("check", "--exactly")["distinct_states"]
+    assert "vote_is_sent_once" in run("prove", "--save-lemmas", *UNHURRIED)["lemmas"]
+    assert run("check", "--exactly")["distinct_states"] == before
+    monkeypatch.delattr(driver, "infer_lemmas")
+    (folder / "quorate.toml").write_text('[[check]]\nname = "proof"\nmodel = "own.py"\nprove = true\n')
+    assert quorate("ci").exit_code == 0
+
+
+@pytest.mark.parametrize(
+    "content",
+    [
+        RELAY.rstrip().encode(),
+        RELAY.replace("\n", "\r\n").encode("utf-8-sig"),
+        f"# coding: latin-1\n{RELAY}".replace("    ", "\t").encode("latin-1"),
+    ],
+    ids=["no-last-newline", "windows", "latin-1"],
+)
+def test_saving_keeps_every_line_of_the_file(content, folder, run):
+    (folder / "own.py").write_bytes(content)
+    run("prove", "--save-lemmas", *UNHURRIED)
+    saved = (folder / "own.py").read_bytes()
+    assert all(line in saved for line in content.splitlines(keepends=True))
+    again = run("prove", "--save-lemmas", *UNHURRIED)
+    assert (again["outcome"], again["inferred"], (folder / "own.py").read_bytes()) == ("proved", None, saved)
+
+
+def test_saving_again_comments_out_a_lemma_that_has_become_false(folder, run):
+    file = folder / "own.py"
+    file.write_text(RELAY)
+    (old,) = run("prove", "--save-lemmas", *UNHURRIED)["lemmas"]
+    changed = file.read_text().replace("shipped = self.made", "shipped = self.made + 1")
+    file.write_text(changed.replace("received = self.shipped", "received = self.made"))
+    run("prove", "--save-lemmas", *UNHURRIED)
+    assert f"# def {old}(" in file.read_text()
+    assert run("prove", "--no-infer")["outcome"] == "proved"
+
+
+@pytest.mark.parametrize("arguments", [("raft",), ("counter.py", "--no-infer")])
+def test_lemmas_that_cannot_be_saved_are_refused_before_the_proof(arguments, quorate):
+    result = quorate("prove", *arguments, "--save-lemmas")
+    assert (result.exit_code, result.stdout) == (2, "")
+    assert "--save-lemmas" in result.stderr
+
+
+def test_a_failure_shows_the_fields_that_matter_and_what_was_never_reached(folder, quorate):
+    (folder / "own.py").write_text(RELAY)
+    short = quorate("prove", "own.py", "--no-infer").stdout
+    assert mentions(short, "NOT PROVED", "next", "has made=0 with shipped=1")
+    assert "colour" not in short
+    assert "colour" in quorate("prove", "own.py", "--no-infer", "-v").stdout
+
+
+def test_a_failure_leaves_lemmas_to_continue_from(folder, quorate, run):
+    """The grammar cannot say that a number is even."""
+    even = RELAY.replace("+= 1", "+= 2").replace("<= self.made", "<= self.made and self.received % 2 == 0")
+    (folder / "own.py").write_text(even)
+    result = quorate("prove", "own.py", "--save-lemmas", *UNHURRIED)
+    assert (result.exit_code, "established" in result.stdout) == (3, True)
+    assert len(result.stdout.splitlines()) <= 25
+    with (folder / "own.py").open("a") as file:
+        file.write("    @lemma\n    def even(self) -> bool:\n        return self.made % 2 == self.shipped % 2 == 0\n")
+    assert run("prove", "--no-infer")["outcome"] == "proved"
