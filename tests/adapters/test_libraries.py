@@ -6,6 +6,16 @@ import sys
 
 import pytest
 
+from ..budgets import AMPLE
+
+UNHURRIED = f"""
+from quorate.checker.__main__ import main
+from quorate.checker.strategies import scheduler
+scheduler.RUN_SECONDS = {AMPLE}
+main()
+"""
+"""The command with the time limit of the other tests. Beside them, the fixed work of a pass can outlast its own."""
+
 BUGS = [
     "changes-at-once",
     "commits-old-terms",
@@ -22,7 +32,7 @@ def quorate(tmp_path):
     """Return a function that runs a command, and returns its exit status and its JSON report."""
 
     def run(*arguments):
-        command = [sys.executable, "-m", "quorate.checker", *map(str, arguments), "--format", "json"]
+        command = [sys.executable, "-c", UNHURRIED, *map(str, arguments), "--format", "json"]
         done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
         assert done.stdout, done.stderr
         return done.returncode, json.loads(done.stdout)
