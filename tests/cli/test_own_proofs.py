@@ -1,6 +1,7 @@
 """Proofs of protocols that come without lemmas, the report of a failure, and saved lemmas."""
 
 import json
+import re
 from pathlib import Path
 
 import pytest
@@ -119,7 +120,8 @@ def test_lemmas_that_cannot_be_saved_are_refused_before_the_proof(arguments, quo
 def test_a_failure_shows_the_fields_that_matter_and_what_was_never_reached(folder, quorate):
     (folder / "own.py").write_text(RELAY)
     short = quorate("prove", "own.py", "--no-infer").stdout
-    assert mentions(short, "NOT PROVED", "next", "has made=0 with shipped=1")
+    assert mentions(short, "NOT PROVED", "next")
+    assert re.search(r"has made=(0 with shipped=[12]|1 with shipped=2)\n", short)  # the solver may pick any of these
     assert "colour" not in short
     assert "colour" in quorate("prove", "own.py", "--no-infer", "-v").stdout
 

@@ -29,6 +29,7 @@ def test_every_field_has_atoms_that_can_be_evaluated_and_written(name):
     views = Sampler(protocol, Random(0)).sample(30)[-3:]
     read = set()
     for template in (*(each for each in grammar.templates() if not each.cost), *derive_templates(grammar)):
+        assert len({loop.variable for loop in template.loops}) == len(template.loops)
         for view in views:
             template.rows(view.protocol)
         read.update(re.findall(r"\.(\w+)", " ".join(each.text for each in (*template.atoms, *template.loops))))
@@ -44,3 +45,9 @@ def test_an_atom_that_cannot_be_evaluated_is_an_internal_error():
     template = Template(Namespace({}), (), lambda: [atom("{0} is Role.LEADER", "", SELF)], 0, 1)
     with pytest.raises(SelfCheckFailed, match="Role"):
         template.rows(object())
+
+
+def test_an_error_in_a_helper_only_makes_an_atom_undefined():
+    names = Namespace({"helper": lambda state: state.missing})
+    template = Template(names, (), lambda: [atom("helper({0})", "", SELF)], 0, 1)
+    assert template.rows(object()) == [(0, 0)]

@@ -89,8 +89,8 @@ class _Derivation:
             if is_choice and self._flows.links(one.site, other.site):
                 yield atom("{0} == {1}", "{0} != {1}", one.term, other.term)
 
-    def _process(self) -> Subject:
-        loop = self._grammar.loop(self._grammar.processes(self._cluster), "")
+    def _process(self, suffix: str = "") -> Subject:
+        loop = self._grammar.loop(self._grammar.processes(self._cluster), suffix)
         actor = term("{0}.id", ir.RefT(self._class.type.classes[0]), loop.variable)
         keys = self._fields(loop.variable)
         return Subject(self._class.name, (loop,), actor, loop.variable, keys, _identities(keys), self._tests(keys))
@@ -158,7 +158,7 @@ class _Derivation:
 
     def _pending(self, message: ir.RecordT) -> Iterator[Template]:
         """Say what holds while a message is newer than its receiver, which would still act on it."""
-        one, other, process = self._message(message), self._message(message, "2"), self._process()
+        one, other, process = self._message(message), self._message(message, "2"), self._process("2")
         for first, second in zip(self._staleness(one), self._staleness(other), strict=True):
             atoms = [*process.guards, *self._comparisons(one.keys, process.keys)]
             yield self._template((*one.loops, *process.loops), [first], atoms, f"pending {message}")
@@ -213,7 +213,7 @@ class _Derivation:
             choices.append([*options, None])
         ways = (tuple(filter(None, each)) for each in itertools.islice(itertools.product(*choices), MAX_PATTERNS**2))
         ordered = sorted(ways, key=len, reverse=True)
-        return ordered[-MAX_PATTERNS:]
+        return ordered[-MAX_PATTERNS:]  # of too many, the general ones are the likelier to hold
 
     def _origins(self, subject: Subject) -> Iterator[tuple[str, Phrase]]:
         """Name the message from which a value came, or with which it was announced."""

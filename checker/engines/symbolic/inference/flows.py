@@ -23,7 +23,7 @@ class Flows:
 
     def __init__(self, program: ir.Program, process: ir.ProcessClass) -> None:
         self._program = program
-        self._linked = UnionFind()
+        self._linked: UnionFind[Site] = UnionFind()
         self._ordered: list[tuple[Site, Site]] = []
         for function in reachable_functions(program, *process.steps):
             for node in ir.walk(function):

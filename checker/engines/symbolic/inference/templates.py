@@ -6,7 +6,10 @@ row is true on another if it has an atom on which they differ, so the clause is 
 
 from __future__ import annotations
 
+import enum
 import itertools
+import traceback
+import typing
 from collections.abc import Callable, Iterator, Sequence
 from functools import cached_property
 from operator import itemgetter
@@ -138,9 +141,13 @@ class Template:
 
 
 def _is_ill_formed(error: Exception, arguments: Sequence[Any]) -> bool:
-    """Return whether a term would raise this error in any state. In a well-typed one, only a None can cause it."""
-    meets_none = "NoneType" in str(error) or any(each is None for each in arguments)
-    return isinstance(error, NameError | AttributeError | TypeError) and not meets_none
+    """Return whether a term would raise this error in any state: neither a None nor the model's own code causes it."""
+    if not isinstance(error, NameError | AttributeError | TypeError):
+        return False
+    if "NoneType" in str(error) or any(each is None for each in arguments):
+        return False
+    _, *frames = (frame for frame, _ in traceback.walk_tb(error.__traceback__))
+    return all(each.f_code.co_filename in ("<string>", typing.__file__, enum.__file__) for each in frames)
 
 
 def _single(index: int) -> Any:
