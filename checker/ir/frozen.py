@@ -14,6 +14,7 @@ class Frozen:
     Defining a hundred real dataclasses would add 60 ms to every start.
     """
 
+    __slots__ = ("__dict__", "__weakref__", "_hash")  # the dict has only fields; caches are slots, and are not pickled
     __match_args__: ClassVar[tuple[str, ...]] = ()
     _defaults: ClassVar[dict[str, Any]] = {}
 
@@ -42,7 +43,14 @@ class Frozen:
         return self is other or (type(other) is type(self) and other.__dict__ == self.__dict__)
 
     def __hash__(self) -> int:
-        return hash((type(self), *map(self.__dict__.__getitem__, self.__match_args__)))
+        known: int | None = getattr(self, "_hash", None)
+        if known is None:  # the encoders look up each variable by its name and type
+            known = hash((type(self), *map(self.__dict__.__getitem__, self.__match_args__)))
+            object.__setattr__(self, "_hash", known)
+        return known
+
+    def __getstate__(self) -> dict[str, Any]:
+        return self.__dict__
 
     def __repr__(self) -> str:
         return f"{type(self).__name__}({', '.join(f'{name}={value!r}' for name, value in vars(self).items())})"
@@ -51,9 +59,6 @@ class Frozen:
 class Node(Frozen):
     """An IR node with a source location."""
 
-    __slots__ = ("_descendants",)  # the cache of `walk`, which is no field and so must stay out of `vars`
+    __slots__ = ("_descendants",)  # the cache of `walk`
 
     place: Place
-
-    def __getstate__(self) -> dict[str, Any]:
-        return vars(self)

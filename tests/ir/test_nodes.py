@@ -70,11 +70,12 @@ def test_verifier_names_the_violated_rule(stmt: ir.Stmt, rule: str) -> None:
     assert raised.value.rule == rule
 
 
-def test_a_walk_leaves_no_trace_in_a_node_or_its_copies() -> None:
+def test_a_walk_and_a_hash_leave_no_trace_in_a_node_or_its_copies() -> None:
     yes, no = (ir.Literal(HERE, ir.Bool(), value) for value in (True, False))
     node = ir.Return(HERE, yes)
     stored = pickle.dumps(node)
     assert list(ir.walk(node)) == list(ir.walk(node)) == [node, yes]
+    assert hash(node) == hash(ir.Return(HERE, yes))
     assert pickle.dumps(node) == stored
     assert node == copy.copy(node) == ir.Return(HERE, yes)
     assert list(ir.walk(node.replaced(value=no)))[1:] == [no]
