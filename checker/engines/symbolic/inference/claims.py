@@ -80,16 +80,17 @@ def quorums(grammar: Grammar, voters: ir.ClusterOf, judge: Term | None, vote: Ph
     def phrase(amount: str, *code: Operand) -> Phrase:
         return Phrase(code, (f"for {amount} {voters.name} as {VOTER}, ", *vote.words))
 
+    agreed = f"frozenset({VOTER}.id", *loop, " if ", *vote.code, ")"
     if judge is not None and judge.type in grammar.counting:
-        yield phrase("a quorum of", judge, f".is_quorum(frozenset({VOTER}.id", *loop, " if ", *vote.code, "))")
+        yield phrase("a quorum of", judge, ".is_quorum(", *agreed, ")")
         return
     size = grammar.context.parameters[voters.name]
     yield phrase("all", "all(", *vote.code, *loop, ")")
-    for least in range(size - 1, 1, -1):
+    for least in range(size - 1, 1, -1):  # unlike `sum`, `len` encodes each quantified vote with one polarity
         if least == size // 2 + 1:
-            yield phrase("a majority of", "2 * sum(", *vote.code, *loop, ") > len(", members, ")")
+            yield phrase("a majority of", "2 * len(", *agreed, ") > len(", members, ")")
         else:
-            yield phrase(f"at least {least}", "sum(", *vote.code, *loop, f") >= {least}")
+            yield phrase(f"at least {least}", "len(", *agreed, f") >= {least}")
 
 
 def _joined(separator: str, items: Sequence[Sequence[Operand]]) -> list[Operand]:
