@@ -16,6 +16,7 @@ from quorate.models.language import (
     Cluster,
     Crash,
     Fifo,
+    MessageSet,
     ModelError,
     Process,
     Protocol,
@@ -24,10 +25,12 @@ from quorate.models.language import (
     action,
     cluster,
     durable,
+    heard,
     invariant,
     lemma,
     message,
     receive,
+    require,
     sync,
 )
 from quorate.traces import Replay, replay, write
@@ -158,3 +161,38 @@ def test_a_history_with_too_many_messages_is_refused_at_its_line(monkeypatch):
         prove(MODELS[2](), ["reports_are_low"], (), **PLAIN)
     assert raised.value.code == "no-symbolic-meaning"
     assert "self.sent(Report)" in raised.value.place.source()
+
+
+class Witness(Process):
+    count: Count = durable(0)
+    knows: bool = durable(False)
+
+    @action
+    def announce(self) -> None:
+        self.count = 1
+        sync(self)
+        self.broadcast(Report(1), to=Witness)
+
+    @action
+    def learn(self) -> None:
+        require(len(heard(self, Report(1))) > 0)
+        self.knows = True
+
+
+class Announcements(Protocol):
+    nodes: Cluster[Witness] = cluster(2)
+    most: int = 1
+    crashes: int = 0
+    network = MessageSet()
+    faults = (Crash(times="crashes"),)
+
+    @invariant
+    def all_are_told(self) -> bool:
+        told = {m.to for m in self.sent(Report)}
+        return all(not a.knows or b.id in told for a in self.nodes for b in self.nodes)
+
+
+def test_induction_allows_for_a_broadcast_that_a_crash_cut_short():
+    found = prove(Announcements(), ["all_are_told"], **PLAIN)
+    assert "nodes.learn" in [each.obligation.action for each in found.failures]
+    assert (found.violation.length, found.warnings) == (2, ())

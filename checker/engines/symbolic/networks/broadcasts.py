@@ -13,13 +13,17 @@ from ..context import EncodingContext
 def first_copies(context: EncodingContext) -> dict[Route, Route]:
     """Map each route to the first one that is known to have the same contents in every reachable state.
 
-    A `MessageSet` never removes a message. If a process only ever broadcasts a heard class, and always to the same
-    receivers, they all have the same messages from it.
+    A `MessageSet` never removes a message. If a process only ever broadcasts a class that `heard` or `sent` asks about,
+    and always to the same receivers, they all have the same messages from it, unless a crash can cut a step short.
     """
     program = context.program
-    heard = heard_classes(program) if isinstance(program.network, MessageSet) and not context.any_clusters else ()
+    asked: set[ir.Type] = set()
+    if isinstance(program.network, MessageSet) and not context.any_clusters and not context.cut_steps:
+        queries = (node for node in ir.walk(*program.functions.values()) if isinstance(node, ir.Sent))
+        asked = {*heard_classes(program), *(each for node in queries for each in ir.parts(*ir.parts(node.type)))}
+    records = [each for each in asked if isinstance(each, ir.RecordT)]
     uniform = {
-        (process.type, each) for process in program.processes for each in heard if _is_uniform(program, process, each)
+        (process.type, each) for process in program.processes for each in records if _is_uniform(program, process, each)
     }
     first: dict[object, Route] = {}
 
