@@ -7,6 +7,7 @@ from typing import Any, NamedTuple
 
 from .errors import Json
 from .formatting import format_encoded
+from .show import printable
 from .values import EncodedDict, EncodedSet
 
 
@@ -61,7 +62,7 @@ def _diff_values(owner: str, path: str, old: Json, new: Json) -> Iterator[FieldC
     was, now = _as_mapping(old), _as_mapping(new)
     if was and now and was.keys() == now.keys():
         for name in now:
-            yield from _diff_values(owner, f"{path}[{name}]", was[name], now[name])
+            yield from _diff_values(owner, f"{path}[{printable(name)}]", was[name], now[name])
     else:
         yield FieldChange(owner, path, old, new)
 

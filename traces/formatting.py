@@ -19,13 +19,13 @@ def format_encoded(value: Json) -> str:
     if isinstance(value, dict) and value.keys() == {"type", "fields"} and isinstance(value["fields"], dict):
         return format_encoded_call(format_encoded(value["type"]), value["fields"])
     if isinstance(value, dict):
-        return "{" + ", ".join(f"{name}: {format_encoded(v)}" for name, v in value.items()) + "}"
+        return "{" + ", ".join(f"{printable(name)}: {format_encoded(v)}" for name, v in value.items()) + "}"
     return str(value)
 
 
 def format_encoded_call(name: str, arguments: Mapping[str, Json]) -> str:
     """Format an action or message: `Vote(term=1, granted=True)`."""
-    return f"{name}({', '.join(f'{n}={format_encoded(v)}' for n, v in arguments.items())})"
+    return f"{name}({', '.join(f'{printable(n)}={format_encoded(v)}' for n, v in arguments.items())})"
 
 
 def format_encoded_message(message: Mapping[str, Any]) -> str:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 from dataclasses import dataclass, replace
 
+from ..runtime.deadline import Deadline
 from ..runtime.resources import memory_used, peak_memory
 from ..runtime.stop import LimitExceeded, Stop
 from .statistics import Statistics
@@ -33,6 +34,11 @@ class Limits:
     def time(self) -> Limits:
         """The time limit alone."""
         return Limits(seconds=self.seconds, since=self.since)
+
+    @property
+    def deadline(self) -> Deadline | None:
+        """The time limit as a deadline, if there is one."""
+        return None if self.seconds is None else Deadline.after(self.seconds, self.since)
 
     def check(self, statistics: Statistics) -> None:
         """Raise `LimitExceeded` if the state, time or memory limit has been reached."""

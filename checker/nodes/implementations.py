@@ -14,6 +14,7 @@ from ...models.language import ModelError, Protocol
 from ...models.language.external import Connection, Implementation, NodeOverride, NodePanicked, is_external
 from ...models.language.protocol import with_extension
 from ...models.semantics.node_protocol import describe_request
+from .lifetime import check_time
 from .program import ProgramConnection, with_log
 
 P = TypeVar("P", bound=Protocol)
@@ -85,6 +86,7 @@ class _FunctionConnection(Connection):
     def ask(self, requests: Sequence[str]) -> list[bytes | NodePanicked]:
         replies: list[bytes | NodePanicked] = []
         for request in requests:
+            check_time()
             try:
                 reply = self._reply(json.loads(request))
             except MemoryError:

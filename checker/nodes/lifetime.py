@@ -7,11 +7,14 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 from ...models.language.external import Connection
+from ..runtime.deadline import Deadline
+from ..runtime.stop import LimitExceeded, Stop
 
 
 class _Scopes(threading.local):
     def __init__(self) -> None:
         self.stack: list[list[Connection]] = []
+        self.deadline: Deadline | None = None
 
 
 _scopes = _Scopes()
@@ -32,3 +35,19 @@ def closing_nodes() -> Iterator[None]:
     finally:
         for connection in _scopes.stack.pop():
             connection.close()
+
+
+@contextmanager
+def asking_until(deadline: Deadline | None) -> Iterator[None]:
+    """Let every request within the block raise `LimitExceeded` after a deadline, however slowly its node replies."""
+    outer, _scopes.deadline = _scopes.deadline, deadline
+    try:
+        yield
+    finally:
+        _scopes.deadline = outer
+
+
+def check_time() -> None:
+    """Raise `LimitExceeded` if the deadline of `asking_until` has passed."""
+    if _scopes.deadline and _scopes.deadline.is_over:
+        raise LimitExceeded(Stop.at_time(_scopes.deadline.seconds))

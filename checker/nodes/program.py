@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import codecs
 import math
 import os
 import re
@@ -19,13 +20,16 @@ from ...models.language import ModelError
 from ...models.language.external import Connection, NodePanicked
 from ...models.semantics.node_protocol import ONE_REPLY, describe_request, excerpt
 from ..runtime.supervisor import SpawnedWorker, describe_exit
-from .lifetime import register
+from .lifetime import check_time, register
 
 REPLY_SECONDS = 10.0
 """The time in which a node must reply."""
 
 START_SECONDS = 20.0
 """The time for its first reply, which includes the start of a runtime."""
+
+CLEANUP_SECONDS = 3.0
+"""The time for the launcher to kill a node's descendants, after which it is killed itself."""
 
 MAX_REPLY_BYTES = 2**20
 
@@ -71,9 +75,16 @@ class _Program:
         self._report, report = os.pipe()
         pipe = subprocess.PIPE
         try:
-            arguments = (str(report), folder, *command)
+            arguments = (str(self.owner), str(report), folder, *command)
             worker = SpawnedWorker(
-                _LAUNCHER, *arguments, isolated=True, stdin=pipe, stdout=pipe, stderr=pipe, pass_fds=[report]
+                _LAUNCHER,
+                *arguments,
+                isolated=True,
+                grace=CLEANUP_SECONDS,
+                stdin=pipe,
+                stdout=pipe,
+                stderr=pipe,
+                pass_fds=[report],
             )
         finally:
             os.close(report)
@@ -93,6 +104,7 @@ class _Program:
         unsent, replies = self._write(("\n".join(requests) + "\n").encode()), list[bytes]()
         self._logged, left = b"", self._seconds
         while len(replies) < len(requests):
+            check_time()
             if left <= 0:
                 raise self._silence(requests[len(replies)])
             if unsent:
@@ -111,10 +123,10 @@ class _Program:
                 *lines, self._unfinished = (self._unfinished + data).split(b"\n")
                 if max(len(self._unfinished), len(lines[0]) if lines else 0) > MAX_REPLY_BYTES:
                     raise _oversized(requests[len(replies)])
-                if lines:
+                if lines := [each for line in lines if (each := line.removeprefix(codecs.BOM_UTF8).strip())]:
                     replies += lines
                     left = self._seconds = REPLY_SECONDS
-        if len(replies) > len(requests) or self._unfinished:
+        if len(replies) > len(requests) or self._unfinished.strip():
             raise _surplus([*replies, self._unfinished], requests[-1])
         return replies
 
@@ -142,6 +154,7 @@ class _Program:
         self._poll.unregister(self._output)
         self._poll.register(self._report, select.POLLIN)
         while time.monotonic() < deadline:
+            check_time()
             ready = dict(self._poll.poll(250))
             if not self._read_errors() and self._report in ready:
                 outcome = os.read(self._report, 1000).decode()
@@ -190,7 +203,8 @@ def _streams(worker: SpawnedWorker) -> tuple[IO[bytes] | None, ...]:
 
 def _stop(worker: SpawnedWorker, report: int, owner: int) -> None:
     if owner == os.getpid():
-        worker.stop()
+        worker.interrupt()
+        worker.stop(CLEANUP_SECONDS)
         os.close(report)
         for stream in filter(None, _streams(worker)):
             stream.close()

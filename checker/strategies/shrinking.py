@@ -29,7 +29,7 @@ from ..core import (
 )
 from ..frontend import compile_model
 from ..ir.roles import ParameterRole
-from ..nodes.lifetime import closing_nodes
+from ..nodes.lifetime import asking_until, closing_nodes
 from .bounds import Bounds
 from .shortest_trace import find_shortest_native, find_shortest_reference
 
@@ -63,7 +63,8 @@ def shrink(
     options = Options((limits or Limits()).begun(), progress=progress, threads=threads, cached=cached)
     shrinker = _Shrinker(violation, lowest, tuple(without), options, TracePrefix.of(begin))
     with closing_nodes():
-        run_until_stopped(shrinker.run)
+        with asking_until(options.limits.deadline):
+            run_until_stopped(shrinker.run)
         with suppress(LimitExceeded, KeyboardInterrupt):
             return shrinker.result()
         return shrinker.result()
