@@ -40,16 +40,12 @@ def _describe_interruption(system: System, before: State, step: Step) -> dict[st
     if step.crash.sync > len(points):
         return {}
     point, fields = points[step.crash.sync - 1], get_process_fields(system, step.process)
+    described: dict[str, Json] = {}
     # The end of a step has no statement of its own, so it is shown with the sync point that precedes it.
-    place = point.place or points[step.crash.sync - 2].place
-    assert place is not None
+    if place := point.place or points[step.crash.sync - 2].place:
+        described = {"at_end": point.place is None, "file": format_source_path(place.file), "line": place.line}
     lost = diff_fields("", encode_fields(fields, point.saved), encode_fields(fields, point.written))
-    described: dict[str, Json] = {
-        "at_end": point.place is None,
-        "file": format_source_path(place.file),
-        "line": place.line,
-        "lost": [{"field": change.path, "kept": change.old, "written": change.new} for change in lost],
-    }
+    described["lost"] = [{"field": change.path, "kept": change.old, "written": change.new} for change in lost]
     # As text, because a message that is never sent need not be within the bounds.
     if unsent := [f"{show(m)} to {to!r}" for n, (to, m) in enumerate(point.recent, 1) if n in step.crash.unsent]:
         described["unsent_messages"] = list(unsent)

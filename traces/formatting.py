@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ..models.language.external import RESET
 from ..models.language.forwarding import FORWARDED
 from .errors import Json
 from .show import pluralise, printable
@@ -28,9 +29,14 @@ def format_encoded_call(name: str, arguments: Mapping[str, Json]) -> str:
     return f"{name}({', '.join(f'{printable(n)}={format_encoded(v)}' for n, v in arguments.items())})"
 
 
+def is_reset(message: Mapping[str, Any]) -> bool:
+    """Return whether a message is the notice of a broken connection between external nodes."""
+    return not message["fields"] and message["type"] == RESET.body.load()["type"]
+
+
 def format_encoded_message(message: Mapping[str, Any]) -> str:
     """Format a message without its sender and receiver."""
-    return format_encoded_call(message["type"], message["fields"])
+    return "a reset" if is_reset(message) else format_encoded_call(message["type"], message["fields"])
 
 
 def format_envelope(message: Mapping[str, Any]) -> str:
@@ -94,6 +100,10 @@ def format_whole_step(step: Mapping[str, Any]) -> str:
             return format_encoded_call(step["action"], step["arguments"]) if step["arguments"] else "initial state"
         case "assumed":
             return "assumed state"
+        case "receive" if is_reset(message):
+            return f"{process} learns that its connection to {message['src']} broke"
+        case "lose" if is_reset(message):
+            return f"the connection between {message['src']} and {message['dst']} breaks"
         case "receive":
             return f"{process} receives {format_encoded_message(message)} from {format_sender(step, message)}"
         case "duplicate":

@@ -10,7 +10,14 @@ from ..models.semantics import Envelope, Kind, Outcome, State, Step, System
 from ..models.semantics.domains import NamedDomain
 from ..models.semantics.steps import Interruption
 from .errors import Json, TraceError
-from .formatting import format_encoded, format_encoded_call, format_encoded_message, format_envelope, format_faulty
+from .formatting import (
+    format_encoded,
+    format_encoded_call,
+    format_encoded_message,
+    format_envelope,
+    format_faulty,
+    is_reset,
+)
 from .similarity import agree, describe_missing_name, find_closest_message
 from .states import decode_envelope, decode_state, encode_envelope
 from .steps import (
@@ -58,6 +65,9 @@ def match_step(system: System, state: State | None, recorded: dict[str, Any]) ->
 
 def _match_whole_step(system: System, state: State, recorded: dict[str, Any]) -> Step:
     kind = Kind(recorded["kind"])
+    if kind is Kind.LOSE and system.nodes and is_reset(recorded["message"]):
+        _require_known(system, recorded["message"])
+        return make_message_step(system, kind, decode_envelope(system, recorded["message"], ""))
     if kind in MESSAGE_KINDS:
         step = make_message_step(system, kind, _match_message(system, state, recorded["message"]))
         if not step.name:

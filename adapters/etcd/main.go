@@ -25,6 +25,8 @@ type input struct {
 	From   uint64  `json:"from"`
 	Body   message `json:"body"`
 	Member uint64  `json:"member"`
+	Value  string  `json:"value"`
+	Peer   uint64  `json:"peer"`
 }
 
 type envelope struct {
@@ -85,7 +87,7 @@ func run(slots map[int]*node, history []input) reply {
 	}
 	r.Fields, r.Hidden = n.fields(), stateKey(n.raft)
 	if len(history) == 1 {
-		r.Version, r.Inputs, r.Resume = 1, []string{"compact", "add", "remove"}, true
+		r.Version, r.Inputs, r.Resume = 2, []string{"compact", "add", "remove", "disconnect"}, true
 	}
 	return r
 }

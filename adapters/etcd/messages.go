@@ -10,7 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// entry is a log entry as traces show it. Its value is "request", "add 2", "remove 2", or empty for a new leader's own.
+// entry is a log entry as traces show it. Its value is a request's, "add 2", "remove 2", or empty for a new leader's own.
 type entry struct {
 	Term  uint64 `json:"term"`
 	Value string `json:"value"`

@@ -75,7 +75,9 @@ func (n *node) handle(in input) []envelope {
 	case "heartbeat":
 		n.raft.Tick()
 	case "request":
-		_ = n.raft.Propose([]byte("request"))
+		_ = n.raft.Propose([]byte(in.Value))
+	case "disconnect":
+		n.raft.ReportUnreachable(in.Peer + 1)
 	case "add", "remove":
 		_ = n.raft.ProposeConfChange(confChange(in.Kind, in.Member))
 	case "compact":

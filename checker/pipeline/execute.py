@@ -133,8 +133,7 @@ def _check_safety(
     if is_external(plan.protocol):
         from .external import check_external  # other models start sooner without it
 
-        options, after_rule = _options(plan, phase.search, progress), phase.kind is PhaseKind.GUARANTEES
-        return PhaseResult(phase, check_external(plan, phase.search, options, after_rule=after_rule))
+        return PhaseResult(phase, check_external(plan, phase.search, _options(plan, phase.search, progress)))
     search, compiled, is_second = phase.search, _compile(plan), phase.kind is PhaseKind.DEADLOCK
     if is_second and search.bounds is BoundsMode.AUTOMATIC:  # each search has its own budget
         search = replace(search, limits=replace(search.limits, since=None))

@@ -18,19 +18,12 @@ from .request import BoundsMode, CheckRequest
 UNSUPPORTED = ("deadlock", "symmetry", "engine", "checkpoint", "resume", "disk", "cluster", "shards")
 """The fields of a request that need a model's source or stored states."""
 
-GUARANTEE_SECONDS = 10.0
-"""Time to look for a broken guarantee after a broken design rule, in a check without a budget."""
 
-
-def check_external(plan: Plan, search: SearchPlan, options: Options, *, after_rule: bool = False) -> Result:
-    """Run a search on external nodes. `after_rule` says that a broken design rule has decided the verdict.
-
-    Raises: `ModelError` for an unsupported option or a bad node.
-    """
+def check_external(plan: Plan, search: SearchPlan, options: Options) -> Result:
+    """Run a search on external nodes. Raises: `ModelError` for an unsupported option or a bad node."""
     request, protocol = plan.request, plan.protocol
     _validate(plan)
-    if after_rule and search.seconds is None:
-        search = replace(search, seconds=GUARANTEE_SECONDS)
+    if search.seconds is None and options.limits.seconds is None:  # each phase of a default check has its own time
         options = replace(options, limits=replace(options.limits, since=None))
     is_automatic = search.bounds is BoundsMode.AUTOMATIC
     is_exact = request.exactly or request.preset or request.bounds is BoundsMode.FIXED or bool(exact_options(request))
@@ -45,6 +38,7 @@ def check_external(plan: Plan, search: SearchPlan, options: Options, *, after_ru
         seconds=search.seconds if is_automatic and not request.walks else None,
         walks=request.walks,
         ignored=plan.ignored,
+        needs_progress=request.never is None,
     )
     result = check_nodes(query)
     if request.expected == "assertion" and result.violations:

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import json
 from abc import ABC, abstractmethod
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from types import MappingProxyType
-from typing import Any, ClassVar, NoReturn, Self
+from typing import Any, ClassVar, NamedTuple, NoReturn, Self
 
 from .decorators import receive, restart
 from .errors import ModelError
@@ -38,6 +38,23 @@ class Opaque(str):
         return str(self)
 
 
+class Distinct(str):
+    """An argument of `call` that tells one request from the others. Nodes of version 1 do not get it."""
+
+    __slots__ = ()
+
+
+class Milestone(NamedTuple):
+    """Progress that working nodes make. `missing` says what never happened, and the likely mistake.
+
+    It is due only if each bound in `room` is at least that much higher than what the nodes start with.
+    """
+
+    is_reached: Callable[[Any], bool]
+    missing: str
+    room: Mapping[str, int]
+
+
 class InputHistory(tuple[str, ...]):
     """The type of the inputs that a node has had, each as JSON text."""
 
@@ -47,6 +64,10 @@ class Packet:
     """A message between external nodes."""
 
     body: Opaque
+
+
+RESET = Packet(Opaque.of({"type": "(reset)"}))
+"""The notice that a connection has broken. Its delivery is the input `disconnect`."""
 
 
 class NodePanicked(AssertionError):
@@ -90,10 +111,15 @@ class External(Process):
 
     `implementation` is the real code, unless `--node` or `with_node` supplies it. `optional_inputs` maps each input
     that a node must opt in to, to the fields that only such a node has to report.
+
+    A pass needs an effect of every input but the `idle_inputs`. At exact bounds and in a replay it needs only the
+    `required_effects`, which say what the adapter should do for an input.
     """
 
     implementation: ClassVar[Implementation | None] = None
     optional_inputs: ClassVar[Mapping[str, tuple[str, ...]]] = MappingProxyType({})
+    idle_inputs: ClassVar[tuple[str, ...]] = ()
+    required_effects: ClassVar[Mapping[str, str]] = MappingProxyType({})
 
     input_history: InputHistory = durable(InputHistory())
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from enum import Enum
-from typing import Any, Generic, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast
 
 from .errors import ModelError
 
@@ -27,6 +27,14 @@ class FieldDeclaration:
 
     default: object
     keeping: StorageClass
+
+    if not TYPE_CHECKING:  # mypy would take every attribute of this type for a descriptor
+
+        def __get__(self, instance: object, owner: type) -> FieldDeclaration:
+            """Report the read of a field that an instance lacks, if it was made to find out what a method reads."""
+            if report := getattr(instance, "_read_absent", None):
+                report(name for name in owner._declared if getattr(owner, name) is self)
+            return self
 
 
 def durable(default: T) -> T:

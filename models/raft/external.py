@@ -51,6 +51,7 @@ from ..language import (
     require,
     step_invariant,
 )
+from ..language.external import Distinct, Milestone
 
 Term = Annotated[int, Range(0, "terms")]
 Index = Annotated[int, Range(0, "entries")]
@@ -75,6 +76,31 @@ class Committed:
 Log = Annotated[tuple[Entry, ...], AtMost("entries")]
 
 
+def _commit_terms(raft: ExternalRaft) -> list[int]:
+    """Return the terms in which an elected leader's entry was committed. A node may start with other commits."""
+    return [each.term for each in raft.committed for term, _ in raft.led if each.entry.term == term]
+
+
+_MILESTONES = (
+    Milestone(
+        lambda raft: bool(raft.led),
+        "no node became leader; check that timeout starts an election, and the field leader",
+        {"terms": 1},
+    ),
+    Milestone(
+        lambda raft: bool(_commit_terms(raft)),
+        "no leader committed an entry; run each input to completion, and check the fields log and commit",
+        {"terms": 1, "entries": 1},
+    ),
+    Milestone(
+        lambda raft: any(later > term for term in _commit_terms(raft) for later, _ in raft.led),
+        "no leader was elected after a commit, so nothing tests leader_completeness; if followers ignore elections "
+        "while they trust a leader, let timeout expire that lease, or turn it off",
+        {"terms": 2, "entries": 1},
+    ),
+)
+
+
 class Node(External):
     """A real Raft server.
 
@@ -88,6 +114,11 @@ class Node(External):
         "compact": ("compacted",),
         "add": ("voters",),
         "remove": ("voters",),
+    }
+    required_effects: ClassVar[Mapping[str, str]] = {
+        "timeout": "start an election",
+        "request": "propose an entry",
+        "crash": "discard the node and create it again from its disk",
     }
 
     term: Term = durable(0)
@@ -114,9 +145,9 @@ class Node(External):
 
     @action
     def request(self) -> None:
-        """Propose a client's entry."""
+        """Propose a client's entry. Its value names its term and index, and so adds no states."""
         require(self.leader)
-        self.call("request")
+        self.call("request", value=Distinct(f"v{self.term}.{len(self.log) + 1}"))
 
     @action
     def compact(self) -> None:
@@ -205,6 +236,8 @@ class ExternalRaft(Protocol):
         elected_by_quorum,
         committed_by_own_entry,
     )
+
+    _milestones: ClassVar[tuple[Milestone, ...]] = _MILESTONES
 
     led: frozenset[tuple[Term, Ref[Node]]] = ghost(frozenset())
     committed: frozenset[Committed] = ghost(frozenset())

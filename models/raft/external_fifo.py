@@ -7,7 +7,7 @@ from .external import ExternalRaft
 
 
 class ExternalFifoRaft(ExternalRaft):
-    """Real Raft nodes on connections that may lose messages, but never reorder or repeat them.
+    """Real Raft nodes on connections that may break and lose messages, but never reorder or repeat them.
 
     Attributes:
         messages: The maximum number of messages in flight from one node to another.

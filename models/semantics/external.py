@@ -3,21 +3,35 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from enum import Enum
 from functools import cached_property
+from itertools import combinations
 from typing import Any, NamedTuple, cast
 
-from ..language import Byzantine, Crash, External, Map, ModelError, Partition, Protocol, Ref, RestoredDisk, Symbol
+from ..language import Byzantine, Crash, External, Fifo, Map, ModelError, Partition, Protocol, Ref, RestoredDisk, Symbol
 from ..language.errors import place_of
-from ..language.external import PENDING_CALL, Connection, Implementation, NodePanicked, Opaque, Packet, canonical_json
+from ..language.external import (
+    PENDING_CALL,
+    RESET,
+    Connection,
+    Distinct,
+    Implementation,
+    NodePanicked,
+    Opaque,
+    Packet,
+    canonical_json,
+)
 from ..language.fields import StorageClass
 from ..language.records import is_record_like, record_fields
 from ..language.recovery import recovery_goals
 from .domains import NamedDomain, OutOfDomainError
 from .envelopes import EnvelopeIndex
-from .local_transitions import Effect, LocalTransitions, check_changed_fields, run_guarded
+from .inbox import Inbox
+from .interruptions import Interruptions, SyncPoint
+from .local_transitions import Done, Effect, LocalTransitions, Posted, check_changed_fields, run_guarded
 from .node_protocol import (
+    DISCONNECT,
     BadReply,
     Offer,
     Reply,
@@ -31,17 +45,22 @@ from .node_protocol import (
 )
 from .shape import Shape
 from .state import Envelope, Locals, freeze_value
-from .steps import Cut, Step, StepFailed
+from .steps import Cut, Kind, Step, StepFailed
 from .views import View
 
 HISTORY = "input_history"
 
 
 class Intent(NamedTuple):
-    """What a step does before the node runs: its input `line`, if any, and the fields with their ghosts updated."""
+    """What a step does before the node runs: its input `line`, if any, and the fields with their ghosts updated.
+
+    `name` is that of the input, and `distinct` its `Distinct` argument, if it has one.
+    """
 
     line: str | None
     fields: Locals
+    name: str
+    distinct: str = ""
 
 
 class ExternalTransitions(LocalTransitions):
@@ -96,7 +115,8 @@ class ExternalTransitions(LocalTransitions):
         """Return what a node opts in to. Raises: `ModelError`."""
         if number not in self._offers:
             try:
-                self._offers[number] = parse_offer(self.start_reply(number), [*self._classes[number].optional_inputs])
+                optional = dict.fromkeys([*self._classes[number].optional_inputs, DISCONNECT])
+                self._offers[number] = parse_offer(self.start_reply(number), [*optional])
             except BadReply as bad:
                 raise bad.error([self.start_line(number)]) from None
         return self._offers[number]
@@ -104,6 +124,32 @@ class ExternalTransitions(LocalTransitions):
     def declined(self, number: int) -> list[str]:
         """Return the optional inputs that a node does not accept."""
         return [name for name in self._classes[number].optional_inputs if name not in self.offer(number).inputs]
+
+    @cached_property
+    def has_connections(self) -> bool:
+        """Whether the nodes learn of every loss on a `Fifo`. Raises: `ModelError` if only some of them would."""
+        if not isinstance(type(self._shape.protocol).network, Fifo):
+            return False
+        if any(DISCONNECT in cls.optional_inputs for cls in self._classes):  # the description's own input
+            return False
+        accepts = {DISCONNECT in self.offer(number).inputs for number in range(len(self._classes))}
+        if len(accepts) > 1:
+            what = f"only some nodes opt in to {DISCONNECT}"
+            raise ModelError("bad-reply", what, instead="list it in the `inputs` of all nodes or of none")
+        return all(accepts)
+
+    @cached_property
+    def breaks(self) -> list[tuple[Step, tuple[Envelope, ...]]]:
+        """The steps that break a connection, with their notices. If there are any, they replace silent losses."""
+        if not (getattr(type(self._shape.protocol).network, "loses", False) and self.has_connections):
+            return []
+        pairs = ((Envelope(a, b, RESET), Envelope(b, a, RESET)) for a, b in combinations(self._shape.refs, 2))
+        return [(Step(Kind.LOSE, "lose", None, (), notices[0]), notices) for notices in pairs]
+
+    def resets(self, number: int) -> tuple[tuple[int, str], ...]:
+        """Return the notices by which the other nodes learn that this one has restarted."""
+        peers = range(len(self._classes)) if self.has_connections else ()
+        return tuple((peer, RESET.body) for peer in peers if peer != number)
 
     def start(self, number: int, fields: Locals) -> Effect | Cut:
         """Return the effect of starting a node. Raises: `ModelError`."""
@@ -122,30 +168,75 @@ class ExternalTransitions(LocalTransitions):
         line = self._ask(history)
         if isinstance(line, NodePanicked):
             raise StepFailed(step, line)
-        return self._effect(number, intent.fields, history, line)
+        return self._effect(number, intent.fields, history, line, self.resets(number) if step.is_crash else ())
+
+    def sync_point(self, step: Step, number: int, fields: Locals) -> SyncPoint | None:
+        """Return the point at which a step has sent its unsynced messages and written nothing, if it has any."""
+        earlier = self.history_of(number, fields)
+        if earlier is None or not isinstance(self.execute(step, number, fields), Effect | Cut):
+            return None
+        intent, refs = self.intent(step, number, fields, step.name), self._shape.refs
+        if not isinstance(intent, Intent) or intent.line is None:
+            return None
+        reply = parse_reply(cast("bytes", self._ask((*earlier, intent.line))), len(refs))
+        if not reply.unsynced:
+            return None
+        written, bound = self.observe(number, intent.fields, reply)
+        recent = tuple((refs[to], Packet(Opaque(body))) for to, body in reply.unsynced)
+        return SyncPoint(None, intent.fields if bound else written, intent.fields, (), frozenset(), recent)
+
+    def resume(
+        self,
+        step: Step,
+        number: int,
+        fields: Locals,
+        left: Locals,
+        arguments: tuple[Any, ...] | None,
+        posted: Posted,
+        cut: Iterable[Ref[Any]],
+    ) -> Done:
+        ref = self._shape.refs[number]
+        done: Done = Effect(left)
+        if arguments is not None:
+            done = self.execute(Step(Kind.CRASH, Crash.title, ref), number, left, str(self._shapes[number].restart))
+        if isinstance(done, Effect):
+            return done._replace(sent=(*(Envelope(ref, *each) for each in posted), *done.sent))
+        return done
 
     def _ask(self, history: tuple[str, ...]) -> bytes | NodePanicked:
         if history not in self._replies:
             (self._replies[history],) = self.connection.ask([format_request(history)])
         return self._replies[history]
 
-    def _effect(self, number: int, fields: Locals, history: tuple[str, ...], line: bytes) -> Effect | Cut:
+    def _effect(
+        self,
+        number: int,
+        fields: Locals,
+        history: tuple[str, ...],
+        line: bytes,
+        notices: Sequence[tuple[int, str]] = (),
+    ) -> Effect | Cut:
         refs, at = self._shape.refs, self._history_at[number]
         try:
             reply = parse_reply(line, len(refs))
-            after = self.observe(number, fields, reply)
+            after, bound = self.observe(number, fields, reply)
         except BadReply as bad:
             raise bad.error(history) from None
-        if isinstance(after, Cut):
-            return after
-        sent = tuple(Envelope(refs[number], refs[to], Packet(Opaque(body))) for to, body in reply.sent)
+        if bound:
+            return Cut(bound)
+        sent = tuple(Envelope(refs[number], refs[to], Packet(Opaque(body))) for to, body in (*notices, *reply.sent))
         return Effect(self.same(refs[number].cluster, (*after[:at], history, *after[at + 1 :])), sent)
 
     def intent(self, step: Step, number: int, fields: Locals, method: str) -> Intent | Cut | None:
         """Run a step's own method, but not the node. Return None if it is disabled. Raises: `StepFailed`."""
+        if step.envelope and step.envelope.message == RESET:
+            return Intent(
+                canonical_json({"input": DISCONNECT, "peer": self._numbers[step.envelope.source]}), fields, DISCONNECT
+            )
         process, cls = self._view.lend(number, fields), self._classes[number]
         outbox, attributes = process._seat.outbox, vars(process)
         outbox.clear()
+        process._seat.cut.clear()
         arguments = self._shape.thaw_arguments(step.process, method, step.arguments)
         try:
             is_enabled = run_guarded(step, getattr(process, method), arguments)
@@ -156,10 +247,14 @@ class ExternalTransitions(LocalTransitions):
             return None
         after, named = freeze_value(self._view.locals(number)), self._shapes[number].fields
         written = (field.name for field, old, new in zip(named, fields, after, strict=True) if old != new)
-        if outbox or any(cls._declared[each].keeping is not StorageClass.GHOST for each in written):
+        if (
+            outbox
+            or process._seat.cut
+            or any(cls._declared[each].keeping is not StorageClass.GHOST for each in written)
+        ):
             raise ModelError(
                 "external-step",
-                f"{cls.__name__}.{method} sends a message or assigns a reported field",
+                f"{cls.__name__}.{method} sends a message, disconnects or assigns a reported field",
                 place=place_of(getattr(cls, method)),
                 because="only the node's replies do that",
                 instead="end the step with self.call(...), and declare a field that it assigns with ghost(...)",
@@ -167,7 +262,11 @@ class ExternalTransitions(LocalTransitions):
         if bound := check_changed_fields(step, named, fields, after):
             return Cut(bound)
         members = {member: self._as_json(value) for member, value in given.items()}
-        return Intent(None if name is None else canonical_json({**members, "input": name}), after)
+        distinct = {member: value for member, value in given.items() if isinstance(value, Distinct)}
+        if distinct and self.offer(number).version == 1:  # its parser may reject a member that it does not know
+            members = {member: value for member, value in members.items() if member not in distinct}
+        line = None if name is None else canonical_json({**members, "input": name})
+        return Intent(line, after, name or "", " ".join(distinct.values()))
 
     def _as_json(self, value: Any) -> Any:
         """Convert an argument of `call` to the form in which a node reports such a value."""
@@ -195,8 +294,8 @@ class ExternalTransitions(LocalTransitions):
                 return sorted(map(self._as_json, value), key=canonical_json)
         raise ModelError("external-step", f"call() cannot write {value!r} as JSON", instead="pass a value of the model")
 
-    def observe(self, number: int, fields: Locals, reply: Reply) -> Locals | Cut:
-        """Return the fields with the values that a reply reports. Raises: `BadReply`."""
+    def observe(self, number: int, fields: Locals, reply: Reply) -> tuple[Locals, str | None]:
+        """Return the fields with the values that a reply reports, and a bound that they exceed. Raises: `BadReply`."""
         after, cut, cluster = list(fields), None, self._shape.refs[number].cluster
         for at, field in self.reported(number):
             if field.name not in reply.fields:
@@ -207,7 +306,7 @@ class ExternalTransitions(LocalTransitions):
                 self._values[key] = self._convert(field, reply.fields[field.name])
             after[at], bound = self._values[key]
             cut = cut or bound
-        return Cut(cut) if cut else tuple(after)
+        return tuple(after), cut
 
     def _convert(self, field: NamedDomain, data: Any) -> tuple[Any, str | None]:
         """Return a reported value and the bound that it exceeds, if any."""
@@ -223,7 +322,7 @@ class ExternalTransitions(LocalTransitions):
         """Return the fields that a node must report, with their positions."""
         if number not in self._reported:
             cls = self._classes[number]
-            needed = {name for each in self.offer(number).inputs for name in cls.optional_inputs[each]}
+            needed = {name for each in self.offer(number).inputs for name in cls.optional_inputs.get(each, ())}
             absent = {HISTORY, *(name for names in cls.optional_inputs.values() for name in names)} - needed
             self._reported[number] = [
                 (at, field)
@@ -231,6 +330,16 @@ class ExternalTransitions(LocalTransitions):
                 if field.name not in absent and cls._declared[field.name].keeping is not StorageClass.GHOST
             ]
         return self._reported[number]
+
+
+class NodeInterruptions(Interruptions):
+    """The interrupted variants of the steps of external nodes."""
+
+    _moves: ExternalTransitions
+
+    def points(self, step: Step, number: int, fields: Locals, inbox: Inbox | None) -> tuple[SyncPoint, ...]:
+        point = self._moves.sync_point(step, number, fields)
+        return (point,) if point else ()
 
 
 def implementation_of(protocol: Protocol, classes: Sequence[type[External]]) -> Implementation:

@@ -7,7 +7,7 @@ from functools import cached_property
 from typing import Any
 
 from ..language import Crash, MessageSet, ModelError, Protocol, Ref, RestoredDisk
-from ..language.external import is_external
+from ..language.external import RESET, is_external
 from ..language.forwarding import FORWARDED
 from .envelopes import EnvelopeIndex
 from .facts import facts_of
@@ -33,7 +33,8 @@ class Instance:
         self._envelopes = EnvelopeIndex(self.shape)
         self.key = self._envelopes.key
         count = self.shape.resolver.count
-        self.network_semantics = build_network_semantics(type(protocol).network, self.key, count)
+        resets = {RESET} if is_external(protocol) else None
+        self.network_semantics = build_network_semantics(type(protocol).network, self.key, count, resets)
         validate_faults(type(protocol), self.shape.members)
         if (self.shape.hears or self.shape.syncs) and not is_external(protocol):
             facts_of(type(protocol)).check(protocol.parameters)

@@ -20,7 +20,7 @@ from .views import View
 
 
 class SyncPoint(NamedTuple):
-    """A sync point that a step reaches. `place` is None for the one at the end of the step.
+    """A sync point that a step reaches. `place` is None for the one at the end of the step, and in real code.
 
     `written` has the process's fields at that point, and `saved` the same with the durable fields of the previous sync
     point. `posted` has the sends before the previous sync point, and `recent` those since, by receiver and then in the

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from abc import ABC, abstractmethod
 from collections import Counter
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Container, Iterator, Sequence
 from typing import Any, Protocol
 
 from ..language import Bag, Fifo, MessageSet, ModelError, Ref
@@ -212,14 +212,47 @@ class FifoSemantics(NetworkSemantics):
         return tuple(sorted(queues, key=lambda queue: self._key(queue[0])))
 
 
+class ConnectionSemantics(FifoSemantics):
+    """A `Fifo` between external nodes, in which the messages in `resets` are notices of a broken connection.
+
+    A notice takes no room. It empties both directions, but keeps its own if the same step has just sent on it. Until
+    the notice arrives, its receiver still writes to the broken connection, so those messages are lost.
+    """
+
+    def __init__(self, key: Key, capacity: tuple[int, str] | None, loses: bool, resets: Container[Any]) -> None:
+        super().__init__(key, capacity, loses)
+        self._resets = resets
+
+    def send(self, held: Any, envelopes: Sequence[Envelope]) -> Any:
+        if not envelopes:
+            return held
+        queues, added = self._queues(held), dict[Any, list[Envelope]]()
+        for envelope in envelopes:
+            ends, back = envelope[:2], (envelope.target, envelope.source)
+            if envelope.message in self._resets:
+                queues.pop(back, None)
+                if ends not in added:
+                    queues.pop(ends, None)
+            elif back in queues and any(each.message in self._resets for each in queues[back]):
+                continue
+            added.setdefault(ends, []).append(envelope)
+        for ends, new in added.items():
+            queue = queues[ends] = (*queues.get(ends, ()), *new)
+            if self._capacity and len([each for each in queue if each.message not in self._resets]) > self._capacity[0]:
+                raise NetworkFull(self._capacity[1])
+        return self._pack(queues)
+
+
 class BoundEvaluator(Protocol):
     """A function that returns the value of a bound, which must be at least `least`, and its parameter."""
 
     def __call__(self, bound: Bound, least: int = 0) -> tuple[int, str | None]: ...
 
 
-def build_network_semantics(network: Network, key: Key, count: BoundEvaluator) -> NetworkSemantics:
-    """Build a network's semantics, evaluating its bounds with `count`."""
+def build_network_semantics(
+    network: Network, key: Key, count: BoundEvaluator, resets: Container[Any] | None = None
+) -> NetworkSemantics:
+    """Build a network's semantics, evaluating its bounds with `count`. Only external nodes have `resets`."""
 
     def capacity(declared: Any) -> tuple[int, str] | None:
         if declared is None:
@@ -234,4 +267,6 @@ def build_network_semantics(network: Network, key: Key, count: BoundEvaluator) -
             most = None if copies is None else count(copies, 1)[0]
             return BagSemantics(key, count(duplicates)[0], most, capacity(limit), loses)
         case Fifo(loses, limit):
+            if resets is not None:
+                return ConnectionSemantics(key, capacity(limit), loses, resets)
             return FifoSemantics(key, capacity(limit), loses)

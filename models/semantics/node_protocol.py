@@ -4,14 +4,21 @@ from __future__ import annotations
 
 import json
 from collections.abc import Sequence
+from operator import itemgetter
 from typing import Any, NamedTuple, NoReturn
 
 from ..language import Map, ModelError, Ref
-from ..language.external import Opaque, canonical_json
+from ..language.external import RESET, Opaque, canonical_json
 from . import domains as d
 from .opaque import OpaqueDomain
 
-VERSION = 1
+VERSIONS = (1, 2)
+
+DISCONNECT = "disconnect"
+"""The input that tells a node of a broken connection."""
+
+MAX_SENT, MAX_UNSYNCED = 1000, 12
+"""The most messages in a reply, and the most unsynced ones, of which a crash may send any subset."""
 
 MAX_DEPTH = 32
 """The deepest nesting of a message body or an opaque field, which a trace file must be able to hold."""
@@ -24,12 +31,14 @@ ONE_REPLY = 'write {"sent": [...], "fields": {...}, "hidden": ...} on one line f
 class Reply(NamedTuple):
     """A reply with a valid outline. `sent` has each receiver's number with a body, ordered by receiver.
 
-    `hidden` is JSON text, or None if the node gave no state key.
+    `hidden` is JSON text, or None if the node gave no state key. `unsynced` has the messages that left before the
+    step's writes were durable.
     """
 
     sent: tuple[tuple[int, str], ...]
     fields: dict[str, Any]
     hidden: str | None
+    unsynced: tuple[tuple[int, str], ...]
 
 
 class Offer(NamedTuple):
@@ -37,6 +46,7 @@ class Offer(NamedTuple):
 
     inputs: frozenset[str]
     resumes: bool
+    version: int
 
 
 class BadReply(Exception):
@@ -100,20 +110,36 @@ def parse_reply(line: bytes, nodes: int) -> Reply:
         key = None if "hidden" not in data else f"'{hidden}" if type(hidden) is str else canonical_json(hidden)
     except ValueError:
         raise BadReply(f"the node's reply has a number that is too large: {excerpt(line)}") from None
-    if len(sent) > 1:
-        sent.sort(key=lambda each: each[0])
-    return Reply(tuple(sent), fields, key)
+    if not sent:
+        return Reply((), fields, key, ())
+    sent.sort(key=itemgetter(0))
+    unsynced = tuple([message for (_, is_synced), message in sent if not is_synced])
+    if len(sent) > MAX_SENT or len(unsynced) > MAX_UNSYNCED:
+        problem = f"one input sent more than {MAX_SENT} messages, or more than {MAX_UNSYNCED} unsynced ones"
+        raise BadReply(problem, "report only the messages of the last input", "oversized-reply")
+    return Reply(tuple([message for _, message in sent]), fields, key, unsynced)
 
 
-def _parse_message(data: Any, nodes: int) -> tuple[int, str]:
+def _parse_message(data: Any, nodes: int) -> tuple[tuple[int, bool], tuple[int, str]]:
+    """Return a sort key, which is the receiver and whether it waited for the disk, and the message."""
     if type(data) is not dict or "to" not in data or "body" not in data:
         problem = f"the node sent a message without `to` and `body`: {excerpt(json.dumps(data))}"
         raise BadReply(problem, 'write each message as {"to": 1, "body": ...}')
-    to = data["to"]
+    to = _whole(data["to"])
     if type(to) is not int or not 0 <= to < nodes:
         problem = f"the node sent a message to {excerpt(json.dumps(to))}, but the nodes are 0 to {nodes - 1}"
         raise BadReply(problem, "convert your IDs to node numbers, which start at 0", "unknown-receiver")
-    return to, _as_text(data["body"])
+    unsynced, body = data.get("unsynced", False), _as_text(data["body"])
+    if type(unsynced) is not bool:
+        raise BadReply(f"`unsynced` is {excerpt(json.dumps(unsynced))} in the node's reply", "write true or false")
+    if body == RESET.body:
+        raise BadReply(f"the node sent {body}, which stands for a broken connection", "rename that type")
+    return (to, not unsynced), (to, body)
+
+
+def _whole(data: Any) -> Any:
+    """Return a number such as 1.0 as an integer, which it is in JSON Schema, and any other value unchanged."""
+    return int(data) if type(data) is float and data.is_integer() else data
 
 
 def _as_text(value: Any) -> str:
@@ -139,16 +165,16 @@ def _depth(value: Any) -> int:
 def parse_offer(line: bytes, optional: Sequence[str]) -> Offer:
     """Parse the opt-ins in the reply to `start`, given the inputs that are `optional`. Raises: `BadReply`."""
     data = _parse_object(line)
-    version, inputs, resumes = data.get("version", VERSION), data.get("inputs") or [], data.get("resume", False)
-    if type(version) is not int or version != VERSION:
-        problem = f"the node speaks version {excerpt(json.dumps(version))} of the line protocol, not {VERSION}"
-        raise BadReply(problem, f'update quorate, or reply with "version": {VERSION}', "node-version")
+    version, inputs, resumes = data.get("version", 1), data.get("inputs") or [], data.get("resume", False)
+    if version is True or version not in VERSIONS:
+        problem = f"the node speaks version {excerpt(json.dumps(version))} of the line protocol, not 1 or 2"
+        raise BadReply(problem, 'update quorate, or reply with "version": 2', "node-version")
     if type(inputs) is not list or any(each not in optional for each in inputs):
-        advice = f"list only inputs from {json.dumps(optional)}" if optional else "remove `inputs`"
+        advice = f"list only inputs from {json.dumps(optional)}"
         raise BadReply(f"the node opts in to unknown inputs: {excerpt(json.dumps(inputs))}", advice)
     if type(resumes) is not bool:
         raise BadReply(f"`resume` is {excerpt(json.dumps(resumes))} in the node's reply", "write true or false")
-    return Offer(frozenset(inputs), resumes)
+    return Offer(frozenset(inputs), resumes, int(version))
 
 
 def from_json(domain: d.Domain, data: Any, refs: Sequence[Ref[Any]]) -> Any:
@@ -156,6 +182,8 @@ def from_json(domain: d.Domain, data: Any, refs: Sequence[Ref[Any]]) -> Any:
 
     Raises: `OutOfDomainError` if it has the wrong shape, `BadReply`.
     """
+    if type(domain) in (d.IntDomain, d.IdentityDomain, d.SymbolDomain):
+        data = _whole(data)
     match domain:
         case d.IntDomain() if type(data) is int:
             return data

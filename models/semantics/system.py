@@ -48,14 +48,17 @@ class System(Instance):
         self._running, self._before, self._after = self.new_view(), self.new_view(), self.new_view()
         self.protocol_steps = [step for m in self.shape.actions for step in self._choices(Kind.ACTION, m)]
         self.nodes: ExternalTransitions | None = None
+        interruptions = Interruptions
         if is_external(protocol):
-            from .external import ExternalTransitions  # ordinary models start sooner without it
+            from .external import ExternalTransitions, NodeInterruptions  # ordinary models start sooner without them
 
+            interruptions = NodeInterruptions
             self.nodes = ExternalTransitions(self.shape, self._running, self._envelopes)
         self.moves = self.nodes or LocalTransitions(self.shape, self._running, self._envelopes)
         self.same = self.moves.same
+        self._syncs = self.shape.syncs or self.nodes is not None
         self.forgeries = Forgeries(self.shape, self.moves, self._envelopes)
-        self._interruptions = Interruptions(self.shape, self._running, self.moves, self._envelopes)
+        self._interruptions = interruptions(self.shape, self._running, self.moves, self._envelopes)
 
     carrier = property(lambda self: self.network_semantics, doc="Deprecated name of `network_semantics`.")
     breakages = property(lambda self: self.fault_semantics, doc="Deprecated name of `fault_semantics`.")
@@ -216,7 +219,7 @@ class System(Instance):
     ) -> Iterator[tuple[Step, Tried | StepFailed]]:
         """Yield a step of a process, followed by the variants that a crash interrupts."""
         yield self._moved(state, number, move, network)
-        for fault, change, variant in self.interruptions(state, move[0]) if self.shape.syncs else ():
+        for fault, change, variant in self.interruptions(state, move[0]) if self._syncs else ():
             yield from self._crashed(state, fault, change, variant, network)
 
     def interruptions(self, state: State, step: Step) -> Iterator[tuple[int, FaultEffect, LocalTransition]]:
@@ -332,14 +335,18 @@ class System(Instance):
 
     def sync_points(self, state: State, step: Step) -> tuple[SyncPoint, ...]:
         """Return the sync points of a whole step. An interrupted one ends at index `step.crash.sync - 1`."""
-        if not self.shape.syncs or step.process is None or step.kind not in (Kind.ACTION, Kind.RECEIVE, Kind.DUPLICATE):
+        if not self._syncs or step.process is None or step.kind not in (Kind.ACTION, Kind.RECEIVE, Kind.DUPLICATE):
             return ()
         number = self._number[step.process]
         return self._interruptions.points(step, number, state.processes[number], self.inbox(state, step.process))
 
     def _failures(self, state: State, only: Step | None = None) -> Iterator[tuple[Step, Tried | StepFailed]]:
         """Yield the loss and fault steps. Faults may run model code, so `only` can restrict them to one step."""
-        for envelope, left in self.network_semantics.losses(state.network):
+        breaks = self.nodes.breaks if self.nodes else ()
+        for step, notices in breaks:
+            left = self.network_semantics.send(state.network, notices)
+            yield step, self.remembered(step, state, Outcome(state._replace(network=left), notices))
+        for envelope, left in () if breaks else self.network_semantics.losses(state.network):
             step = Step(Kind.LOSE, "lose", None, (), envelope)
             yield step, self.remembered(step, state, Outcome(state._replace(network=left)))
         for i, (b, kept) in enumerate(zip(self.fault_semantics, state.faults, strict=True)):

@@ -13,6 +13,7 @@ from ..cli.conftest import folder, quorate  # noqa: F401
 @pytest.fixture(autouse=True)
 def few_walks(monkeypatch):
     monkeypatch.setattr(check, "WALK_STEPS", 300)
+    monkeypatch.setattr(check, "ROUND_STEPS", 2000)
     monkeypatch.setattr(check, "AUDIT_STEPS", 100)
     monkeypatch.setattr(check, "OPTIONAL_STATES", 300)
     monkeypatch.setattr(jobs, "MERGE_AUDITS", 200)

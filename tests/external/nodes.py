@@ -39,6 +39,7 @@ class Voter(External):
     """A node that may stand once, and wins with the vote of the other."""
 
     optional_inputs = {"resign": ("resigned",)}  # noqa: RUF012
+    idle_inputs = ("crash",)  # all its state is durable
 
     won: bool = durable(False)
     resigned: bool = durable(False)

@@ -65,7 +65,7 @@ def test_a_bad_reply_is_an_error_with_its_request_and_a_fix(statement, code, inp
 
 @pytest.mark.parametrize(
     ("member", "code"),
-    [('"version": 2', "node-version"), ('"inputs": ["typo"]', "bad-reply"), ('"resume": 1', "bad-reply")],
+    [('"version": 3', "node-version"), ('"inputs": ["typo"]', "bad-reply"), ('"resume": 1', "bad-reply")],
 )
 def test_a_bad_opt_in_is_an_error(member, code):
     assert error_of(election((RETURN, f"    return {{**answer, {member}}}"))).code == code

@@ -250,7 +250,7 @@ def _encode_picks(system: System, step: Step, evidence: Evidence) -> Json:
     }
     if any(each.restart_parameters for each in system.shape.shapes.values()):
         own["restart"] = _encode_optional(_encode_restart(system, step))
-    if system.shape.syncs:
+    if system.shape.syncs or system.nodes:
         own["interrupted_at"] = _encode_optional(step.crash and _encode_integer(step.crash.sync))
     if system.shape.hears:
         own["heard"] = _encode_set(_encode_envelope(system, each) for each in evidence.heard)

@@ -92,7 +92,7 @@ def annotate_steps(trace: TraceData, sends: bool = True) -> Iterator[tuple[dict[
         lost = [encode_envelope(trace.system, f.envelope) for f in flown if f.lost == step["number"]]
         notes = [
             *format_circumstances(step),
-            *_format_changes(before, step, lost if step["kind"] != "lose" else []),
+            *_format_changes(before, step, lost if step["kind"] != "lose" or step["sent"] else []),
             *(_format_sends(step) if sends else ()),
         ]
         yield step, [*notes, *_format_watched(trace, step["number"])]
@@ -111,10 +111,11 @@ def format_cut(step: dict[str, Any]) -> Iterator[str]:
     crash = step.get("crash", {})
     if "lost" not in crash:
         return
-    yield f"cut at {'its end, after ' * crash['at_end']}sync(self)  ({crash['file']}:{crash['line']})"
+    if "file" in crash:  # real code has no known source
+        yield f"cut at {'its end, after ' * crash['at_end']}sync(self)  ({crash['file']}:{crash['line']})"
     for write in crash["lost"]:
         yield f"lost write: {write['field']}  {FieldChange('', '', write['kept'], write['written']).describe()}"
-    if not crash["lost"]:
+    if "file" in crash and not crash["lost"]:
         yield "no write is lost"
     for message in crash.get("unsent_messages", ()):
         yield f"not sent: {message}"

@@ -32,7 +32,14 @@ fn main() -> Result<(), Box<dyn Error>> {
         for input in history {
             sent = node.handle(input);
         }
-        let reply = Reply { sent, fields: node.fields(), hidden: node.state_key(), version: 1, resume: true };
+        let reply = Reply {
+            sent,
+            fields: node.fields(),
+            hidden: node.state_key(),
+            version: 2,
+            inputs: ["disconnect"],
+            resume: true,
+        };
         let mut text = serde_json::to_vec(&reply)?;
         text.push(b'\n');
         output.write_all(&text)?;

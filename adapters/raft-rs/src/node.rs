@@ -28,7 +28,8 @@ impl Node {
             Input::Receive { from, body } => _ = self.0.step(body.into_message(from + 1, id)),
             Input::Timeout => _ = self.0.campaign(),
             Input::Heartbeat => self.0.ping(),
-            Input::Request => _ = self.0.propose(Vec::new(), b"request".to_vec()),
+            Input::Request { value } => _ = self.0.propose(Vec::new(), value.into()),
+            Input::Disconnect { peer } => self.0.report_unreachable(peer + 1),
             Input::Crash => *self = Self::from_disk(id, self.0.store().clone()),
             Input::Start { .. } | Input::Resume { .. } => unreachable!("only the first input selects a node"),
         }
@@ -39,9 +40,12 @@ impl Node {
     fn drain(&mut self) -> Vec<Envelope> {
         let disk = self.0.store().clone();
         let mut messages = Vec::new();
+        let mut unsynced = None;
         while self.0.has_ready() {
             let mut ready = self.0.ready();
             messages.append(&mut ready.take_messages());
+            // A leader sends while it writes.
+            unsynced.get_or_insert(if ready.must_sync() { messages.len() } else { 0 });
             disk.wl().append(ready.entries()).expect("entries that follow the stored ones");
             if let Some(hard_state) = ready.hs() {
                 disk.wl().set_hardstate(hard_state.clone());
@@ -54,9 +58,13 @@ impl Node {
             messages.append(&mut rest.take_messages());
             self.0.advance_apply();
         }
+        let mut sent: Vec<_> = messages.into_iter().map(Envelope::from).collect();
+        for envelope in &mut sent[..unsynced.unwrap_or(0)] {
+            envelope.unsynced = true;
+        }
         // The crate broadcasts in the order of a hash map.
-        messages.sort_by_key(|message| message.to);
-        messages.into_iter().map(Envelope::from).collect()
+        sent.sort_by_key(|envelope| envelope.to);
+        sent
     }
 
     pub fn fields(&self) -> Fields {

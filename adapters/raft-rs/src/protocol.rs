@@ -23,7 +23,12 @@ pub enum Input {
     },
     Timeout,
     Heartbeat,
-    Request,
+    Request {
+        value: String,
+    },
+    Disconnect {
+        peer: u64,
+    },
     Crash,
 }
 
@@ -33,6 +38,7 @@ pub struct Reply {
     pub fields: Fields,
     pub hidden: String,
     pub version: u32,
+    pub inputs: [&'static str; 1],
     pub resume: bool,
 }
 
@@ -61,8 +67,11 @@ impl From<&eraftpb::Entry> for Entry {
 
 #[derive(Serialize)]
 pub struct Envelope {
-    to: u64,
+    pub to: u64,
     body: Body,
+    /// Whether it left before any write of its step was durable.
+    #[serde(skip_serializing_if = "is_default")]
+    pub unsynced: bool,
 }
 
 /// A message without its sender and receiver. Fields that are zero are left out, to keep traces short.
@@ -104,7 +113,7 @@ impl From<eraftpb::Message> for Envelope {
             hint: message.reject_hint,
             entries: message.entries.iter().map(Entry::from).collect(),
         };
-        Self { to: message.to - 1, body }
+        Self { to: message.to - 1, body, unsynced: false }
     }
 }
 

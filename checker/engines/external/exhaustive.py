@@ -5,15 +5,22 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass
+from typing import cast
 
-from ...core import Statistics
+from ...core import LimitExceeded, Statistics, Stop, StopReason
 from .node_table import BATCH
+from .numbering import list_bits
 from .observations import PRUNED
 from .paths import Found, Path, take_alarms
-from .tables import Configuration, Tables
+from .tables import Configuration, Move, Tables
 
 PAUSE_STATES = 200
 """The number of states between two pauses, in which the caller checks its limits."""
+
+MAX_IDLE_MESSAGES = 5000
+"""The number of messages that nodes may add to a set without changing their states."""
+
+ENDLESS = Stop("the nodes send ever new messages without changing their states", StopReason.STATES)
 
 Control = tuple[tuple[int, ...], int, int]
 """A configuration without its network."""
@@ -52,8 +59,11 @@ class _PlainSearch:
                 if not count % PAUSE_STATES:
                     statistics.distinct = len(paths)
                     yield None
-                for event in (*actions, *tables.network_events(state.network), *tables.faults(state.faults).steps):
+                events = [*actions, *tables.network_events(state.network), *tables.faults(state.faults).steps]
+                for event in events:
                     after, _ = tables.take(state, event)
+                    if move := tables.moves[state.locals[tables.events[event].target]].get(event):
+                        events += move.interruptions
                     if tables.observations.alarms:
                         yield from take_alarms(tables, (paths[state], event))
                     if after is not None:
@@ -73,6 +83,7 @@ class _Local:
     moving: int = 0
     staying: int = 0
     sending: int = 0
+    unsynced: int = 0
 
 
 class _SetSearch:
@@ -130,29 +141,33 @@ class _SetSearch:
         tables, (states, observation, faults) = self._tables, control
         allowed = tables.faults(faults)
         up = [(number, local) for number, local in enumerate(states) if number not in allowed.down]
-        done, events = 0, list(allowed.steps)
+        done, events, most = 0, list(allowed.steps), messages.bit_count() + MAX_IDLE_MESSAGES
         while new := messages & ~done:
+            if messages.bit_count() > most:
+                raise LimitExceeded(ENDLESS)
             done = messages
             for number, local in up:
                 own, known = new & self._for_node[number], self._locals[local]
                 if own & ~known.tried:
                     yield from self._classify(local, own & ~known.tried, path)
-                events += _bits(own & known.moving)
+                events += list_bits(own & known.moving)
+                for event in list_bits(own & known.unsynced):
+                    variants = cast("Move", tables.moves[local][event]).interruptions
+                    events += [each for each in variants if tables.events[each].fault in allowed.steps]
                 if not (staying := own & known.staying):
                     continue
                 any_event = staying.bit_length() - 1
                 is_idle = tables.change(observation, -1, any_event) == observation
                 yield from take_alarms(tables, (path, any_event)) if tables.observations.alarms else ()
                 if not is_idle:  # a history method counts steps, or sees the initial state for the first time
-                    events += _bits(staying)
+                    events += list_bits(staying)
                     continue
-                for event in _bits(own & known.sending):
-                    # An event in `sending` has a known move.
-                    if (sent := self._mask(tables.moves[local][event].sent)) & ~messages:  # type: ignore[union-attr]
+                for event in list_bits(own & known.sending):
+                    if (sent := self._mask(cast("Move", tables.moves[local][event]).sent)) & ~messages:
                         messages, path = messages | sent, (path, event)
         self._antichains[control] = [messages, *[each for each in self._antichains[control] if each & ~messages]]
         for event in events:
-            number, left = tables.events[event].target, allowed.steps.get(event, faults)
+            number, left = tables.events[event].target, allowed.steps.get(tables.events[event].fault, faults)
             move = tables.move(states[number], event)
             after = PRUNED if move is None else tables.change(observation, move.view, event)
             if tables.observations.alarms:
@@ -163,7 +178,7 @@ class _SetSearch:
                 self._visit(end, messages | self._mask(move.sent), (path, event))
 
     def _classify(self, local: int, mask: int, path: Path) -> Iterator[Found]:
-        tables, known, waiting = self._tables, self._locals[local], _bits(mask)
+        tables, known, waiting = self._tables, self._locals[local], list_bits(mask)
         known.tried |= mask
         while waiting:
             questions = {}
@@ -174,6 +189,7 @@ class _SetSearch:
                 yield from take_alarms(tables, (path, event))
                 if (move := tables.moves[local][event]) is None:
                     continue
+                known.unsynced |= bool(move.interruptions) << event
                 if move.local != local:
                     known.moving |= 1 << event
                 else:
@@ -183,11 +199,3 @@ class _SetSearch:
             if questions:
                 tables.nodes.fetch(questions.values())
             waiting = [*questions, *waiting[BATCH:]]
-
-
-def _bits(mask: int) -> list[int]:
-    events = []
-    while mask:
-        events.append(event := mask.bit_length() - 1)
-        mask ^= 1 << event
-    return events

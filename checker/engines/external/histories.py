@@ -70,9 +70,10 @@ def _summarise(connection: Connection, nodes: int, request: str) -> dict[str, st
         raise bad.error([request[1:-1]]) from None
     fields = {name: canonical_json(value) for name, value in reply.fields.items()}
     sent = canonical_json([{"to": to, "body": json.loads(body)} for to, body in reply.sent])
-    return {"outcome": "a reply", **fields, "sent": sent, "hidden": str(reply.hidden).removeprefix("'")}
+    hidden = str(reply.hidden).removeprefix("'")
+    return {"outcome": "a reply", **fields, "sent": sent, "unsynced": str(reply.unsynced), "hidden": hidden}
 
 
 def _compare(one: dict[str, str], other: dict[str, str]) -> str:
     name = next(name for name in one | other if one.get(name) != other.get(name))
-    return f"{name} {excerpt(one.get(name, 'nothing'))}, then {excerpt(other.get(name, 'nothing'))}"
+    return f"{excerpt(name)} {excerpt(one.get(name, 'nothing'))}, then {excerpt(other.get(name, 'nothing'))}"

@@ -20,6 +20,9 @@ SLOTS = 2048
 BATCH = 32
 """The number of requests that are written together. A switch of process costs as much as a short request."""
 
+REPEATS = (2, 3, 4, 5, 6, 8, 10, 11, 16, 21, 32)
+"""The numbers of times in a row that an audit gives an input without effect. A hidden counter may act on any."""
+
 PANICKED = -1
 
 
@@ -36,6 +39,7 @@ class Answer(NamedTuple):
     state: int
     sent: tuple[tuple[int, str], ...]
     history: History
+    unsynced: tuple[tuple[int, str], ...] = ()
 
 
 class _State(NamedTuple):
@@ -127,7 +131,7 @@ class NodeTable:
         """Number the state that a reply describes."""
         digest = blake2b(line, digest_size=16).digest()
         if known := self._by_reply[number].get(digest):
-            answer = Answer(known.state, known.sent, history)
+            answer = Answer(known.state, known.sent, history, known.unsynced)
             self._merges.append(answer)
             return answer
         reply, report, hidden = self._parse(history, line)
@@ -136,7 +140,7 @@ class NodeTable:
             self.has_keys = False
         else:
             state = self._by_key.setdefault((number, report, hidden), state)
-        answer = Answer(state, reply.sent, history)
+        answer = Answer(state, reply.sent, history, reply.unsynced)
         if state < len(self.states):
             self._merges.append(answer)
         else:
@@ -196,7 +200,8 @@ class NodeTable:
             return isinstance(line, NodePanicked) and answer.state == PANICKED
         reply, report, hidden = self._parse(history, line)
         expected = self.states[answer.state]
-        return (reply.sent, report, hidden) == (answer.sent, expected.report, expected.hidden)
+        is_same_state = (report, hidden) == (expected.report, expected.hidden)
+        return is_same_state and (reply.sent, reply.unsynced) == (answer.sent, answer.unsynced)
 
     def audit_merges(self, random: Random, count: int) -> None:
         """Repeat `count` known transitions, or all if there are fewer, after another history of the same state."""
@@ -207,3 +212,15 @@ class NodeTable:
             chosen = random.choices(merges, k=count)
             claims = [((each.history, random.choice([*self.answers[each.state]])), each.state) for each in chosen]
         self.audit([(history, state) for history, state in claims if self.answers[state][history[1]].state != PANICKED])
+
+    def audit_idle(self, random: Random, idle: Sequence[Question], count: int) -> None:
+        """Repeat inputs that seem to leave their state unchanged, alone and before another, in `count` requests."""
+        claims = []
+        for state, line in random.sample(idle, min(len(idle), max(1, count // (2 * len(REPEATS))))):
+            others = [other for other, answer in self.answers[state].items() if answer.state != PANICKED]
+            history = self.states[state].history
+            for times in range(1, REPEATS[-1] + 1):
+                history = history, line
+                if times in REPEATS:
+                    claims += [(history, state), ((history, random.choice(others)), state)]
+        self.audit(claims)

@@ -1,11 +1,12 @@
-"""Consecutive numbers for values."""
+"""Consecutive numbers for values, and tables and sets of them."""
 
 from __future__ import annotations
 
-from collections.abc import Hashable
+from collections.abc import Callable, Hashable
 from typing import TypeVar
 
 H = TypeVar("H", bound=Hashable)
+T = TypeVar("T")
 
 
 class Numbering(dict[H, int]):
@@ -18,3 +19,23 @@ class Numbering(dict[H, int]):
         number = self[value] = len(self.listed)
         self.listed.append(value)
         return number
+
+
+class Lazy(dict[H, T]):
+    """A dict that computes a missing value from its key."""
+
+    def __init__(self, compute: Callable[[H], T]) -> None:
+        self._compute = compute
+
+    def __missing__(self, key: H) -> T:
+        value = self[key] = self._compute(key)
+        return value
+
+
+def list_bits(mask: int) -> list[int]:
+    """Return the numbers in a bit set, highest first."""
+    numbers = []
+    while mask:
+        numbers.append(number := mask.bit_length() - 1)
+        mask ^= 1 << number
+    return numbers

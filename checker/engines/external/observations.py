@@ -4,151 +4,209 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable
+from contextlib import suppress
 from functools import partial
-from typing import Any, cast
+from typing import NamedTuple
 
-from ....models.language import ModelError
-from ....models.semantics import Cut, Kind, PropertyFailed, Step, StepFailed, View
+from ....models.language import Crash, LostDisk, ModelError
+from ....models.semantics import Kind, PropertyFailed, Step, StepFailed
 from ....models.semantics.local_transitions import check_changed_fields, run_guarded
 from ....models.semantics.properties import Argument, evaluate_predicate, witnesses
 from ....models.semantics.state import freeze_value
 from ...core import Problem, failed_step
-from .numbering import Numbering
+from .activity import Activity, milestones_of
 from .projections import Memoised, Observation, ProjectedView, Projections
 
 PRUNED = -1
 """The result of a change that a bound, a constraint or an assumption excludes."""
 
-Change = tuple[int, int, bool]
-"""An observation, the new view of the node that acts or -1 if none changes, and whether the step is a crash."""
+Change = tuple[int, int, int]
+"""An observation, the new view of the node that acts or -1 if none changes, and the `severity` of the step."""
+
+_BY_SEVERITY = Step(Kind.ACTION, ""), Step(Kind.CRASH, Crash.title), Step(Kind.CRASH, LostDisk.title)
+
+
+def severity(step: Step) -> int:
+    """Return 1 for a crash, 2 for the loss of a disk, and otherwise 0. Each is exempt from other step invariants."""
+    return step.is_crash + step.is_disk_fault
+
+
+class Alarm(NamedTuple):
+    """A property that a step breaks. `is_pruned` means that the step exceeds a bound."""
+
+    name: str
+    is_pruned: bool = False
 
 
 class Observations:
-    """Numbered views of nodes, and numbered observations of the whole system.
+    """Numbered views of nodes, and the `listed` observations of the whole system.
 
-    `changes` has the observation after each change so far, and `violations` the properties that it breaks. `alarms`
-    gains the name of each property when it is first broken; a model error counts as a property.
+    `changes` has the observation after each change so far, and `violations` the properties that it breaks within the
+    bounds. `alarms` gains each property when it is first broken; a model error counts as a property.
     """
 
-    def __init__(self, problem: Problem, cut: Counter[str]) -> None:
+    def __init__(self, problem: Problem, cut: Counter[str], activity: Activity) -> None:
         self._shape = shape = problem.system.shape
         self._cut = cut
+        self._activity = activity
         self.projections = Projections(problem.system)
         self.views = self.projections.views
-        self.numbers: Numbering[Observation] = Numbering()
-        self._verdicts: list[tuple[bool, list[str]]] = []
+        self.listed: list[Observation] = []
+        self._packed: list[int] = []
+        self._verdicts: dict[int, tuple[int, tuple[str, ...]]] = {}
+        self._exceeded: dict[int, str] = {}
         self.changes: dict[Change, int] = {}
         self.violations: dict[Change, tuple[str, ...]] = {}
-        self.alarms: list[str] = []
-        self._raised: set[str] = set()
+        self.alarms: list[Alarm] = []
+        self._raised: set[Alarm] = set()
         self._step = Step(Kind.INITIAL, "initial")
-        checks = [
-            (each, self._memoise(each.name, each.function, each.argument)) for each in problem.evaluator.properties
-        ]
-        self._invariants = [(each.name, check.of_state) for each, check in checks if not each.on_step]
+        checks = {each: self._memoise(each.name, each.function, each.argument) for each in problem.evaluator.properties}
+        self._invariants = [check for each, check in checks.items() if not each.on_step]
         self._on_steps = [
-            [
-                (each.name, check.of_step)
-                for each, check in checks
-                if each.on_step and not (crash and each.between_crashes)
-            ]
-            for crash in (False, True)
+            [check for each, check in checks.items() if each.on_step and not each.exempts(step)]
+            for step in _BY_SEVERITY
         ]
-        names = {each.name for each, _ in checks}
-        self._unseen = [(each.property, self._memoise(*each)) for each in witnesses(shape) if each.property in names]
+        names = {each.name for each in checks}
+        self._witnesses = [self._memoise(*each) for each in witnesses(shape) if each.property in names]
+        self._milestones = [self._memoise(each.missing, each.is_reached) for each in milestones_of(shape)]
         self._constraints, self._assumptions = (
-            [
-                (name, self._memoise(name, getattr(type(shape.protocol), name), lambda view: view.protocol))
-                for name in some
-            ]
+            [self._memoise(name, getattr(type(shape.protocol), name)) for name in some]
             for some in (shape.constraints, shape.assumptions)
         )
-        self._history = Memoised(self.projections, self._remember, frozenset(each.name for each in shape.fields))
+        self._history = Memoised(self.projections, "", self._remember) if shape.histories else None
 
-    def _memoise(self, name: str, function: Callable[..., bool], argument: Argument) -> Memoised[bool]:
-        return Memoised(self.projections, partial(_evaluate, name, function, argument))
+    def _memoise(
+        self, name: str, function: Callable[..., bool], argument: Argument = lambda view: view.protocol
+    ) -> Memoised[bool]:
+        return Memoised(self.projections, name, partial(evaluate_predicate, name, function), argument)
 
-    def vacuous(self) -> tuple[str, ...]:
-        """Return the properties whose witness no observation has satisfied."""
-        return tuple(name for name, _ in self._unseen)
+    def raise_alarm(self, alarm: Alarm) -> None:
+        """Report a violation, unless an equal one was reported."""
+        if alarm not in self._raised:
+            self._raised.add(alarm)
+            self.alarms.append(alarm)
 
-    def raise_alarm(self, name: str) -> None:
-        """Report a violation, unless one of the same property was reported."""
-        if name not in self._raised:
-            self._raised.add(name)
-            self.alarms.append(name)
+    def pruned(self, view: int) -> int:
+        """Return the same view for a step that the properties see, but that the search does not take."""
+        return self.views[self.views.listed[view]._replace(is_pruned=True)]
 
     def begin(self, views: tuple[int, ...]) -> int:
         """Return the initial observation, or `PRUNED`."""
-        return self._record((-1, -1, False), None, (*views, self.projections.ghosts[self._shape.initial]))
+        ghosts = self.projections.ghosts[self._shape.initial]
+        bits = sum(self.projections.view_bits[view] for view in views) | self.projections.ghost_bits[ghosts]
+        try:
+            first, broken = PRUNED, tuple[str, ...]()
+            if self._is_assumed(bits, (*views, ghosts)):
+                first, broken = self._judge(bits, (*views, ghosts))
+        except (PropertyFailed, StepFailed) as failed:
+            broken = (_name_failure(failed),)
+        for name in broken:
+            self.raise_alarm(Alarm(name))
+        return first
 
     def apply(self, change: Change, step: Step) -> int:
         """Run the history methods and the properties for a new change. Return the next observation, or `PRUNED`."""
-        after = before = self.numbers.listed[change[0]]
-        if (view := change[1]) >= 0:
-            number = self.views.listed[view].number
-            after = (*before[:number], view, *before[number + 1 :])
-        self._step = step
-        return self._record(change, before, after)
-
-    def _record(self, change: Change, before: Observation | None, after: Observation) -> int:
-        broken: list[str] = []
+        observation, view, kind = change
+        after = before = self.listed[observation]
+        new = old = self._packed[observation]
+        self._step, observation, is_pruned = step, PRUNED, False
+        broken: tuple[str, ...] = ()
+        if view >= 0:
+            (number, _, _, is_pruned), bits = self.views.listed[view], self.projections.view_bits
+            after, new = (*before[:number], view, *before[number + 1 :]), old ^ bits[before[number]] | bits[view]
+        both = old << 1 | new
         try:
-            observation = self._enter(before, after, change[2], broken)
+            if history := self._history:
+                if (ghosts := history.results.get(both & history.mask)) is None:
+                    ghosts = history.of_step(both, before, after)
+                if ghosts != before[-1]:
+                    bits = self.projections.ghost_bits
+                    after, new = (*after[:-1], ghosts), new ^ bits[before[-1]] | bits[ghosts]
+                    both = old << 1 | new
+                    if ghosts in self._exceeded and not is_pruned:
+                        self._cut[self._exceeded[ghosts]] += 1
+                        is_pruned = True
+            if not self._assumptions or self._is_assumed(new, after):
+                if is_pruned:
+                    self._inspect(both, new, before, after, kind)
+                else:
+                    for check in self._on_steps[kind]:
+                        if not check.results.get(both & check.mask) and not check.of_step(both, before, after):
+                            broken += (check.name,)
+                    observation, names = self._verdicts.get(new) or self._judge(new, after)
+                    broken += names
         except (PropertyFailed, StepFailed) as failed:
-            if isinstance(failed.cause, ModelError):
-                raise failed.cause from None
-            observation = PRUNED
-            broken.append(failed.name if isinstance(failed, PropertyFailed) else failed_step(failed, None).name)
+            if not is_pruned:
+                broken += (_name_failure(failed),)
+            elif isinstance(failed.cause, AssertionError):
+                self.raise_alarm(Alarm(_name_failure(failed), is_pruned=True))
         if broken:
-            self.violations[change] = tuple(broken)
+            self.violations[change] = broken
             for name in broken:
-                self.raise_alarm(name)
+                self.raise_alarm(Alarm(name))
         self.changes[change] = observation
         return observation
 
-    def _enter(self, before: Observation | None, after: Observation, is_crash: bool, broken: list[str]) -> int:
-        """Return the next observation or `PRUNED`, and add the properties that the step breaks to `broken`."""
-        if before is not None and self._shape.histories:
-            ghosts = self._history.of_step(before, after)
-            if isinstance(ghosts, Cut):
-                self._cut[ghosts.bound] += 1
-                return PRUNED
-            after = (*after[:-1], ghosts)
+    def _is_assumed(self, bits: int, observation: Observation) -> bool:
         try:
-            if self._assumptions and not all(check.of_state(after) for _, check in self._assumptions):
-                return PRUNED
+            return all(check.of_state(bits, observation) for check in self._assumptions)
         except PropertyFailed as failed:
             raise StepFailed(self._step, failed.cause) from None
-        if before is not None:
-            broken += [name for name, check in self._on_steps[is_crash] if not check(before, after)]
-        if after not in self.numbers:
-            self._verdicts.append(self._judge(after))
-        is_within, names = self._verdicts[observation := self.numbers[after]]
-        broken += names
-        return observation if is_within else PRUNED
 
-    def _judge(self, observation: Observation) -> tuple[bool, list[str]]:
-        """Return whether an observation satisfies the constraints, and the invariants that it breaks."""
-        excluded = next((name for name, check in self._constraints if not check.of_state(observation)), None)
-        if excluded:
-            self._cut[excluded] += 1
-        broken = [name for name, check in self._invariants if not check(observation)]
-        if self._unseen:
-            self._unseen = [(name, check) for name, check in self._unseen if not check.of_state(observation)]
-        return not excluded, broken
+    def _judge(self, bits: int, observation: Observation) -> tuple[int, tuple[str, ...]]:
+        """Return the number of a new observation, or `PRUNED` for a constraint, and the invariants that it breaks."""
+        number = len(self.listed)
+        broken: tuple[str, ...] = ()
+        for check in self._constraints:
+            if not check.of_state(bits, observation):
+                self._cut[check.name] += 1
+                number = PRUNED
+                break
+        for check in self._invariants:
+            if not check.results.get(bits & check.mask) and not check.of_state(bits, observation):
+                broken += (check.name,)
+        if self._witnesses or self._milestones:
+            self._note_reached(self._witnesses, bits, observation)
+            self._note_reached(self._milestones, bits, observation)
+        if number != PRUNED:
+            self.listed.append(observation)
+            self._packed.append(bits)
+        verdict = self._verdicts[bits] = number, broken
+        return verdict
 
-    def _remember(self, before: ProjectedView, after: ProjectedView) -> int | Cut:
+    def _inspect(self, both: int, new: int, before: Observation, after: Observation, kind: int) -> None:
+        """Check a step that exceeds a bound. A property may raise there, for example on a key that a map lacks."""
+        for check in self._on_steps[kind]:
+            if not check.results.get(both & check.mask):
+                with suppress(PropertyFailed):
+                    if not check.of_step(both, before, after):
+                        self.raise_alarm(Alarm(check.name, is_pruned=True))
+        for check in self._invariants:
+            if not check.results.get(new & check.mask):
+                with suppress(PropertyFailed):
+                    if not check.of_state(new, after):
+                        self.raise_alarm(Alarm(check.name, is_pruned=True))
+        if self._milestones:
+            self._note_reached(self._milestones, new, after)
+
+    def _note_reached(self, unseen: list[Memoised[bool]], bits: int, observation: Observation) -> None:
+        for check in [each for each in unseen if each.of_state(bits, observation)]:
+            unseen.remove(check)
+            self._activity.reached.add(check.name)
+
+    def _remember(self, before: ProjectedView, after: ProjectedView) -> int:
         """Run the history methods and return the number of the ghost fields."""
         shape, protocol, old = self._shape, after.protocol, before.protocol
         for name in shape.histories:
             run_guarded(self._step, getattr(protocol, name), (old,))
-        shared = freeze_value(shape.converters[""].freeze(tuple([vars(protocol)[each.name] for each in shape.fields])))
-        ghosts = self.projections.ghosts
+        fields = tuple([getattr(protocol, each.name) for each in shape.fields])
+        shared, ghosts = freeze_value(shape.converters[""].freeze(fields)), self.projections.ghosts
         if shared not in ghosts and (bound := check_changed_fields(self._step, shape.fields, shape.initial, shared)):
-            return Cut(bound)
+            self._exceeded[ghosts[shared]] = bound
         return ghosts[shared]
 
 
-def _evaluate(name: str, function: Callable[..., bool], argument: Argument, *views: Any) -> bool:
-    return evaluate_predicate(name, function, *map(argument, cast("tuple[View, ...]", views)))
+def _name_failure(failed: PropertyFailed | StepFailed) -> str:
+    if isinstance(failed.cause, ModelError):
+        raise failed.cause from None
+    return failed.name if isinstance(failed, PropertyFailed) else failed_step(failed, None).name

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 
-from ....models.semantics import Step
+from ....models.semantics import Kind, Step
 from ...core import Problem
 from .tables import Tables
 
@@ -18,6 +18,8 @@ class Found(NamedTuple):
 
     name: str
     events: Sequence[int]
+    is_pruned: bool = False
+    """Whether the last of them exceeds a bound."""
 
 
 def list_events(path: Path) -> list[int]:
@@ -31,7 +33,7 @@ def list_events(path: Path) -> list[int]:
 
 def take_alarms(tables: Tables, path: Path) -> list[Found]:
     """Return the violations that the last event of a path has just raised."""
-    found = [Found(name, list_events(path)) for name in tables.observations.alarms]
+    found = [Found(name, list_events(path), is_pruned) for name, is_pruned in tables.observations.alarms]
     tables.observations.alarms.clear()
     return found
 
@@ -71,7 +73,7 @@ def _follow(tables: Tables, name: str, events: Sequence[int]) -> list[int] | Non
     assert state is not None
     for event in events:
         given = tables.events[event]
-        if given.envelope is not None and tables.receive(state.network, event) is None:
+        if given.step.kind is Kind.RECEIVE and not given.effect and tables.receive(state.network, event) is None:
             event = newest.get((*given.envelope[:2], given.label), event)
         after, broken = tables.take(state, event)
         if name in broken:

@@ -86,7 +86,7 @@ class Features:
 
     def describe_observation(self, observation: int) -> int:
         """Fill and return an entry of `of_observation`: how the nodes compare, whatever their order."""
-        views = self._tables.observations.numbers.listed[observation][:-1]
+        views = self._tables.observations.listed[observation][:-1]
         relations = sorted([self._compare(one, other) for one in views for other in views if one != other])
         shape = self.of_observation[observation] = hash(tuple(relations))
         return shape
@@ -94,7 +94,7 @@ class Features:
     def _compare(self, one: int, other: int) -> int:
         if (one, other) not in self._relations:
             views = self._tables.observations.views.listed
-            self._relations[one, other] = hash(tuple(map(_relate, views[one].fields, views[other].fields)))
+            self._relations[one, other] = hash(tuple(map(relate, views[one].fields, views[other].fields)))
         return self._relations[one, other]
 
 
@@ -139,7 +139,7 @@ class Corpus(Generic[S]):
         return self._starts[min(random.choices(keys, k=3), key=lambda each: self._by_counts[each[2]])]
 
 
-def _relate(one: Any, other: Any) -> int:
+def relate(one: Any, other: Any) -> int:
     """Classify two values of a field: equal, less or a prefix, greater or an extension, or unrelated."""
     if one == other or isinstance(one, Ref) or isinstance(other, Ref):
         return 0

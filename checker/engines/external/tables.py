@@ -3,24 +3,27 @@
 from __future__ import annotations
 
 import json
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from functools import partial
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, cast
 
-from ....models.language import External, MessageSet, ModelError, Process
-from ....models.language.external import Opaque, Packet
-from ....models.semantics import Cut, Envelope, Kind, Step, StepFailed
+from ....models.language import Crash, External, MessageSet, ModelError, Process
+from ....models.language.external import RESET, Opaque, Packet
+from ....models.semantics import Cut, Envelope, Interruption, Kind, Step, StepFailed
 from ....models.semantics.external import Intent
 from ....models.semantics.faults import FaultEffect
+from ....models.semantics.interruptions import unsent_choices
 from ....models.semantics.local_transitions import run_guarded
 from ....models.semantics.network import NetworkFull, build_network_semantics
 from ....models.semantics.node_protocol import BadReply
+from ....models.semantics.steps import INTERRUPTED
 from ...core import Problem, failed_step
+from .activity import Activity
 from .histories import History, list_inputs
-from .node_table import PANICKED, NodeTable, Question
+from .node_table import PANICKED, Answer, NodeTable, Question
 from .numbering import Numbering
-from .observations import PRUNED, Observations
+from .observations import PRUNED, Alarm, Observations, severity
 from .projections import Memoised, NodeView
 
 
@@ -29,6 +32,7 @@ class Event(NamedTuple):
 
     `envelope` stands for a message in the network: its sender, its receiver and the event that delivers it. `line` is
     the input, if it does not depend on the state. `effect` is set for a fault. `label` is shared by similar events.
+    `fault` is the event whose budget it spends, and `whole` the one that it interrupts; either may be -1.
     """
 
     step: Step
@@ -37,6 +41,18 @@ class Event(NamedTuple):
     envelope: Any = None
     line: str | None = None
     effect: FaultEffect | None = None
+    severity: int = 0
+    fault: int = -1
+    whole: int = -1
+
+
+class _Input(NamedTuple):
+    """The input of a step, if it has one, with its name, the view in which it is given, and its `Distinct` argument."""
+
+    line: str | None
+    name: str
+    view: int
+    distinct: str = ""
 
 
 class Move(NamedTuple):
@@ -45,6 +61,8 @@ class Move(NamedTuple):
     local: int
     view: int
     sent: tuple[int, ...]
+    interruptions: tuple[int, ...] = ()
+    """The events in which a crash interrupts it."""
 
 
 class Configuration(NamedTuple):
@@ -66,14 +84,17 @@ class Faults(NamedTuple):
 class Tables:
     """Numbered events and local states. A local state is a state of the real node with a view of its fields.
 
-    `moves[local][event]` is a `Move`, or None for a step that is disabled, is pruned or fails. `actions` has each
-    node's actions. `first` is the initial configuration, or None if there is none.
+    `moves[local][event]` is a `Move`, or None for a step that is disabled or fails. `actions` has each node's
+    actions, and `breaks` the notices of each event that breaks a connection. `first` is the initial configuration, or
+    None if there is none. `idle` has the inputs that kept a state, by label.
 
     Raises: `ModelError` for a bad node, here and wherever a table is filled.
     """
 
-    def __init__(self, problem: Problem) -> None:
+    def __init__(self, problem: Problem, activity: Activity | None = None) -> None:
         self.problem = problem
+        self.activity = activity or Activity()
+        self.idle: defaultdict[str, list[Question]] = defaultdict(list)
         self.system = system = problem.system
         assert system.nodes is not None
         self._external, count = system.nodes, len(system.refs)
@@ -84,12 +105,18 @@ class Tables:
         self.locals: Numbering[tuple[int, int]] = Numbering()
         self.moves: list[dict[int, Move | None]] = []
         self.is_set = isinstance(type(system.protocol).network, MessageSet)
-        self.network = build_network_semantics(type(system.protocol).network, tuple, system.shape.resolver.count)
+        self._resets: set[int] = set()
+        resets = self._resets if system.nodes.has_connections else None
+        self.network = build_network_semantics(
+            type(system.protocol).network, tuple, system.shape.resolver.count, resets
+        )
         self._failures: dict[tuple[int, int], str] = {}
-        self._intents: dict[tuple[int, int], tuple[str | None, int] | str | None] = {}
+        self._intents: dict[tuple[int, int], _Input | str | None] = {}
+        self._excesses: set[tuple[str, int]] = set()
         self._observed: dict[tuple[int, int], int] = {}
         self._deliveries: dict[tuple[int, int, str], int] = {}
         self._variants: dict[tuple[int, Kind], int] = {}
+        self._interruptions: dict[tuple[int, tuple[int, ...]], int] = {}
         self._fault_states: Numbering[tuple[Any, ...]] = Numbering()
         self._faults: dict[int, Faults] = {}
         self.actions = [
@@ -98,14 +125,23 @@ class Tables:
         ]
         fresh = tuple(each.fresh() for each in system.fault_semantics)
         self.fault_events = {
-            step: self._add(Event(step, system.number(step.process), step.title, effect=effect))
+            step: self._add(
+                Event(
+                    step, system.number(step.process), step.title, None, None, effect, severity(step), len(self.events)
+                )
+            )
             for semantics, kept in zip(system.fault_semantics, fresh, strict=True)
             for step, effect in semantics.steps(kept)
             if step.process and system.takes(step.title)
         }
-        self.observations = Observations(problem, self.cut)
+        self.breaks = {
+            self._add(Event(step, -1, step.title)): tuple(map(self._delivery_of, notices))
+            for step, notices in system.nodes.breaks
+            if system.takes(step.title)
+        }
+        self.observations = Observations(problem, self.cut, self.activity)
         self._guards = {
-            event: Memoised(self.observations.projections, partial(self._may_be_enabled, self.events[event].step))
+            event: Memoised(self.observations.projections, "", partial(self._may_be_enabled, self.events[event].step))
             for own in self.actions
             for event in own
         }
@@ -120,7 +156,7 @@ class Tables:
         for number, answer in enumerate(self.nodes.starts):
             view = self._observe(self.observations.views[NodeView(number, self._shapes[number].initial)], answer.state)
             network = self.send(network, [self._delivery(number, *each) for each in answer.sent])
-            if view == PRUNED or network is None:
+            if self.observations.views.listed[view].is_pruned or network is None:
                 return None
             views.append(view)
             states.append(self._local(answer.state, view))
@@ -140,12 +176,42 @@ class Tables:
             is_plain = getattr(self._shapes[target].cls, step.name) is External.deliver and self.system.takes(
                 step.title
             )
+            if body == RESET.body:
+                self._resets.add(len(self.events))
+                is_plain = False
             line = f'{{"body":{body},"from":{source},"input":"receive"}}' if is_plain else None
             # The number of the delivery event stands in for the opaque message.
             envelope = Envelope(source, target, len(self.events))  # type: ignore[arg-type]
             event = self._add(Event(step, target, _label(json.loads(body)), envelope, line))
             self._deliveries[source, target, body] = event
         return event
+
+    def _delivery_of(self, envelope: Envelope) -> int:
+        source, target, packet = envelope
+        return self._delivery(self.system.number(source), self.system.number(target), str(packet.body))
+
+    def _crash_of(self, event: int) -> int | None:
+        return self.fault_events.get(Step(Kind.CRASH, Crash.title, self.events[event].step.process))
+
+    def _interrupted(self, event: int, unsent: tuple[int, ...]) -> int:
+        """Return the event in which a crash keeps some of an event's unsynced messages from leaving."""
+        if (event, unsent) not in self._interruptions:
+            given, crash = self.events[event], self._crash_of(event)
+            assert crash is not None
+            position = [fault.title for fault in type(self.system.protocol).faults].index(Crash.title)
+            step = given.step._replace(crash=Interruption(1, position, (), unsent))
+            variant = self.events[crash]._replace(step=step, envelope=given.envelope, whole=event)
+            self._interruptions[event, unsent] = self._add(variant._replace(label=given.label + INTERRUPTED))
+        return self._interruptions[event, unsent]
+
+    def _list_interruptions(self, event: int, answer: Answer) -> tuple[int, ...]:
+        if self.events[event].effect or self._crash_of(event) is None:
+            return ()
+        self.activity.has_unsynced = True
+        receivers = [self.system.refs[to] for to, _ in answer.unsynced]
+        # In a set, more messages allow every behaviour that fewer do.
+        choices = [()] if self.is_set else unsent_choices(self.system.shape, receivers)
+        return tuple(self._interrupted(event, unsent) for unsent in choices)
 
     def variant(self, delivery: int, kind: Kind) -> int:
         """Return the event that duplicates or loses a message."""
@@ -159,10 +225,11 @@ class Tables:
 
     def event_of(self, step: Step) -> int:
         """Return the event of a step that the system offers."""
-        if step.envelope is None:
+        if step.crash:
+            return self._interrupted(self.event_of(step._replace(crash=None)), step.crash.unsent)
+        if step.envelope is None or (step.kind is Kind.LOSE and self.breaks):
             return next(number for number, event in enumerate(self.events) if event.step == step)
-        source, target, packet = step.envelope
-        delivery = self._delivery(self.system.number(source), self.system.number(target), str(packet.body))
+        delivery = self._delivery_of(step.envelope)
         return delivery if step.kind is Kind.RECEIVE else self.variant(delivery, step.kind)
 
     def faults(self, number: int) -> Faults:
@@ -182,27 +249,65 @@ class Tables:
     def fill(self, local: int, event: int) -> Question | None:
         """Fill an entry of `moves`, or return the question that the node must answer first."""
         state, view = self.locals.listed[local]
-        given, move = self.events[event], None
-        intent = (given.line, view) if given.line else self._intent(view, event)
-        if isinstance(intent, tuple):
-            (line, after), sent = intent, list[int]()
-            if given.effect and given.effect.loses_disk:
-                state = self.nodes.starts[given.target].state
-            if line is not None:
-                answer = self.nodes.answers[state].get(line)
-                if answer is None:
-                    return Question(state, line)
-                state, sent = answer.state, [self._delivery(given.target, to, body) for to, body in answer.sent]
-                after = PRUNED if state == PANICKED else self._observe(after, state)
-            if state == PANICKED:
-                intent = "assertion"
-            elif after != PRUNED:
-                move = Move(self._local(state, after), -1 if after == view else after, tuple(sent))
-        if isinstance(intent, str):
-            self._failures[local, event] = intent
-            self.observations.raise_alarm(intent)
-        self.moves[local][event] = move
+        given = self.events[event]
+        done = self._run(state, view, event) if given.whole < 0 else self._interrupt(local, event)
+        if isinstance(done, Question):
+            return done
+        if isinstance(done, str):
+            self._failures[local, event] = done
+            self.observations.raise_alarm(Alarm(done))
+            done = None
+        self.moves[local][event] = done
         return None
+
+    def _run(self, state: int, view: int, event: int) -> Move | Question | str | None:
+        """Return a move, the question that it needs, the name of its failure, or None if it is disabled."""
+        given, intent = self.events[event], self._intent(view, event)
+        if not isinstance(intent, _Input):
+            return intent
+        line, name, after, distinct = intent
+        asked = self.nodes.starts[given.target].state if given.effect and given.effect.loses_disk else state
+        if line is None:
+            return Move(self._local(asked, after), -1 if after == view else after, ())
+        answer = self.nodes.answers[asked].get(line)
+        if answer is None:
+            return Question(asked, line)
+        if answer.state == PANICKED:
+            return "assertion"
+        after = self._observe(after, answer.state)
+        activity, views = self.activity, self.observations.views.listed
+        activity.given.add(name)
+        if not views[after].is_pruned:
+            if answer.sent or answer.state != state:
+                activity.effective.add(name)
+        elif (name, after) not in self._excesses:
+            self._excesses.add((name, after))
+            named = self._shapes[given.target].fields
+            activity.note_excess(name, named, views[after].fields, self.system.protocol.parameters)
+        if answer.state == asked:
+            self.idle[given.label].append(Question(asked, line))
+        if distinct:
+            activity.note_value(distinct, views[view].fields, views[after].fields)
+        messages = self._external.resets(given.target) + answer.sent if given.effect else answer.sent
+        sent = tuple([self._delivery(given.target, to, body) for to, body in messages])
+        interruptions = self._list_interruptions(event, answer) if answer.unsynced else ()
+        return Move(self._local(answer.state, after), -1 if after == view else after, sent, interruptions)
+
+    def _interrupt(self, local: int, event: int) -> Move | Question | str | None:
+        """Run a crash in the state before a step, of which only the ghost fields and unsynced messages remain."""
+        given, (state, view) = self.events[event], self.locals.listed[local]
+        whole = self.move(local, given.whole)
+        if whole is None or event not in whole.interruptions:
+            return None
+        intent = cast("_Input", self._intent(view, given.whole))
+        crash = self._run(state, intent.view, given.fault)
+        if not isinstance(crash, Move):
+            return crash
+        assert given.step.crash is not None
+        unsynced = enumerate(self.nodes.answers[state][str(intent.line)].unsynced, 1)
+        sent = [self._delivery(given.target, *each) for at, each in unsynced if at not in given.step.crash.unsent]
+        after = self.locals.listed[crash.local][1]
+        return Move(crash.local, -1 if after == view else after, (*sent, *crash.sent))
 
     def move(self, local: int, event: int) -> Move | None:
         """Return an entry of `moves`, and wait for the node if necessary."""
@@ -211,9 +316,11 @@ class Tables:
             self.fill(local, event)
         return self.moves[local][event]
 
-    def _intent(self, view: int, event: int) -> tuple[str | None, int] | str | None:
-        """Return a step's input with the view in which it is given, the name of its failure, or None if disabled."""
+    def _intent(self, view: int, event: int) -> _Input | str | None:
+        """Return a step's input, the name of its failure, or None if disabled."""
         given = self.events[event]
+        if given.line:
+            return _Input(given.line, "receive", view)
         if given.step.kind is Kind.ACTION and self._guards[event].of_process(view) is False:
             return None
         if (view, event) not in self._intents:
@@ -223,17 +330,19 @@ class Tables:
                 self._intents[view, event] = failed_step(failed, None).name
         return self._intents[view, event]
 
-    def _run_method(self, view: NodeView, event: Event) -> tuple[str | None, int] | None:
+    def _run_method(self, view: NodeView, event: Event) -> _Input | None:
         shape, effect, views = self._shapes[view.number], event.effect, self.observations.views
         fields = shape.crashed(view.fields, effect.loses_disk) if effect else view.fields
         if effect and not effect.restarts:
-            return None, views[NodeView(view.number, fields, is_down=True)]
+            return _Input(None, "", views[NodeView(view.number, fields, is_down=True)])
         if not self.system.takes(event.step.title):
             return None
         done = self._external.intent(event.step, view.number, fields, str(shape.restart) if effect else event.step.name)
         if isinstance(done, Cut):
             self.cut[done.bound] += 1
-        return (done.line, views[NodeView(view.number, done.fields)]) if isinstance(done, Intent) else None
+        if not isinstance(done, Intent):
+            return None
+        return _Input(done.line, done.name, views[NodeView(view.number, done.fields)], done.distinct)
 
     def _may_be_enabled(self, step: Step, process: Process) -> bool:
         """Run an action's guards. Most are false, and read so few fields that their results are soon all known."""
@@ -244,26 +353,31 @@ class Tables:
             return True
 
     def _observe(self, view: int, state: int) -> int:
-        """Return a view with the fields that a state of the node reports, or `PRUNED`."""
+        """Return a view with the fields that a state of the node reports."""
         described = self.nodes.states[state]
         after = self._observed.get((view, described.report))
         if after is None:
-            number, fields, _ = self.observations.views.listed[view]
+            number, fields, _, _ = self.observations.views.listed[view]
             try:
-                observed = self._external.observe(number, fields, self.nodes.reports[described.report])
+                observed, bound = self._external.observe(number, fields, self.nodes.reports[described.report])
             except BadReply as bad:
                 raise bad.error(list_inputs(described.history)) from None
-            if isinstance(observed, Cut):
-                self.cut[observed.bound] += 1
-            after = PRUNED if isinstance(observed, Cut) else self.observations.views[NodeView(number, observed)]
+            if bound:
+                self.cut[bound] += 1
+            after = self.observations.views[NodeView(number, observed, False, bool(bound))]
             self._observed[view, described.report] = after
         return after
 
     def change(self, observation: int, view: int, event: int) -> int:
         """Return the observation after an event that leads to this view, or `PRUNED`."""
         given = self.events[event]
-        after = self.observations.changes.get(change := (observation, view, given.effect is not None))
+        after = self.observations.changes.get(change := (observation, view, given.severity))
         return self.observations.apply(change, given.step) if after is None else after
+
+    def overflow(self, observation: int, move: Move, event: int) -> None:
+        """Let the properties see a step for whose messages the network has no room."""
+        if move.view >= 0:
+            self.change(observation, self.observations.pruned(move.view), event)
 
     def send(self, network: Any, sent: Sequence[int]) -> Any:
         """Return the network with more messages, or None if they exceed its capacity."""
@@ -277,7 +391,7 @@ class Tables:
         """Return the network after an event has taken its message, if any, or None if that is not possible."""
         given = self.events[event]
         if given.envelope is None:
-            return network
+            return self.send(network, self.breaks.get(event, ()))
         if given.step.kind is Kind.LOSE:
             return next((left for lost, left in self.network.losses(network) if lost == given.envelope), None)
         if given.envelope not in self.network.deliverable(network):
@@ -290,27 +404,28 @@ class Tables:
         events = [envelope.message for envelope in self.network.deliverable(network)]
         if self.network.kept(network) is not None:
             events += [self.variant(each, Kind.DUPLICATE) for each in events]
-        if self.system.takes("lose"):
-            lost = dict.fromkeys(envelope.message for envelope, _ in self.network.losses(network))
-            events += [self.variant(each, Kind.LOSE) for each in lost]
-        return [each for each in events if self.system.takes(self.events[each].step.title)]
+        events += self.breaks or [self.variant(lost.message, Kind.LOSE) for lost, _ in self.network.losses(network)]
+        if self.system.without:
+            return [each for each in events if self.system.takes(self.events[each].step.title)]
+        return events
 
     def take(self, before: Configuration, event: int) -> tuple[Configuration | None, tuple[str, ...]]:
         """Return the configuration after any event, or None if there is none, and the properties that it breaks."""
         given, faults = self.events[event], self.faults(before.faults)
         network = self.receive(before.network, event)
-        if network is None or given.target in faults.down or (given.effect and event not in faults.steps):
+        if network is None or given.target in faults.down or (given.effect and given.fault not in faults.steps):
             return None, ()
-        states, view, left = before.locals, -1, faults.steps.get(event, before.faults)
+        states, view, left = before.locals, -1, faults.steps.get(given.fault, before.faults)
         if given.target >= 0:
             if (move := self.move(states[given.target], event)) is None:
                 failure = self._failures.get((states[given.target], event))
                 return None, (failure,) if failure else ()
             if (network := self.send(network, move.sent)) is None:
+                self.overflow(before.observation, move, event)
                 return None, ()
             states, view = (*states[: given.target], move.local, *states[given.target + 1 :]), move.view
         observation = self.change(before.observation, view, event)
-        broken = self.observations.violations.get((before.observation, view, given.effect is not None), ())
+        broken = self.observations.violations.get((before.observation, view, given.severity), ())
         return None if observation == PRUNED else Configuration(states, observation, left, network), broken
 
     def claims(self, path: Sequence[int]) -> Iterator[tuple[History, int]]:
@@ -324,9 +439,12 @@ class Tables:
             state, view = self.locals.listed[states[number]]
             if given.effect and given.effect.loses_disk:
                 state, histories[number] = self.nodes.starts[number].state, self.nodes.starts[number].history
-            intent = (given.line, view) if given.line else self._intent(view, event)
-            if isinstance(intent, tuple) and intent[0] is not None:
-                histories[number] = histories[number], intent[0]
+            intent = self._intent(view, event if given.whole < 0 else given.whole)
+            if given.whole >= 0 and isinstance(intent, _Input):
+                yield (histories[number], str(intent.line)), state
+                intent = self._intent(intent.view, given.fault)
+            if isinstance(intent, _Input) and intent.line is not None:
+                histories[number] = histories[number], intent.line
                 yield histories[number], state
             if move := self.moves[states[number]][event]:
                 states[number] = move.local

@@ -1,18 +1,17 @@
-"""Steered random walks over external nodes. Many run together, so that their questions reach the node in batches."""
+"""Steered random walks over external nodes."""
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Generator, Iterator
-from random import Random
 from typing import Any, NamedTuple
 
 from ...core import Statistics
-from .node_table import BATCH, Question
+from .node_table import Question
 from .numbering import Numbering
 from .observations import PRUNED
 from .paths import Found, Path, list_events, take_alarms
 from .pools import NOTHING, ExactPool, Pool, SetPool
+from .sampler import PAUSE_WALKS, Sampler
 from .steering import Corpus, Features, Style, draw_style
 from .tables import Move, Tables
 
@@ -39,7 +38,8 @@ REPLACE_RATE, REPLACE_STEPS = 0.1, 3
 AUDIT_RATE = 0.03
 """The share of walks in which some replies are requested again with the node's own history."""
 
-PAUSE_WALKS = 50
+INTERRUPTION_RATE = 0.15
+"""The chance that a crash interrupts a step with unsynced messages."""
 
 STYLES, NEW_STYLES = 64, 8
 """The number of styles in use, and of those replaced in each pause. Drawing one takes as long as a stretch."""
@@ -64,66 +64,30 @@ class _Start(NamedTuple):
     """The highest node that may act."""
 
 
-class Walker:
-    """Walks of at most `length` steps from the initial state. The same seed gives the same walks.
-
-    `statistics.generated` counts their steps, and `walks` those that have begun.
-    """
+class Walker(Sampler):
+    """Walks that start in the initial state or in a rare state of an earlier walk."""
 
     def __init__(self, tables: Tables, statistics: Statistics, seed: int, length: int) -> None:
+        super().__init__(tables, statistics, seed, length)
         first = tables.first
         assert first is not None
-        self._tables = tables
-        self._statistics = statistics
-        self._random = Random(seed)
-        self._length = length
         self._features = Features(tables)
         labels: Numbering[str] = Numbering()
         spontaneous = (*(event for own in tables.actions for event in own), *tables.fault_events.values())
         self._units = {event: 256 ** labels[tables.events[event].label] for event in spontaneous}
         self._corpus: Corpus[_Start] = Corpus()
         self._styles = self._draw_styles(STYLES)
-        self._taken: Counter[int] = Counter()
         self._pool = SetPool if tables.is_set else ExactPool
         network = (tuple(each.message for each in first.network), ()) if tables.is_set else first.network
         self._first = _Start(*first[:3], network, None, 0, 0, 0, 0, 0)
-        self.walks = 0
-
-    def run(self, walks: float) -> Iterator[Found | None]:
-        """Take this many walks. Yield each violation, and None for a pause."""
-        nodes, running = self._tables.nodes, list[Iterator[Question | Found]]()
-        while running or self.walks < walks:
-            waiting, questions = list[Iterator[Question | Found]](), list[Question]()
-            while running or (len(waiting) < BATCH and self.walks < walks):
-                if not running:
-                    self.walks += 1
-                    running.append(self._walk())
-                    if not self.walks % PAUSE_WALKS:
-                        self._styles = self._styles[NEW_STYLES:] + self._draw_styles(NEW_STYLES)
-                        self._count()
-                        yield None
-                walk = running.pop()
-                for item in walk:
-                    if isinstance(item, Question):
-                        waiting.append(walk)
-                        questions.append(item)
-                        break
-                    yield item
-            if questions:
-                nodes.fetch(questions)
-            running = waiting
-        self._count()
-        yield None
 
     def _draw_styles(self, count: int) -> list[Style]:
         return [draw_style(self._tables, self._random) for _ in range(count)]
 
-    def _count(self) -> None:
-        for event, times in self._taken.items():
-            self._statistics.actions[self._tables.events[event].step.title] += times
-            self._statistics.generated += times
-        self._taken.clear()
-        self._statistics.distinct = len(self._tables.observations.numbers)
+    def _begin(self) -> Iterator[Question | Found]:
+        if not (self.walks + 1) % PAUSE_WALKS:
+            self._styles = self._styles[NEW_STYLES:] + self._draw_styles(NEW_STYLES)
+        return self._walk()
 
     def _walk(self) -> Iterator[Question | Found]:
         random = self._random
@@ -170,11 +134,21 @@ class Walker:
                         tables.fill(local, event)
                     if (move := moves[local][event]) is None and tables.observations.alarms:
                         yield from take_alarms(tables, (path, event))
-                if not move or not (is_set or pool.prepare(event, move.sent)):
+                if move and move.interruptions and level < top_level and random() < INTERRUPTION_RATE:
+                    variant = self._random.choice(move.interruptions)
+                    if events[variant].fault in allowed.steps:
+                        event, given, move = variant, events[variant], tables.move(local, variant)
+                        left, units[event] = allowed.steps[given.fault], units[given.fault]
+                        yield from take_alarms(tables, (path, event))
+                if not move:
                     continue
-                after = changes.get((observation, move.view, given.effect is not None))
+                if not (is_set or pool.prepare(event, move.sent)):
+                    tables.overflow(observation, move, event)
+                    yield from take_alarms(tables, (path, event))
+                    continue
+                after = changes.get(change := (observation, move.view, given.severity))
                 if after is None:
-                    after = tables.change(observation, move.view, event)
+                    after = tables.observations.apply(change, given.step)
                     if tables.observations.alarms:
                         yield from take_alarms(tables, (path, event))
                 if after == PRUNED:
@@ -197,6 +171,6 @@ class Walker:
                     break
             if depth == begun and not start.depth:  # the next node in order may have nothing to do
                 awake += 1
-        self._taken.update(taken)
+        self._taken += taken
         self._statistics.depth = max(self._statistics.depth, depth + 1)
         return path

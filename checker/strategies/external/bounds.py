@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import astuple
-from typing import Any
 
 from ....models.language import Crash, Protocol
 from ....models.language.arithmetic import names_in
@@ -14,6 +13,7 @@ from ....models.semantics import System
 from ....models.semantics import domains as d
 from ....models.semantics.node_protocol import BadReply, from_json, parse_reply
 from ....models.semantics.shape import Shape
+from ...engines.external.activity import usage
 
 
 def bound_names(protocol: Protocol) -> list[str]:
@@ -45,12 +45,12 @@ def raise_bounds(protocol: Protocol, amounts: Mapping[str, int]) -> Protocol:
     return protocol
 
 
-def leave_room_for_start(protocol: Protocol, names: Container[str]) -> Protocol:
-    """Raise these bounds by what the nodes use of them at the start, such as a term and an entry for bootstrapping.
+def used_at_start(system: System) -> dict[str, int]:
+    """Return what the nodes use of each bound at the start, such as a term and an entry for bootstrapping.
 
     Raises: `ModelError` for a bad node.
     """
-    system, amounts = System(protocol), dict[str, int]()
+    amounts: dict[str, int] = {}
     assert system.nodes is not None
     for number, ref in enumerate(system.refs):
         defaults, line = system.shape.shapes[ref.cluster].initial, system.nodes.start_reply(number)
@@ -60,34 +60,12 @@ def leave_room_for_start(protocol: Protocol, names: Container[str]) -> Protocol:
         except BadReply as bad:
             raise bad.error([system.nodes.start_line(number)]) from None
         for at, field in system.nodes.reported(number):
-            usual = _largest(_usage(field.domain, defaults[at]))
+            usual = _largest(usage(field.domain, defaults[at]))
             value = from_json(field.domain, reply.fields[field.name], system.refs)
-            for name, used in _largest(_usage(field.domain, value)).items():
+            for name, used in _largest(usage(field.domain, value)).items():
                 amounts[name] = max(amounts.get(name, 0), used - usual.get(name, 0))
-    return raise_bounds(protocol, {name: amount for name, amount in amounts.items() if name in names})
+    return amounts
 
 
 def _largest(usages: Iterable[tuple[str, int]]) -> dict[str, int]:
     return dict(sorted(usages))
-
-
-def _usage(domain: d.Domain, value: Any) -> Iterator[tuple[str, int]]:
-    """Yield each bounded integer and length within a value, with its bound."""
-    parts: Iterable[tuple[d.Domain, Any]] = ()
-    match domain:
-        case d.IntDomain() if domain.bound:
-            yield domain.bound, value
-        case d.SequenceDomain() | d.SetDomain():
-            if isinstance(domain, d.SequenceDomain) and domain.bound:
-                yield domain.bound, len(value)
-            parts = ((domain.item, each) for each in value)
-        case d.MapDomain():
-            parts = ((domain.item, each) for each in value.values())
-        case d.OptionalDomain() if value is not None:
-            parts = [(domain.item, value)]
-        case d.TupleDomain():
-            parts = zip(domain.items, value, strict=True)
-        case d.RecordDomain():
-            parts = zip(domain.items, (getattr(value, name) for name in domain.field_names), strict=True)
-    for part in parts:
-        yield from _usage(*part)

@@ -1,23 +1,26 @@
-"""A check of external nodes: an exhaustive search at small bounds, and steered walks at larger ones."""
+"""A check of external nodes: an exhaustive search at small bounds, and walks and rounds at larger ones."""
 
 from __future__ import annotations
 
+import gc
 import math
 import time
 from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from functools import partial
 
 from ....models.language import Protocol
 from ...core import LimitExceeded, Limits, Options, Result, Statistics, StopReason, WalkOptions, run_until_stopped
 from ...core.runs import Outcome, Run
-from ...nodes.lifetime import closing_nodes
+from ...engines.external.rounds import Rounds
+from ...nodes.lifetime import asking_until, closing_nodes
 from ...runtime.deadline import Deadline
 from ...runtime.resources import available_memory
 from .. import scheduler
 from ..scheduler import Scheduler, Series, Work, alone
 from ..shrinking import shrink_result
-from .bounds import bound_names, leave_room_for_start, raise_bounds
+from .bounds import bound_names, raise_bounds
 from .counterexamples import build_finding
 from .jobs import Counterexample, Report, Search, Selection, Status, Walks
 from .verdict import Evidence
@@ -31,6 +34,9 @@ WALK_STEPS = 350_000
 WALK_TRANSITIONS = 145_000
 """The number of real transitions that ends a series sooner. Without a state key, almost every step is one."""
 
+ROUND_STEPS, ROUND_TRANSITIONS = 900_000, 90_000
+"""The same for the search by rounds, whose steps are cheaper."""
+
 AUDIT_STEPS = 20_000
 """The steps of each series at exact bounds, once the search there has finished. They only test the node's key."""
 
@@ -42,6 +48,8 @@ OPTIONAL_STATES = 20_000
 FIRST_STATES = 400_000
 """The state limit of the search at bounds that the user did not choose."""
 
+_FATAL = (StopReason.WORKER_LOST, StopReason.MEMORY, StopReason.TIME)
+
 
 @dataclass(frozen=True)
 class ExternalQuery:
@@ -49,7 +57,7 @@ class ExternalQuery:
 
     The `pinned` parameters keep their values, and with `is_exact` all do. `is_automatic` adds searches at higher
     bounds, and walks until `seconds` have passed. `walks` replaces all this with a simulation. A violation of
-    `ignored` does not end the check.
+    `ignored` does not end the check. `needs_progress` is false if the question is whether a state can be reached.
     """
 
     protocol: Protocol
@@ -62,12 +70,24 @@ class ExternalQuery:
     seconds: float | None = None
     walks: WalkOptions | None = None
     ignored: str = ""
+    needs_progress: bool = True
 
 
 def check_nodes(query: ExternalQuery) -> Result:
     """Run the real code and return the verdict. Raises: `ModelError` for a bad node or model; `ModelFailed`."""
     with closing_nodes():
         return _Check(query).run()
+
+
+@contextmanager
+def _collecting_young_objects() -> Iterator[None]:
+    """Keep the garbage collector from scanning the tables again and again. A `Function` may still need it."""
+    thresholds = gc.get_threshold()
+    gc.set_threshold(100_000, 10**6, 10**6)
+    try:
+        yield
+    finally:
+        gc.set_threshold(*thresholds)
 
 
 class _Check:
@@ -79,28 +99,39 @@ class _Check:
         self._free = (
             [] if query.is_exact else [name for name in bound_names(query.protocol) if name not in query.pinned]
         )
-        self._evidence = Evidence(query.selection, query.protocol, self._free, query.walks, query.is_automatic)
+        self._evidence = Evidence(
+            query.selection, query.protocol, self._free, query.walks, query.is_automatic, query.needs_progress
+        )
         self._found: dict[str, Counterexample] = {}
 
     def run(self) -> Result:
         evidence, query = self._evidence, self._query
-        stop = run_until_stopped(self._gather)
-        findings = [build_finding(evidence.protocol, query.selection, each) for each in self._found.values()]
+        deadline = self._limits.deadline
+        with asking_until(deadline), _collecting_young_objects():
+            stop = run_until_stopped(self._gather)
+        if stop.reason is StopReason.INTERRUPTED:
+            deadline = Deadline.after(0)
+        elif deadline:
+            deadline = deadline.with_at_least(scheduler.TRACE_SECONDS)
+        findings = [build_finding(evidence.protocol, query.selection, each, deadline) for each in self._found.values()]
         result = evidence.result(findings, stop)
-        if stop.reason is not StopReason.INTERRUPTED:
+        if not (deadline and deadline.is_over):
             result = shrink_result(result, evidence.protocol.parameters, replace(query.options, limits=Limits()))
         return replace(result, draw=None, elapsed_seconds=time.monotonic() - (self._limits.since or 0))
 
     def _gather(self) -> None:
         query, evidence = self._query, self._evidence
         with closing_nodes():
-            evidence.protocol = leave_room_for_start(query.protocol, self._free)
-            evidence.ask_for_inputs()
+            evidence.start_nodes()
         jobs = list(self._jobs())
 
         def perform(run: Run, end: float) -> Iterator[Report | Outcome]:
-            yield from next(job for each, job in jobs if each is run)()
-            yield Outcome(run)
+            try:
+                yield from next(job for each, job in jobs if each is run)()
+            except LimitExceeded as reached:
+                yield Outcome(run, stop=reached.stop)
+            else:
+                yield Outcome(run)
 
         def plan() -> Series:
             yield [alone(run) for run, _ in jobs]
@@ -109,7 +140,7 @@ class _Check:
         work = Work(plan(), perform, self._is_decisive, Deadline.after(math.inf), has_children=True)
         with Scheduler(len(jobs) if query.options.workers > 1 else 0) as workers:
             log = workers.finish(work, lambda _: self._heartbeat())
-        lost = (each.stop for each in log.outcomes if each.stop.reason in (StopReason.WORKER_LOST, StopReason.MEMORY))
+        lost = (each.stop for each in log.outcomes if each.stop.reason in _FATAL)
         if stop := log.stop or next(lost, log.stop):
             raise LimitExceeded(stop)
 
@@ -120,6 +151,9 @@ class _Check:
         if isinstance(report, Status):
             self._evidence.statuses[report.job] = report
             return self._has_settled()
+        if report.obstacle:
+            self._evidence.untraced.append(report)
+            return False
         self._found.setdefault(report.name, report)
         return not self._query.options.go_on and report.name != self._query.ignored
 
@@ -128,7 +162,7 @@ class _Check:
         search = self._evidence.search
         if search is None:
             return False
-        if search.stop and not self._query.is_automatic:
+        if search.stop and not self._free and not self._query.is_automatic:
             return True
         walks = self._evidence.walks
         is_covered = search.is_done and not self._free and len(walks) == self._evidence.series
@@ -169,5 +203,8 @@ class _Check:
             walks = Walks(protocol, query.selection, Limits(), hash((query.seed, number)), int(length))
             if simulation is None:
                 yield replace(walks, steps=WALK_STEPS, transitions=WALK_TRANSITIONS, is_endless=bool(query.seconds))
+                if not number:
+                    rounds = replace(walks, sampler=Rounds, is_endless=bool(query.seconds))
+                    yield replace(rounds, steps=ROUND_STEPS, transitions=ROUND_TRANSITIONS)
             elif share := len(range(number, simulation.walks, len(WIDENINGS))):
                 yield replace(walks, walks=share, limits=Limits(states=self._limits.states))

@@ -2,23 +2,32 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
+
 from ....models.language import Protocol
 from ....models.semantics import Outcome, StepFailed
 from ....models.semantics.node_protocol import format_request
 from ....traces import Moment, Trace
-from ...core import Finding, SelfCheckFailed, check_transition, failed_step, verify_and_explain
+from ...core import Finding, LimitExceeded, SelfCheckFailed, check_transition, failed_step, verify_and_explain
 from ...engines.external.histories import not_deterministic
 from ...engines.external.paths import shorten
+from ...nodes.lifetime import asking_until
+from ...runtime.deadline import Deadline
 from .jobs import Counterexample, Selection
 
 
-def build_finding(protocol: Protocol, selection: Selection, found: Counterexample) -> Finding:
-    """Shorten a counterexample, and return it with its verified trace.
+def build_finding(
+    protocol: Protocol, selection: Selection, found: Counterexample, deadline: Deadline | None
+) -> Finding:
+    """Shorten a counterexample if there is time, and return it with its verified trace.
 
     Raises: `ModelError` if the node does not repeat it.
     """
     protocol = protocol.with_parameters(**found.parameters)
-    steps = shorten(selection.problem(protocol), found.name, found.steps) if found.steps else ()
+    steps = found.steps
+    if steps:
+        with suppress(LimitExceeded), asking_until(deadline):
+            steps = shorten(selection.problem(protocol), found.name, steps)
     problem = selection.problem(protocol)
     system, moments, findings = problem.system, list[Moment](), list[Finding]()
     for step in (next(system.initial())[0], *steps):

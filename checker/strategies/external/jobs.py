@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import math
 import time
 from collections.abc import Iterator, Mapping, Sequence
@@ -12,12 +13,25 @@ from itertools import count
 from random import Random
 from typing import Any, NamedTuple
 
-from ....models.language import Crash, Protocol
-from ....models.semantics import PropertyEvaluator, Step, System
-from ...core import COMPLETED, LimitExceeded, Limits, Problem, Statistics, Stop, symmetry_of
+from ....models.language import Crash, ModelError, Protocol
+from ....models.language.protocol import try_parameters
+from ....models.semantics import Cut, Outcome, PropertyEvaluator, Step, StepFailed, System
+from ...core import (
+    COMPLETED,
+    LimitExceeded,
+    Limits,
+    Problem,
+    Statistics,
+    Stop,
+    check_transition,
+    failed_step,
+    symmetry_of,
+)
+from ...engines.external.activity import Activity
 from ...engines.external.exhaustive import explore
 from ...engines.external.observations import PRUNED
 from ...engines.external.paths import Found, take_alarms
+from ...engines.external.sampler import Sampler
 from ...engines.external.tables import Tables
 from ...engines.external.walker import Walker
 
@@ -28,6 +42,9 @@ TABLE_TRANSITIONS = 150_000
 """The number of real transitions after which walks start again with empty tables, which limits their memory."""
 
 REPORT_SECONDS = 0.1
+
+MAX_RAISES = 20
+"""The number of times that bounds are squared to make room for a violation in a pruned step."""
 
 
 class Selection(NamedTuple):
@@ -42,12 +59,12 @@ class Selection(NamedTuple):
         return Problem(system, PropertyEvaluator(system, self.properties), symmetry_of(system, wanted=False))
 
     @contextmanager
-    def tables(self, protocol: Protocol) -> Iterator[Tables]:
+    def tables(self, protocol: Protocol, activity: Activity) -> Iterator[Tables]:
         """Provide empty tables, and stop their node afterwards."""
         problem = self.problem(protocol)
         assert problem.system.nodes is not None
         with closing(problem.system.nodes.connection):
-            yield Tables(problem)
+            yield Tables(problem, activity)
 
 
 class Counterexample(NamedTuple):
@@ -56,6 +73,8 @@ class Counterexample(NamedTuple):
     parameters: Mapping[str, Any]
     name: str
     steps: Sequence[Step]
+    obstacle: str = ""
+    """A bound that prunes the last step and cannot be raised, so that there is no trace."""
 
 
 @dataclass
@@ -68,7 +87,7 @@ class Status:
     statistics: Statistics = field(default_factory=Statistics)
     is_done: bool = False
     stop: Stop = COMPLETED
-    vacuous: tuple[str, ...] = ()
+    activity: Activity = field(default_factory=Activity)
     has_keys: bool = True
     transitions: int = 0
 
@@ -99,14 +118,14 @@ class Search:
                 yield from self._explore(protocol, Status(number, True, protocol.parameters), limits)
 
     def _explore(self, protocol: Protocol, status: Status, limits: Limits) -> Iterator[Report]:
-        with self.selection.tables(protocol) as tables:
+        with self.selection.tables(protocol, status.activity) as tables:
             statistics = status.statistics
             yield from _begin(tables)
             statistics.cut, statistics.generated = tables.cut, 1
             reporter = _Reporter(status)
             try:
                 for found in explore(tables, statistics) if _can_leave_start(tables) else ():
-                    yield from [_confirm(tables, found)] if found else reporter.now_and_then(tables)
+                    yield from _confirm(tables, found) if found else reporter.now_and_then(tables)
                     if not tables.nodes.has_keys:  # every history is a new state, so the search cannot end
                         break
                     limits.check(statistics)
@@ -115,7 +134,7 @@ class Search:
             except LimitExceeded as reached:
                 status.stop = reached.stop
             else:
-                tables.nodes.audit_merges(Random(0), MERGE_AUDITS)
+                _audit_key(tables, Random(0), MERGE_AUDITS)
                 status.is_done = statistics.complete and tables.nodes.has_keys
             yield reporter.now(tables)
 
@@ -136,19 +155,20 @@ class Walks:
     steps: float = math.inf
     transitions: float = math.inf
     is_endless: bool = False
+    sampler: type[Sampler] = Walker
 
     def run(self, job: int) -> Iterator[Report]:
         """Take the walks."""
         status, walks = Status(job, False, self.protocol.parameters), 0
         statistics, reporter = status.statistics, _Reporter(status)
         for turn in count():
-            with self.selection.tables(self.protocol) as tables:
+            with self.selection.tables(self.protocol, status.activity) as tables:
                 yield from _begin(tables)
                 statistics.cut = tables.cut
-                walker = Walker(tables, statistics, hash((self.seed, turn)), self.length)
+                walker = self.sampler(tables, statistics, hash((self.seed, turn)), self.length)
                 try:
                     for found in walker.run(self.walks - walks) if _can_leave_start(tables) else ():
-                        yield from [_confirm(tables, found)] if found else reporter.now_and_then(tables)
+                        yield from _confirm(tables, found) if found else reporter.now_and_then(tables)
                         self.limits.check(statistics)
                         is_enough = self._is_enough(status, walks + walker.walks)
                         if (is_enough and not status.is_done) or tables.nodes.transitions > TABLE_TRANSITIONS:
@@ -159,12 +179,14 @@ class Walks:
                     status.stop = reached.stop
                     yield reporter.now(tables)
                     return
-                tables.nodes.audit_merges(Random(self.seed), int(min(MERGE_AUDITS, tables.nodes.transitions // 4)))
+                _audit_key(tables, Random(self.seed), min(MERGE_AUDITS, tables.nodes.transitions // 4))
                 walks, status.is_done = walks + walker.walks, is_enough
                 yield reporter.now(tables)
                 reporter.carry(tables)
             if status.is_done and not (self.is_endless and walker.walks):
                 return
+            del tables, walker
+            gc.collect()
 
     def _is_enough(self, status: Status, walks: int) -> bool:
         # A walk counts as a step, since the nodes may take none.
@@ -190,7 +212,6 @@ class _Reporter:
         self._due, status = time.monotonic() + REPORT_SECONDS, self._status
         status.transitions = self._earlier_transitions + tables.nodes.transitions
         status.has_keys &= tables.nodes.has_keys
-        status.vacuous = tables.observations.vacuous()
         return deepcopy(status)
 
 
@@ -199,14 +220,65 @@ def _begin(tables: Tables) -> Iterator[Counterexample]:
     found = take_alarms(tables, None)
     if not found and not _can_leave_start(tables):
         raise tables.no_initial_state()
-    return (_confirm(tables, each) for each in found)
+    return (confirmed for each in found for confirmed in _confirm(tables, each))
 
 
 def _can_leave_start(tables: Tables) -> bool:
     return tables.first is not None and tables.first.observation != PRUNED
 
 
-def _confirm(tables: Tables, found: Found) -> Counterexample:
+def _audit_key(tables: Tables, random: Random, count: int) -> None:
+    """Test the state key with about `count` merged histories, and half as many repetitions of idle inputs."""
+    tables.nodes.audit_merges(random, count)
+    for idle in list(tables.idle.values())[: count // 10]:
+        tables.nodes.audit_idle(random, idle, count // 2 // len(tables.idle))
+
+
+def _confirm(tables: Tables, found: Found) -> Iterator[Counterexample]:
     tables.nodes.audit(list(tables.claims(found.events)))
     steps = [tables.events[event].step for event in found.events]
-    return Counterexample(tables.system.protocol.parameters, found.name, steps)
+    counterexample = Counterexample(tables.system.protocol.parameters, found.name, steps)
+    if found.is_pruned:
+        yield from _make_room(tables, counterexample)
+    else:
+        yield counterexample
+
+
+def _make_room(tables: Tables, found: Counterexample) -> Iterator[Counterexample]:
+    """Raise the bounds that prune a violation. Yield nothing if it was false only for the old ones."""
+    selection = Selection(tuple(each.name for each in tables.problem.evaluator.properties), tables.system.without)
+    protocol, problem = tables.system.protocol, tables.problem
+    for _ in range(MAX_RAISES):
+        outcome = _retake(problem, found)
+        if not isinstance(outcome, Cut):
+            if outcome:
+                yield found._replace(parameters=protocol.parameters, obstacle="")
+            return
+        found, value = found._replace(obstacle=outcome.bound), protocol.parameters.get(outcome.bound)
+        if type(value) is not int:
+            break
+        higher = (try_parameters(protocol, {outcome.bound: each}) for each in (max(value + 1, value**2), value + 1))
+        protocol = next(filter(None, higher), protocol)
+        try:
+            problem = selection.problem(protocol)
+        except ModelError:  # an action would have too many arguments
+            break
+        assert problem.system.nodes is not None
+        assert tables.system.nodes is not None
+        problem.system.nodes.connection = tables.system.nodes.connection
+    yield found
+
+
+def _retake(problem: Problem, found: Counterexample) -> Cut | bool:
+    """Return the bound that prunes a counterexample, or else whether it is one."""
+    system, before, state = problem.system, None, None
+    for step in (next(system.initial())[0], *found.steps):
+        try:
+            tried = system.take(state, step)
+        except StepFailed as failed:
+            return failed_step(failed, state).name == found.name
+        if not isinstance(tried, Outcome):
+            return tried or False
+        before, state = state, tried.state
+    assert state is not None
+    return any(each.name == found.name for each in check_transition(system, problem.evaluator, before, step, state))

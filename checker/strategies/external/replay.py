@@ -1,16 +1,18 @@
 """Replay on external nodes, whose messages may have been renamed or encoded differently since a trace was saved.
 
 A message is opaque, so its absence alone is no evidence of a fix. Replay first looks for any choice of messages on the
-recorded channels that gives the nodes the recorded fields. Only if there is none has their behaviour changed.
+recorded channels that gives the nodes the recorded fields. Only if there is none has their behaviour changed. That
+change is a fix only if the nodes still work.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ....models.semantics import Cut, Kind, Outcome, State, StepFailed, System
+from ....models.semantics import Cut, Envelope, Kind, Outcome, State, StepFailed, System
+from ....models.semantics.local_transitions import Effect
 from ....traces import Recording, Replay, Replayed, stale
 from ....traces import replay as follow
 from ....traces.errors import TraceError
@@ -18,6 +20,7 @@ from ....traces.formatting import format_envelope
 from ....traces.matching import StepDisabled, match_step
 from ....traces.similarity import agree
 from ....traces.states import encode_envelope, encode_sent, encode_state
+from .probe import doubt_fix
 
 MAX_ATTEMPTS = 3000
 """The number of steps after which the search for other messages gives up, and the trace is stale."""
@@ -41,9 +44,36 @@ def replay_on_nodes(recording: Recording, system: System) -> Replayed:
         return stale(recording, "its messages have changed, and too many others could stand in for them")
     steps, doubt = _match_by_position(system, recording.steps)
     replayed = follow(replace(recording, steps=steps), system)
-    if replayed.outcome is Replay.FIXED and (doubt := doubt or _declined_input(system, replayed, recording)):
+    if replayed.outcome is not Replay.FIXED:
+        return replayed
+    doubt = doubt or _declined_input(system, replayed, recording) or doubt_fix(system, recording.header.violated)
+    if doubt := doubt or _postponed_message(system, replayed, recording):
         return replace(replayed, outcome=Replay.STALE, reason=doubt, action="")
     return replayed
+
+
+def _postponed_message(system: System, replayed: Replayed, recording: Recording) -> str:
+    """Describe a message that stops the replay although its sender may only send it later.
+
+    That is so if the sender still has the recorded fields, and one of its actions then sends such a message.
+    """
+    message = recording.steps[replayed.step]["message"]
+    if not replayed.reason or message is None or replayed.trace is None:
+        return ""
+
+    def is_among(sent: Iterable[Envelope]) -> bool:
+        encoded = (encode_envelope(system, each) for each in sent)
+        return any(all(each[part] == message[part] for part in ("src", "dst", "type")) for each in encoded)
+
+    for moment, recorded in zip(replayed.trace.moments, recording.steps, strict=False):
+        state, sender = moment.state, moment.step.process
+        if state is None or sender is None or message not in recorded["sent"] or is_among(moment.sent):
+            continue
+        number = system.number(sender)
+        later = (done for _, done in system.moves.actions(number, state.processes[number]) if isinstance(done, Effect))
+        if _has_recorded_fields(system, state, recorded) and any(is_among(each.sent) for each in later):
+            return f"{format_envelope(message)} is now sent later than step {recorded['number']}; save the trace again"
+    return ""
 
 
 def _declined_input(system: System, replayed: Replayed, recording: Recording) -> str:

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 
 from ....models.language import Protocol
 from ....models.semantics import System
-from ....traces.show import format_bounds
+from ....traces.show import format_bounds, pluralise
 from ...core import (
     COMPLETED,
     Doubt,
@@ -26,14 +26,17 @@ from ...core import (
 from ...core.claims import highest
 from ...core.runs import Frontier, Log, Outcome, Run, Scope, Search, Walks
 from ...core.vacuity import ALL_VACUOUS, describe_idle, describe_vacuous
-from .jobs import Selection, Status
+from ...engines.external.activity import Activity, descriptions_of
+from .bounds import bound_names, raise_bounds, used_at_start
+from .jobs import Counterexample, Selection, Status
+from .progress import Gap, blocks_progress, list_equal_values, list_idle_inputs, list_missed_milestones
 
 ENGINE = "external"
 
 ASSUMPTIONS = (
     "a deterministic node",
     "a complete `hidden`",
-    "no threads, clocks or crashes within a step",
+    "no threads, clocks or crashes within a step{}",
     "the adapter's configuration, storage and transport",
 )
 
@@ -55,14 +58,19 @@ class Evidence:
     free: Sequence[str]
     simulation: WalkOptions | None
     is_automatic: bool
+    needs_progress: bool
     series: int = 0
+    used: dict[str, int] = field(default_factory=dict)
+    untraced: list[Counterexample] = field(default_factory=list)
     declined: Sequence[str] = ()
     statuses: dict[int, Status] = field(default_factory=dict)
 
-    def ask_for_inputs(self) -> None:
-        """Note the optional inputs that the nodes do not accept. Raises: `ModelError` for a bad node."""
+    def start_nodes(self) -> None:
+        """Leave room for what the nodes start with, and note the inputs that they decline. Raises: `ModelError`."""
         system = System(self.protocol)
         assert system.nodes is not None
+        self.used = used_at_start(system)
+        self.protocol = raise_bounds(self.protocol, {name: self.used.get(name, 0) for name in self.free})
         self.declined = list(dict.fromkeys(name for n in range(len(system.refs)) for name in system.nodes.declined(n)))
 
     @property
@@ -97,12 +105,22 @@ class Evidence:
             return NO_KEY
         if search is None or not search.is_done:
             reason = own or Stop("the search stopped", StopReason.VIOLATION)
-            advice = "; check that `hidden` has no counter that grows without end" * (own.reason is StopReason.STATES)
-            return Stop(f"{reason} before the search finished{advice * self.is_automatic}", reason.reason)
+            return Stop(f"{reason} before the search finished{self._describe_partial(own)}", reason.reason)
         if len(walks) < self.series or not all(each.is_done for each in walks):
             reason = own or Stop("the search stopped", StopReason.VIOLATION)
             return Stop(f"{reason} before the walks that a pass needs had finished", reason.reason)
         return COMPLETED
+
+    def _describe_partial(self, stop: Stop) -> str:
+        """Say what a check has covered whose first search did not finish."""
+        text = ""
+        if self.search and self.search.statistics.depth > 1:
+            text += f"; it covered every run of up to {pluralise(self.search.statistics.depth - 1, 'step')}"
+        if self.walks and all(each.is_done for each in self.walks):
+            text += "; all the walks and rounds found no violation"
+        if stop.reason is StopReason.STATES and self.is_automatic:
+            text += "; check that neither `hidden` nor a message has a counter that grows without end"
+        return text
 
     def result(self, findings: Sequence[Finding], stop: Stop) -> Result:
         """Return the result of a check that ended with `stop`. Raises: `ModelFailed` if a finding is a model error."""
@@ -110,7 +128,11 @@ class Evidence:
         ended = stop if findings else shortfall
         result = FinishedRun(ENGINE, problem, self._statistics(), findings, ended or _FINISHED).result()
         declined = [f"no input {' or '.join(self.declined)}"] if self.declined else []
-        result = replace(result, assumptions=(*ASSUMPTIONS, *declined, *result.assumptions))
+        activity = Activity()
+        for _, status in sorted(self.statuses.items()):
+            activity.update(status.activity)
+        assumed = [each.format(", except after an unsynced message" * activity.has_unsynced) for each in ASSUMPTIONS]
+        result = replace(result, assumptions=(*assumed, *declined, *result.assumptions))
         if findings:
             widest = [each.trace.system.protocol.parameters for each in findings if each.trace]
             result = replace(result, parameters=highest(widest))
@@ -119,10 +141,10 @@ class Evidence:
         if shortfall:
             return decide(result, (), log, scope)
         finished = [each for each in self.statuses.values() if each.is_search and each.is_done]
-        vacuous = [name for name in finished[0].vacuous if all(name in each.vacuous for each in finished)]
-        objection = self._objection(
-            result, vacuous, [each.name for each in problem.evaluator.properties if each.required]
-        )
+        searched = {name for each in finished for name in each.activity.reached}
+        vacuous = [each.name for each in problem.evaluator.properties if each.witness and each.name not in searched]
+        gaps = list(self._gaps(problem.system, activity, result))
+        objection = next((each.text for each in gaps if each.is_fatal), "") or self._objection(problem, result, vacuous)
         verdicts = {
             name: Verdict.INCONCLUSIVE if objection or name in vacuous else Verdict.HOLDS for name in result.properties
         }
@@ -133,27 +155,42 @@ class Evidence:
         if objection:
             return decide(result, [Doubt(objection, is_vacuity=objection.startswith(ALL_VACUOUS))], log, scope)
         result = decide(result, (), log, scope)
-        return replace(
-            result, reason=f"explored {result.covered}", warnings=(*result.warnings, *self._warnings(result, vacuous))
-        )
+        warnings = [*result.warnings, *(each.text for each in gaps), *map(describe_vacuous, vacuous)]
+        if result.coverage is None:
+            warnings.append("no walks went beyond these bounds, so this result covers less than a default check")
+        return replace(result, reason=f"explored {result.covered}", warnings=tuple(warnings))
 
-    def _objection(self, result: Result, vacuous: Sequence[str], required: Sequence[str]) -> str:
+    def _objection(self, problem: Problem, result: Result, vacuous: Sequence[str]) -> str:
         """Return the reason that finished searches checked too little, if they did."""
         advice = "check the adapter's inputs and fields, or raise the bounds"
         if all(each.statistics.depth < 2 for each in self.statuses.values() if each.is_search and each.is_done):
             return f"no input changes the state of a node within the bounds; {advice}"
-        if missed := [name for name in required if name in vacuous and not self.selection.without]:
+        missed = [each.name for each in problem.evaluator.properties if each.required and each.name in vacuous]
+        if missed and not blocks_progress(problem.system):
             return f"the nodes make no progress: no state of the search exercises {', '.join(missed)}; {advice}"
         return f"{ALL_VACUOUS}; {advice}" if result.properties and set(vacuous) >= set(result.properties) else ""
 
-    def _warnings(self, result: Result, vacuous: Sequence[str]) -> Iterator[str]:
+    def _gaps(self, system: System, activity: Activity, result: Result) -> Iterator[Gap]:
+        for found in self.untraced:
+            step = f"step {len(found.steps)} of a run, {found.steps[-1].title}"
+            yield Gap(f"{found.name} fails in {step}, which exceeds {found.obstacle}; raise that limit", True)
+        yield from list_idle_inputs(system, activity, self.free)
+        if self.needs_progress:
+            bounds = [each.parameters for each in self.statuses.values() if each.is_done]
+            yield from list_missed_milestones(system, activity, bounds, self.used)
         taken = sum((each.statistics.actions for each in self.statuses.values()), Counter[str]())
-        for name in result.actions:
-            if not taken[name] and name.rpartition(".")[2] not in self.declined and self.free:
-                yield describe_idle(name)
-        yield from map(describe_vacuous, vacuous)
-        if result.coverage is None:
-            yield "no walks went beyond these bounds, so this result covers less than a default check"
+        excused = {name for cls in descriptions_of(system.shape) for name in cls.idle_inputs} | {"deliver"}
+        is_unrestricted = not (system.without or self.declined) and list(self.free) == bound_names(self.protocol)
+        for title in result.actions if self.free else ():
+            name = title.rpartition(".")[2]
+            if taken[title] or name in self.declined:
+                continue
+            if is_unrestricted and title in system.step_names() and name not in excused:
+                advice = f"check the fields that its guard reads, or add --without {title}"
+                yield Gap(f"{describe_idle(title)}; {advice}", True)
+            else:
+                yield Gap(describe_idle(title), False)
+        yield from list_equal_values(activity)
 
     def _statistics(self) -> Statistics:
         if self.search and not self.simulation:

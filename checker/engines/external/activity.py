@@ -1,0 +1,109 @@
+"""A record of what the nodes did, which tells a working adapter from one that passes by doing nothing."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any
+
+from ....models.language import External, Opaque
+from ....models.language.external import Milestone
+from ....models.semantics import domains as d
+from ....models.semantics.shape import Shape
+from ....models.semantics.state import Locals
+
+OUTLIER_FACTOR = 100
+"""The factor by which a field exceeds its bound if it has wrapped around or holds a sentinel."""
+
+
+@dataclass
+class Activity:
+    """The effects of inputs, by the names that the nodes know them by.
+
+    Attributes:
+        given: The inputs that a node has answered.
+        effective: Those that changed its state or sent a message, within the bounds.
+        pruned: For an input that took a field beyond a bound, that bound and a description.
+        outliers: A description for each field that went far beyond its bound.
+        reached: The properties whose witness has held, and the `missing` texts of the milestones that have.
+        proposed: Some `Distinct` arguments of inputs that added an opaque value to the fields.
+        stored: The values that they added.
+        has_unsynced: Whether a reply had an unsynced message.
+    """
+
+    given: set[str] = field(default_factory=set)
+    effective: set[str] = field(default_factory=set)
+    pruned: dict[str, tuple[str, str]] = field(default_factory=dict)
+    outliers: dict[str, str] = field(default_factory=dict)
+    reached: set[str] = field(default_factory=set)
+    proposed: set[str] = field(default_factory=set)
+    stored: set[str] = field(default_factory=set)
+    has_unsynced: bool = False
+
+    def update(self, other: Activity) -> None:
+        """Add the record of another run."""
+        for name, value in vars(other).items():
+            vars(self)[name] = value | vars(self)[name]
+
+    def note_excess(
+        self, name: str, named: Sequence[d.NamedDomain], fields: Locals, parameters: Mapping[str, Any]
+    ) -> None:
+        """Note the fields that an input has taken beyond their bounds."""
+        for each, value in zip(named, fields, strict=True):
+            if bound := each.domain.check(value):
+                used = max((amount for _, amount in usage(each.domain, value)), default=0)
+                text = f"{name} takes the field {each.name} to {used}, beyond {bound}={parameters[bound]}"
+                self.pruned.setdefault(name, (bound, text))
+                if used > OUTLIER_FACTOR * (_highest(each.domain) + 1):
+                    self.outliers.setdefault(each.name, text)
+
+    def note_value(self, proposed: str, before: Locals, after: Locals) -> None:
+        """Note what a node has made of a `Distinct` argument."""
+        if len(self.stored) < 2 and (added := Counter(_opaque(after)) - Counter(_opaque(before))):
+            self.proposed.add(proposed)
+            self.stored.add(" ".join(sorted(added)))
+
+
+def descriptions_of(shape: Shape) -> list[type[External]]:
+    """Return the classes of the nodes."""
+    return [cls for cls in shape.classes.values() if issubclass(cls, External)]
+
+
+def milestones_of(shape: Shape) -> Sequence[Milestone]:
+    """Return the progress that a description expects of working nodes."""
+    return getattr(type(shape.protocol), "_milestones", ())
+
+
+def _highest(domain: d.Domain) -> int:
+    return max([domain.hi if isinstance(domain, d.IntDomain) else 0, *map(_highest, domain.parts)])
+
+
+def _opaque(value: Any) -> Iterator[str]:
+    if isinstance(value, Opaque):
+        yield value
+    elif isinstance(value, tuple):
+        for part in value:
+            yield from _opaque(part)
+
+
+def usage(domain: d.Domain, value: Any) -> Iterator[tuple[str, int]]:
+    """Yield each bounded integer and length within a value, with its bound."""
+    parts: Iterable[tuple[d.Domain, Any]] = ()
+    match domain:
+        case d.IntDomain() if domain.bound:
+            yield domain.bound, value
+        case d.SequenceDomain() | d.SetDomain():
+            if isinstance(domain, d.SequenceDomain) and domain.bound:
+                yield domain.bound, len(value)
+            parts = ((domain.item, each) for each in value)
+        case d.MapDomain():
+            parts = ((domain.item, each) for each in value.values())
+        case d.OptionalDomain() if value is not None:
+            parts = [(domain.item, value)]
+        case d.TupleDomain():
+            parts = zip(domain.items, value, strict=True)
+        case d.RecordDomain():
+            parts = zip(domain.items, (getattr(value, name) for name in domain.field_names), strict=True)
+    for part in parts:
+        yield from usage(*part)

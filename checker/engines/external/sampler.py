@@ -1,0 +1,69 @@
+"""The loop of the searches that sample. Many walks run together, so that their questions reach the node in batches."""
+
+from __future__ import annotations
+
+from abc import ABC, abstractmethod
+from collections.abc import Iterator
+from random import Random
+
+from ...core import Statistics
+from .node_table import BATCH, Question
+from .numbering import Lazy
+from .paths import Found
+from .tables import Tables
+
+PAUSE_WALKS = 50
+
+
+class Sampler(ABC):
+    """Walks that end at most `length` steps from the initial state. The same seed gives the same walks.
+
+    `statistics.generated` counts their steps, and `walks` those that have begun.
+    """
+
+    def __init__(self, tables: Tables, statistics: Statistics, seed: int, length: int) -> None:
+        self._tables = tables
+        self._statistics = statistics
+        self._random = Random(seed)
+        self._length = length
+        self._taken: list[int] = []
+        self._titles = Lazy[int, str](lambda event: tables.events[event].step.title)
+        self.walks = 0
+
+    @abstractmethod
+    def _begin(self) -> Iterator[Question | Found] | None:
+        """Return the next walk, or None if there is none for now."""
+
+    def run(self, walks: float) -> Iterator[Found | None]:
+        """Take this many walks, or all. Yield each violation, and None for a pause."""
+        running: list[Iterator[Question | Found]] = []
+        while True:
+            waiting, questions = list[Iterator[Question | Found]](), list[Question]()
+            while running or (len(waiting) < BATCH and self.walks < walks):
+                if not running:
+                    if (walk := self._begin()) is None:
+                        break
+                    running.append(walk)
+                    self.walks += 1
+                    if not self.walks % PAUSE_WALKS:
+                        self._count()
+                        yield None
+                walk = running.pop()
+                for item in walk:
+                    if isinstance(item, Question):
+                        waiting.append(walk)
+                        questions.append(item)
+                        break
+                    yield item
+            if not questions:
+                break
+            self._tables.nodes.fetch(questions)
+            running = waiting
+        self._count()
+        yield None
+
+    def _count(self) -> None:
+        self._statistics.actions.update(map(self._titles.__getitem__, self._taken))
+        self._statistics.generated += len(self._taken)
+        self._taken.clear()
+        self._statistics.distinct = len(self._tables.observations.listed)

@@ -1,0 +1,82 @@
+"""A short search of changed nodes, for the evidence that they work and that a saved bug is gone."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator
+
+from ....models.language import Protocol
+from ....models.semantics import System
+from ....models.semantics.properties import properties
+from ...core import LimitExceeded, Statistics
+from ...engines.external.activity import Activity, milestones_of
+from ...engines.external.observations import PRUNED
+from ...engines.external.rounds import Rounds
+from ...engines.external.walker import Walker
+from ...nodes.lifetime import asking_until
+from ...runtime.deadline import Deadline
+from .. import scheduler
+from .bounds import raise_bounds, used_at_start
+from .check import WALK_LENGTH
+from .jobs import Selection
+from .progress import list_idle_inputs, list_missed_milestones
+
+ROUND_STEPS, WALK_STEPS = 20_000, 4000
+
+PATIENCE = 5
+"""The factor by which the search goes on while the nodes have not shown that they work."""
+
+
+def doubt_fix(system: System, violated: str) -> str:
+    """Return a reason not to call the violation of a property fixed, or "". Raises: `ModelError` for a bad node."""
+    probe = _Probe(system, violated)
+    with asking_until(Deadline.after(scheduler.RUN_SECONDS)):
+        try:
+            return probe.run()
+        except LimitExceeded as reached:
+            return f"{reached.stop} before the nodes had shown that they work"
+
+
+class _Probe:
+    def __init__(self, system: System, violated: str) -> None:
+        self._system = system
+        self._violated = violated
+        self._used = used_at_start(system)
+        self._protocol = self._with_room()
+        self._required = [each.name for each in properties(system.shape) if each.required]
+        self._activity = Activity()
+
+    def _with_room(self) -> Protocol:
+        """Return the protocol with room for progress. Its faults stay as they are: it need not tolerate more."""
+        protocol = self._system.protocol
+        for milestone in milestones_of(self._system.shape):
+            # One more, for an entry that a new leader adds by itself.
+            least = {name: self._used.get(name, 0) + room + 1 for name, room in milestone.room.items()}
+            protocol = raise_bounds(protocol, {name: least[name] - protocol.parameters[name] for name in least})
+        return protocol
+
+    def run(self) -> str:
+        names = (each.name for each in properties(self._system.shape) if each.required or each.name == self._violated)
+        with Selection(tuple(names), ()).tables(self._protocol, self._activity) as tables:
+            if tables.first is None or tables.first.observation == PRUNED:
+                return tables.no_initial_state().what
+            for sampler, steps in ((Rounds, ROUND_STEPS), (Walker, WALK_STEPS)):
+                statistics = Statistics()
+                walker = sampler(tables, statistics, 0, WALK_LENGTH)
+                for found in walker.run(math.inf):
+                    if found and found.name == self._violated and not found.is_pruned:
+                        tables.nodes.audit(list(tables.claims(found.events)))
+                        failure = "a node still panics" if found.name == "assertion" else f"{found.name} still fails"
+                        return f"{failure}, after other steps; run the check and save the trace again"
+                    work = statistics.generated + walker.walks
+                    if work >= steps and (work >= PATIENCE * steps or not any(self._gaps())):
+                        break
+        return next((f"the nodes do not work: {text}" for text in self._gaps()), "")
+
+    def _gaps(self) -> Iterator[str]:
+        system, activity = self._system, self._activity
+        missed = list_missed_milestones(system, activity, [self._protocol.parameters], self._used)
+        yield from (each.text for each in (*list_idle_inputs(system, activity, ()), *missed) if each.is_fatal)
+        yield from (f"no state exercises {name}" for name in self._required if name not in activity.reached)
+        if not activity.effective:
+            yield "no input changes a node"
