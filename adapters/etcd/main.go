@@ -60,17 +60,22 @@ func main() {
 	runtime.GOMAXPROCS(1)
 	debug.SetGCPercent(800)
 
-	requests := json.NewDecoder(bufio.NewReaderSize(os.Stdin, 1<<16))
-	replies := json.NewEncoder(os.Stdout)
+	requests, output := bufio.NewReaderSize(os.Stdin, 1<<16), bufio.NewWriter(os.Stdout)
+	replies := json.NewEncoder(output)
 	slots := map[int]*node{}
 	for {
-		var history []input
-		if err := requests.Decode(&history); errors.Is(err, io.EOF) {
+		line, err := requests.ReadBytes('\n')
+		if errors.Is(err, io.EOF) && len(line) == 0 {
 			return
-		} else if err != nil {
+		}
+		var history []input
+		if err := json.Unmarshal(line, &history); err != nil {
 			log.Fatal(err)
 		}
 		must(replies.Encode(run(slots, history)))
+		if requests.Buffered() == 0 { // requests come in batches
+			must(output.Flush())
+		}
 	}
 }
 

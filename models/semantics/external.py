@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import marshal
 from collections.abc import Iterable, Mapping, Sequence
 from enum import Enum
 from functools import cached_property
@@ -77,7 +78,7 @@ class ExternalTransitions(LocalTransitions):
         self._classes = [cast("type[External]", each.cls) for each in self._shapes]
         self._history_at = [[field.name for field in each.fields].index(HISTORY) for each in self._shapes]
         self._replies: dict[tuple[str, ...], bytes | NodePanicked] = {}
-        self._values: dict[tuple[str, int, str], tuple[Any, str | None]] = {}
+        self._values: dict[tuple[str, int, bytes], tuple[Any, str | None]] = {}
         self._offers: dict[int, Offer] = {}
         self._reported: dict[int, list[tuple[int, NamedDomain]]] = {}
 
@@ -301,7 +302,7 @@ class ExternalTransitions(LocalTransitions):
             if field.name not in reply.fields:
                 names = ", ".join(each.name for _, each in self.reported(number))
                 raise BadReply(f"the node's reply has no field {field.name}", f"report {names} in `fields`")
-            key = cluster, at, repr(reply.fields[field.name])
+            key = cluster, at, marshal.dumps(reply.fields[field.name], 2)  # the last format without references
             if key not in self._values:
                 self._values[key] = self._convert(field, reply.fields[field.name])
             after[at], bound = self._values[key]

@@ -168,6 +168,8 @@ def _members(function: Callable[..., Any], asked: type, shape: Shape) -> Argumen
             function, asked, list(interface(asked)), f"any process of {type(shape.protocol).__name__}"
         )
     numbers = [i for i, ref in enumerate(shape.refs) if ref.cluster in offering]
+    if len(numbers) == len(shape.refs):
+        return lambda view: InterfaceMembers(tuple(view.processes))
     return lambda view: InterfaceMembers(tuple([view.processes[i] for i in numbers]))
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import marshal
 from collections import OrderedDict
 from collections.abc import Iterable, Sequence
 from hashlib import blake2b
@@ -65,7 +66,7 @@ class NodeTable:
         self.has_keys = True
         self.transitions = 0
         self._by_key: dict[tuple[int, int, bytes], int] = {}
-        self._by_fields: dict[str, int] = {}
+        self._by_fields: dict[str | bytes, int] = {}
         self._by_reply: list[dict[bytes, Answer]] = [{} for _ in range(count)]
         self._merges: list[Answer] = []
         self._resumes = all(nodes.offer(number).resumes for number in range(count))
@@ -155,10 +156,10 @@ class NodeTable:
     def _parse(self, history: History, line: bytes) -> tuple[Reply, int, bytes | None]:
         try:
             reply = parse_reply(line, self._count)
-            report = self._by_fields.setdefault(repr(reply.fields), len(self.reports))
+            report = self._by_fields.setdefault(written := marshal.dumps(reply.fields, 2), len(self.reports))
             if report == len(self.reports):  # the members may only be in another order
                 report = self._by_fields.setdefault(canonical_json(reply.fields), report)
-                self._by_fields[repr(reply.fields)] = report
+                self._by_fields[written] = report
         except ValueError:
             raise BadReply("the node's reply has a number that is too large").error(list_inputs(history)) from None
         except BadReply as bad:
@@ -213,7 +214,7 @@ class NodeTable:
             claims = [((each.history, random.choice([*self.answers[each.state]])), each.state) for each in chosen]
         self.audit([(history, state) for history, state in claims if self.answers[state][history[1]].state != PANICKED])
 
-    def audit_idle(self, random: Random, idle: Sequence[Question], count: int) -> None:
+    def audit_idle(self, random: Random, idle: Sequence[tuple[int, str]], count: int) -> None:
         """Repeat inputs that seem to leave their state unchanged, alone and before another, in `count` requests."""
         claims = []
         for state, line in random.sample(idle, min(len(idle), max(1, count // (2 * len(REPEATS))))):

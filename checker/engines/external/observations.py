@@ -15,7 +15,7 @@ from ....models.semantics.properties import Argument, evaluate_predicate, witnes
 from ....models.semantics.state import freeze_value
 from ...core import Problem, failed_step
 from .activity import Activity, milestones_of
-from .projections import Memoised, Observation, ProjectedView, Projections
+from .projections import Memoised, Observation, Projection, Projections
 
 PRUNED = -1
 """The result of a change that a bound, a constraint or an assumption excludes."""
@@ -118,7 +118,7 @@ class Observations:
         try:
             if history := self._history:
                 if (ghosts := history.results.get(both & history.mask)) is None:
-                    ghosts = history.of_step(both, before, after)
+                    ghosts = history.of(both, after, before)
                 if ghosts != before[-1]:
                     bits = self.projections.ghost_bits
                     after, new = (*after[:-1], ghosts), new ^ bits[before[-1]] | bits[ghosts]
@@ -131,7 +131,7 @@ class Observations:
                     self._inspect(both, new, before, after, kind)
                 else:
                     for check in self._on_steps[kind]:
-                        if not check.results.get(both & check.mask) and not check.of_step(both, before, after):
+                        if not check.results.get(both & check.mask) and not check.of(both, after, before):
                             broken += (check.name,)
                     observation, names = self._verdicts.get(new) or self._judge(new, after)
                     broken += names
@@ -149,7 +149,7 @@ class Observations:
 
     def _is_assumed(self, bits: int, observation: Observation) -> bool:
         try:
-            return all(check.of_state(bits, observation) for check in self._assumptions)
+            return all(check.of(bits, observation) for check in self._assumptions)
         except PropertyFailed as failed:
             raise StepFailed(self._step, failed.cause) from None
 
@@ -158,12 +158,12 @@ class Observations:
         number = len(self.listed)
         broken: tuple[str, ...] = ()
         for check in self._constraints:
-            if not check.of_state(bits, observation):
+            if not check.of(bits, observation):
                 self._cut[check.name] += 1
                 number = PRUNED
                 break
         for check in self._invariants:
-            if not check.results.get(bits & check.mask) and not check.of_state(bits, observation):
+            if not check.results.get(bits & check.mask) and not check.of(bits, observation):
                 broken += (check.name,)
         if self._witnesses or self._milestones:
             self._note_reached(self._witnesses, bits, observation)
@@ -179,22 +179,22 @@ class Observations:
         for check in self._on_steps[kind]:
             if not check.results.get(both & check.mask):
                 with suppress(PropertyFailed):
-                    if not check.of_step(both, before, after):
+                    if not check.of(both, after, before):
                         self.raise_alarm(Alarm(check.name, is_pruned=True))
         for check in self._invariants:
             if not check.results.get(new & check.mask):
                 with suppress(PropertyFailed):
-                    if not check.of_state(new, after):
+                    if not check.of(new, after):
                         self.raise_alarm(Alarm(check.name, is_pruned=True))
         if self._milestones:
             self._note_reached(self._milestones, new, after)
 
     def _note_reached(self, unseen: list[Memoised[bool]], bits: int, observation: Observation) -> None:
-        for check in [each for each in unseen if each.of_state(bits, observation)]:
+        for check in [each for each in unseen if each.of(bits, observation)]:
             unseen.remove(check)
             self._activity.reached.add(check.name)
 
-    def _remember(self, before: ProjectedView, after: ProjectedView) -> int:
+    def _remember(self, before: Projection, after: Projection) -> int:
         """Run the history methods and return the number of the ghost fields."""
         shape, protocol, old = self._shape, after.protocol, before.protocol
         for name in shape.histories:

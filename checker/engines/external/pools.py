@@ -45,7 +45,7 @@ class SetPool(Pool):
     """A `MessageSet`, with the messages not yet tried in order of sending, and the others apart."""
 
     def __init__(self, tables: Tables, random: Callable[[], float], snapshot: Any) -> None:
-        self._events = tables.events
+        self._channels = tables.channels
         self._random = random
         self._ready: list[int] = []
         self._waiting: list[int] = list(snapshot[0])
@@ -80,8 +80,9 @@ class SetPool(Pool):
         return True
 
     def commit(self, sent: Sequence[int]) -> None:
+        channels, blocked = self._channels, self._style.blocked
         for event in sent:
-            into = self._waiting if self._events[event].envelope[:2] in self._style.blocked else self._ready
+            into = self._waiting if channels[event] in blocked else self._ready
             if event not in into:
                 into.append(event)
 
@@ -107,7 +108,7 @@ class ExactPool(Pool):
             events = [each for each in events if tables.events[each].step.kind is not Kind.RECEIVE]
         else:
             heads: Sequence[Any] = tables.network.deliverable(self._network)
-            events = [each.message for each in heads if each[:2] not in style.blocked]
+            events = [each.message for each in heads if tables.channels[each.message] not in style.blocked]
         return events[int(len(events) * random())] if events else NOTHING
 
     def put_back(self, event: int) -> None:

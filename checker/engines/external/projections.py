@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 from dataclasses import replace
+from functools import cache
 from typing import Any, Generic, NamedTuple, NoReturn, TypeVar
 
 from ....models.language import Cluster, ModelError, Process, Protocol
@@ -20,6 +21,9 @@ T = TypeVar("T")
 
 Observation = tuple[int, ...]
 """The number of each node's view, then that of the ghost fields."""
+
+MISS_SHARE, MIN_PASSED = 0.7, 100
+"""The share of runs that may need further fields before all get them, and the evidence needed for that."""
 
 
 class NodeView(NamedTuple):
@@ -83,11 +87,11 @@ class Projections(dict[tuple[frozenset[str], int], "Projection"]):
         template = system.new_view()
         self.settings = {**vars(template.protocol), "_sent": _NoMessages(), "_held": _NoMessages()}
         self.seats = [(replace(each._seat, is_down=bool), each._seat) for each in template.processes]
-        self.clusters = {
-            name: slice(numbers[0], numbers[-1] + 1)
+        self.clusters = [
+            (name, slice(numbers[0], numbers[-1] + 1))
             for name in shape.classes
             if (numbers := [number for number, ref in enumerate(system.refs) if ref.cluster == name])
-        }
+        ]
         for _, seat in self.seats:
             seat.is_down = lambda: True
 
@@ -120,9 +124,12 @@ class Projection:
         self._kept = [[(at, name) for at, name in enumerate(own) if name in names] for own in owner.names]
         self._attributes = dict if names >= owner.every_name else _Attributes
         self._by_part: dict[tuple[int, int], Process] = {}
-        self._settings = Lazy(self._settings_with)
-        self.processes = Lazy(self._shared_process)
-        """The process of each view, for methods that only read it."""
+        self._by_view = Lazy(self._shared_process)
+        self._model = type(owner.shape.protocol)
+        is_mutable = owner.shape.converters[""].is_needed
+        self._settings: Callable[[int], dict[str, Any]] = (
+            self._settings_with if is_mutable else cache(self._settings_with)
+        )
 
     def _read_absent(self, names: Iterable[str] | None) -> NoReturn:
         self._owner.unread.append((self._side, self._owner.every_name if names is None else frozenset(names)))
@@ -153,104 +160,90 @@ class Projection:
         owner = self._owner
         return owner.settings | self._select(-1, owner.shape.converters[""].thaw(owner.ghosts.listed[ghosts]))
 
-    def protocol(self, processes: list[Process], ghosts: int) -> Protocol:
-        """Return a protocol with these processes and ghost fields."""
-        shape = self._owner.shape
-        protocol = object.__new__(type(shape.protocol))
-        is_mutable = shape.converters[""].is_needed
-        members = self._attributes(self._settings_with(ghosts) if is_mutable else self._settings[ghosts])
-        for name, numbers in self._owner.clusters.items():
-            members[name] = Cluster(processes[numbers])
-        protocol.__dict__ = members
-        return protocol
-
-
-class ProjectedView:
-    """An observation as objects. Like a `View`, it can be given to `Property.argument`."""
-
-    __slots__ = ("_ghosts", "_projection", "processes")
-
-    def __init__(self, projection: Projection, observation: Observation) -> None:
-        self._projection = projection
-        self._ghosts = observation[-1]
-        self.processes = [*map(projection.processes.__getitem__, observation[:-1])]
+    def show(self, observation: Observation) -> Projection:
+        """Load an observation. Like a `View`, the projection can then be given to `Property.argument`."""
+        *views, self._ghosts = observation
+        self.processes = (*map(self._by_view.__getitem__, views),)
+        return self
 
     @property
     def protocol(self) -> Protocol:
-        """A new protocol object."""
-        return self._projection.protocol(self.processes, self._ghosts)
+        """A new protocol object for the loaded observation."""
+        protocol = object.__new__(self._model)
+        members = protocol.__dict__ = self._attributes(self._settings(self._ghosts))
+        for name, numbers in self._owner.clusters:
+            members[name] = Cluster(self.processes[numbers])
+        return protocol
 
 
 class Memoised(Generic[T]):
-    """A function of one observation, of two or of a process. `results` has its values by `bits & mask`, never None.
+    """A function of one observation, of two or of a process. `results` has its values by `bits & mask`.
 
-    `argument` turns a `ProjectedView` into what the function takes. Each side of a step has its own set of fields.
+    `argument` turns a loaded `Projection` into what the function takes. Each side of a step has its own set of fields.
+    Those are the ones that most runs read. A run that needs more has the result None, and goes to a second memo.
     """
 
-    __slots__ = ("_after", "_argument", "_before", "_function", "_owner", "mask", "name", "results")
-
     def __init__(
-        self, owner: Projections, name: str, function: Callable[..., T], argument: Callable[[Any], Any] = lambda x: x
+        self,
+        owner: Projections,
+        name: str,
+        function: Callable[..., T],
+        argument: Callable[[Any], Any] = lambda view: view,
+        is_last: bool = False,
     ) -> None:
         self.name = name
         self._owner = owner
         self._function = function
         self._argument = argument
+        self._rest: Memoised[T] | None = None if is_last else Memoised(owner, name, function, argument, is_last=True)
         self._project(frozenset(), frozenset())
         owner.memos.append(self)
 
     def _project(self, after: frozenset[str], before: frozenset[str]) -> None:
-        self.results: dict[int, T] = {}
-        self._after = self._owner[after, 0], dict[int, Any]()
-        self._before = self._owner[before, 1], dict[int, Any]()
+        self.results: dict[int, T | None] = {}
+        self._after, self._before = self._owner[after, 0], self._owner[before, 1]
+        self._misses = self._passed = 0
         self.update_mask()
 
     def update_mask(self) -> None:
         """Follow the masks of the projections."""
-        self.mask = self._before[0].mask << 1 | self._after[0].mask
+        self.mask = self._before.mask << 1 | self._after.mask
 
-    def of_state(self, bits: int, observation: Observation) -> T:
-        """Return the result for one observation."""
-        result = self.results.get(bits & self.mask)
-        while result is None:
-            result = self._run(bits, self._argument(ProjectedView(self._after[0], observation)))
-        return result
-
-    def of_step(self, bits: int, before: Observation, after: Observation) -> T:
-        """Compute the result for the observations before and after a step. Their objects serve other steps too."""
-        while True:
-            projection, known = self._before
-            if (old := known.get(key := bits >> 1 & projection.mask)) is None:
-                old = known[key] = self._argument(ProjectedView(projection, before))
-            projection, known = self._after
-            if (new := known.get(key := bits & projection.mask)) is None:
-                new = known[key] = self._argument(ProjectedView(projection, after))
-            if (result := self._run(bits, old, new)) is not None:
-                return result
-
-    def of_process(self, view: int) -> T:
-        """Return the result for a function of always the same node, which it may change."""
-        bits = self._owner.view_bits[view]
-        result = self.results.get(bits & self.mask)
-        while result is None:
-            result = self._run(bits, self._after[0].new_process(view))
-        return result
-
-    def _run(self, bits: int, *arguments: Any) -> T | None:
-        """Run the function and keep its result, or widen the projections and return None."""
-        unread = self._owner.unread
-        try:
-            result = self._function(*arguments)
-        except (_Unread, Exception):
+    def of(self, bits: int, after: Observation | int, before: Observation | None = None) -> T:
+        """Return the result for the observation `after`, for a step, or for the view of always the same node."""
+        unread, argument = self._owner.unread, self._argument
+        while (key := bits & self.mask) not in self.results:
+            try:
+                if isinstance(after, int):
+                    result = self._function(self._after.new_process(after))
+                elif before is None:
+                    result = self._function(argument(self._after.show(after)))
+                else:
+                    result = self._function(argument(self._before.show(before)), argument(self._after.show(after)))
+            except (_Unread, Exception):
+                if not unread:
+                    raise
             if not unread:
-                raise
-        if not unread:
-            self.results[bits & self.mask] = result
-            return result
-        (side, missed), names = unread[0], [self._after[0].names, self._before[0].names]
-        unread.clear()
+                self.results[key] = result
+                return result
+            self._missed = unread[0]
+            unread.clear()
+            if self._rest:
+                self.results[key] = None
+                self._misses += 1
+            else:
+                self._widen()
+        if (known := self.results[key]) is not None:
+            return known
+        assert self._rest is not None
+        self._passed += 1
+        if self._passed > MIN_PASSED and self._misses > MISS_SHARE * len(self.results):
+            self._widen()
+        return self._rest.of(bits, after, before)
+
+    def _widen(self) -> None:
+        (side, missed), names = self._missed, [self._after.names, self._before.names]
         if missed <= names[side]:
             raise ModelError("failed-model", f"a method has deleted the field {', '.join(sorted(missed))}")
         names[side] |= missed
         self._project(*names)
-        return None

@@ -4,11 +4,14 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Hashable, Sequence
+from functools import lru_cache
+from itertools import combinations
 from random import Random
 from typing import Any, Generic, NamedTuple, TypeVar
+from zlib import crc32
 
 from ....models.language import Ref
-from .numbering import Numbering
+from .numbering import Lazy, Numbering
 from .tables import Move, Tables
 
 S = TypeVar("S")
@@ -31,7 +34,7 @@ class Style(NamedTuple):
 
     `spontaneous` lists actions and faults, the preferred ones more often. The rates are probabilities: of a delivery
     in place of those, of an old message, of the newest or else the oldest message, and of losing the chosen one.
-    `blocked` has the channels, as sender and receiver, whose messages wait.
+    `blocked` has the channels whose messages wait.
     """
 
     spontaneous: Sequence[int]
@@ -40,7 +43,7 @@ class Style(NamedTuple):
     newest: float
     oldest: float
     loses: float
-    blocked: frozenset[tuple[int, int]]
+    blocked: frozenset[int]
 
 
 def draw_style(tables: Tables, random: Random) -> Style:
@@ -61,8 +64,9 @@ def draw_style(tables: Tables, random: Random) -> Style:
         ]
     )
     rates = ((0.2, 0.4, 0.6, 0.8), (0, 0, 0.05, 0.2), (0, 0.3, 0.8), (0, 0.5, 0.9), (0, 0, 0.1, 0.3))
+    channels = frozenset(sender * len(nodes) + receiver for sender, receiver in blocked)
     # mypy cannot count the arguments that `map` supplies.
-    return Style(spontaneous, *map(random.choice, rates), frozenset(blocked))  # type: ignore[call-arg, arg-type]
+    return Style(spontaneous, *map(random.choice, rates), channels)  # type: ignore[call-arg, arg-type]
 
 
 class Features:
@@ -72,7 +76,7 @@ class Features:
         self._tables = tables
         self._labels: Numbering[str] = Numbering()
         self._kinds: Numbering[Hashable] = Numbering()
-        self._relations: dict[tuple[int, int], int] = {}
+        self._relations = Lazy(self._compare)
         self.of_move: dict[tuple[int, int], tuple[int, int]] = {}
         self.of_observation: dict[int, int] = {}
 
@@ -80,22 +84,27 @@ class Features:
         """Fill and return an entry of `of_move`: the kind of a step, and a bit for each label that it sends."""
         events, view = self._tables.events, self._tables.locals.listed[local][1]
         sent = sum({1 << self._labels[events[each].label] for each in move.sent})
-        kind = self._kinds[events[event].label, self._compare(view, move.view) if move.view >= 0 else 0, sent]
+        kind = self._kinds[events[event].label, self._relations[view, move.view][0] if move.view >= 0 else 0, sent]
         self.of_move[local, event] = kind, sent
         return kind, sent
 
     def describe_observation(self, observation: int) -> int:
         """Fill and return an entry of `of_observation`: how the nodes compare, whatever their order."""
         views = self._tables.observations.listed[observation][:-1]
-        relations = sorted([self._compare(one, other) for one in views for other in views if one != other])
-        shape = self.of_observation[observation] = hash(tuple(relations))
+        shape = self.of_observation[observation] = sum(
+            map(sum, map(self._relations.__getitem__, combinations(views, 2)))
+        )
         return shape
 
-    def _compare(self, one: int, other: int) -> int:
-        if (one, other) not in self._relations:
-            views = self._tables.observations.views.listed
-            self._relations[one, other] = hash(tuple(map(relate, views[one].fields, views[other].fields)))
-        return self._relations[one, other]
+    def _compare(self, pair: tuple[int, int]) -> tuple[int, int]:
+        """Return a hash of how the first view relates to the second, and one of the reverse."""
+        views = self._tables.observations.views.listed
+        return _hash_both_ways(bytes(map(relate, views[pair[0]].fields, views[pair[1]].fields)))
+
+
+@lru_cache(2**14)
+def _hash_both_ways(relations: bytes) -> tuple[int, int]:
+    return crc32(relations), crc32(relations.translate(bytes.maketrans(b"\1\2", b"\2\1")))
 
 
 Key = tuple[int, int, int, int]
@@ -141,11 +150,11 @@ class Corpus(Generic[S]):
 
 def relate(one: Any, other: Any) -> int:
     """Classify two values of a field: equal, less or a prefix, greater or an extension, or unrelated."""
-    if one == other or isinstance(one, Ref) or isinstance(other, Ref):
+    if one == other or type(one) is Ref or type(other) is Ref:
         return 0
     if type(one) is tuple and type(other) is tuple:
         return 1 if other[: len(one)] == one else 2 if one[: len(other)] == other else 3
-    if isinstance(one, int | frozenset) and type(one) is type(other):
+    if type(one) is type(other) and isinstance(one, (int, frozenset)):
         # Both have the same type, which mypy cannot infer from `type(...) is`.
         return 1 if one < other else 2 if one > other else 3  # type: ignore[operator]
     return 3

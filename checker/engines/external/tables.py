@@ -17,12 +17,13 @@ from ....models.semantics.interruptions import unsent_choices
 from ....models.semantics.local_transitions import run_guarded
 from ....models.semantics.network import NetworkFull, build_network_semantics
 from ....models.semantics.node_protocol import BadReply
+from ....models.semantics.state import Locals
 from ....models.semantics.steps import INTERRUPTED
 from ...core import Problem, failed_step
 from .activity import Activity
 from .histories import History, list_inputs
 from .node_table import PANICKED, Answer, NodeTable, Question
-from .numbering import Numbering
+from .numbering import Lazy, Numbering
 from .observations import PRUNED, Alarm, Observations, severity
 from .projections import Memoised, NodeView
 
@@ -94,7 +95,7 @@ class Tables:
     def __init__(self, problem: Problem, activity: Activity | None = None) -> None:
         self.problem = problem
         self.activity = activity or Activity()
-        self.idle: defaultdict[str, list[Question]] = defaultdict(list)
+        self.idle: defaultdict[str, list[tuple[int, str]]] = defaultdict(list)
         self.system = system = problem.system
         assert system.nodes is not None
         self._external, count = system.nodes, len(system.refs)
@@ -102,6 +103,8 @@ class Tables:
         self.nodes = NodeTable(system.nodes, count)
         self.cut: Counter[str] = Counter()
         self.events: list[Event] = []
+        self.channels: list[int] = []
+        """For each event with a message, `sender * nodes + receiver`."""
         self.locals: Numbering[tuple[int, int]] = Numbering()
         self.moves: list[dict[int, Move | None]] = []
         self.is_set = isinstance(type(system.protocol).network, MessageSet)
@@ -111,7 +114,8 @@ class Tables:
             type(system.protocol).network, tuple, system.shape.resolver.count, resets
         )
         self._failures: dict[tuple[int, int], str] = {}
-        self._intents: dict[tuple[int, int], _Input | str | None] = {}
+        self._intents: dict[tuple[int, ...], _Input | str | None] = {}
+        self._unreported = Lazy(self._without_reports)
         self._excesses: set[tuple[str, int]] = set()
         self._observed: dict[tuple[int, int], int] = {}
         self._deliveries: dict[tuple[int, int, str], int] = {}
@@ -125,11 +129,7 @@ class Tables:
         ]
         fresh = tuple(each.fresh() for each in system.fault_semantics)
         self.fault_events = {
-            step: self._add(
-                Event(
-                    step, system.number(step.process), step.title, None, None, effect, severity(step), len(self.events)
-                )
-            )
+            step: self._add_fault(step, system.number(step.process), effect)
             for semantics, kept in zip(system.fault_semantics, fresh, strict=True)
             for step, effect in semantics.steps(kept)
             if step.process and system.takes(step.title)
@@ -141,7 +141,9 @@ class Tables:
         }
         self.observations = Observations(problem, self.cut, self.activity)
         self._guards = {
-            event: Memoised(self.observations.projections, "", partial(self._may_be_enabled, self.events[event].step))
+            event: Memoised(
+                self.observations.projections, "", partial(self._may_be_enabled, self.events[event].step), is_last=True
+            )
             for own in self.actions
             for event in own
         }
@@ -149,7 +151,16 @@ class Tables:
 
     def _add(self, event: Event) -> int:
         self.events.append(event)
+        self.channels.append(
+            event.envelope.source * len(self._shapes) + event.envelope.target if event.envelope else -1
+        )
         return len(self.events) - 1
+
+    def _add_fault(self, step: Step, number: int, effect: FaultEffect) -> int:
+        shape = self._shapes[number]
+        is_plain = effect.restarts and getattr(shape.cls, str(shape.restart)) is External.recover
+        line = '{"input":"crash"}' if is_plain else None
+        return self._add(Event(step, number, step.title, None, line, effect, severity(step), len(self.events)))
 
     def _begin(self, faults: int) -> Configuration | None:
         states, views, network = [], [], self.network.empty()
@@ -262,10 +273,12 @@ class Tables:
 
     def _run(self, state: int, view: int, event: int) -> Move | Question | str | None:
         """Return a move, the question that it needs, the name of its failure, or None if it is disabled."""
-        given, intent = self.events[event], self._intent(view, event)
-        if not isinstance(intent, _Input):
-            return intent
-        line, name, after, distinct = intent
+        given = self.events[event]
+        line, name, after, distinct = given.line, Crash.title if given.effect else "receive", view, ""
+        if line is None:
+            if not isinstance(intent := self._intent(view, event), _Input):
+                return intent
+            line, name, after, distinct = intent
         asked = self.nodes.starts[given.target].state if given.effect and given.effect.loses_disk else state
         if line is None:
             return Move(self._local(asked, after), -1 if after == view else after, ())
@@ -285,7 +298,7 @@ class Tables:
             named = self._shapes[given.target].fields
             activity.note_excess(name, named, views[after].fields, self.system.protocol.parameters)
         if answer.state == asked:
-            self.idle[given.label].append(Question(asked, line))
+            self.idle[given.label].append((asked, line))
         if distinct:
             activity.note_value(distinct, views[view].fields, views[after].fields)
         messages = self._external.resets(given.target) + answer.sent if given.effect else answer.sent
@@ -300,7 +313,7 @@ class Tables:
         if whole is None or event not in whole.interruptions:
             return None
         intent = cast("_Input", self._intent(view, given.whole))
-        crash = self._run(state, intent.view, given.fault)
+        crash = self._run(state, self._before_crash(view, intent), given.fault)
         if not isinstance(crash, Move):
             return crash
         assert given.step.crash is not None
@@ -320,15 +333,23 @@ class Tables:
         """Return a step's input, the name of its failure, or None if disabled."""
         given = self.events[event]
         if given.line:
-            return _Input(given.line, "receive", view)
-        if given.step.kind is Kind.ACTION and self._guards[event].of_process(view) is False:
-            return None
-        if (view, event) not in self._intents:
-            try:
-                self._intents[view, event] = self._run_method(self.observations.views.listed[view], given)
-            except StepFailed as failed:
-                self._intents[view, event] = failed_step(failed, None).name
-        return self._intents[view, event]
+            return _Input(given.line, "", view)
+        key: tuple[int, ...] = event, view
+        if guard := self._guards.get(event):
+            if not guard.of(bits := self.observations.projections.view_bits[view], view):
+                return None
+            key = event, self._unreported[view], guard.mask, bits & guard.mask
+        if key in self._intents:
+            return self._intents[key]
+        intent: _Input | str | None
+        try:
+            intent = self._run_method(self.observations.views.listed[view], given)
+        except StepFailed as failed:
+            intent = failed_step(failed, None).name
+        # The view of an input serves only for its unreported fields, so it suits all views with this key.
+        if not isinstance(intent, _Input) or intent.line is not None:
+            self._intents[key] = intent
+        return intent
 
     def _run_method(self, view: NodeView, event: Event) -> _Input | None:
         shape, effect, views = self._shapes[view.number], event.effect, self.observations.views
@@ -352,9 +373,25 @@ class Tables:
         except StepFailed:
             return True
 
+    def _without_reports(self, view: int) -> int:
+        """Return a view in which the reported fields have their initial values."""
+        number = self.observations.views.listed[view].number
+        return self._with_reports(view, self._shapes[number].initial)
+
+    def _with_reports(self, view: int, reported: Locals) -> int:
+        number, fields, _, _ = self.observations.views.listed[view]
+        merged = list(fields)
+        for at, _ in self._external.reported(number):
+            merged[at] = reported[at]
+        return self.observations.views[NodeView(number, tuple(merged))]
+
+    def _before_crash(self, view: int, intent: _Input) -> int:
+        """Return what an interrupted step leaves of a view: the old reports and the new ghost fields."""
+        return self._with_reports(intent.view, self.observations.views.listed[view].fields)
+
     def _observe(self, view: int, state: int) -> int:
         """Return a view with the fields that a state of the node reports."""
-        described = self.nodes.states[state]
+        described, view = self.nodes.states[state], self._unreported[view]
         after = self._observed.get((view, described.report))
         if after is None:
             number, fields, _, _ = self.observations.views.listed[view]
@@ -442,7 +479,7 @@ class Tables:
             intent = self._intent(view, event if given.whole < 0 else given.whole)
             if given.whole >= 0 and isinstance(intent, _Input):
                 yield (histories[number], str(intent.line)), state
-                intent = self._intent(intent.view, given.fault)
+                intent = self._intent(self._before_crash(view, intent), given.fault)
             if isinstance(intent, _Input) and intent.line is not None:
                 histories[number] = histories[number], intent.line
                 yield histories[number], state

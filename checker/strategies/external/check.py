@@ -34,7 +34,7 @@ WALK_STEPS = 350_000
 WALK_TRANSITIONS = 145_000
 """The number of real transitions that ends a series sooner. Without a state key, almost every step is one."""
 
-ROUND_STEPS, ROUND_TRANSITIONS = 900_000, 90_000
+ROUND_STEPS, ROUND_TRANSITIONS = 700_000, 60_000
 """The same for the search by rounds, whose steps are cheaper."""
 
 AUDIT_STEPS = 20_000
@@ -204,7 +204,9 @@ class _Check:
             if simulation is None:
                 yield replace(walks, steps=WALK_STEPS, transitions=WALK_TRANSITIONS, is_endless=bool(query.seconds))
                 if not number:
-                    rounds = replace(walks, sampler=Rounds, is_endless=bool(query.seconds))
+                    rounds = replace(
+                        walks, sampler=Rounds, selection=self._evidence.guarantees, is_endless=bool(query.seconds)
+                    )
                     yield replace(rounds, steps=ROUND_STEPS, transitions=ROUND_TRANSITIONS)
             elif share := len(range(number, simulation.walks, len(WIDENINGS))):
                 yield replace(walks, walks=share, limits=Limits(states=self._limits.states))
