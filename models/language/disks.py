@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import sys
 from dataclasses import dataclass, field
+from typing import Any, cast
 
 from .aliases import is_bundled_module
 from .errors import ModelError
@@ -30,7 +31,7 @@ def has_lost_writes(process: Member, /) -> bool:
     Use it to exempt that process from a design rule: `holds(server) or has_lost_writes(server)`. A process cannot
     observe it.
     """
-    seat = vars(process)["_seat"]
+    seat = cast("Any", process)._seat
     if seat.lost_writes is not None:
         return bool(getattr(process, seat.lost_writes))
     if seat.can_lose_writes and not is_bundled_module(sys._getframe(1).f_globals.get("__name__")):

@@ -34,6 +34,8 @@ RAFT_BUGS = {
     "obeys-old-leaders": ('if message["term"] == self.term:', "if True:"),
 }
 
+VERSION_1 = [('"version": 2,', ""), ('each["value"]', '"x" if each == {"input": "request"} else 1 / 0')]
+
 
 class Voter(External):
     """A node that may stand once, and wins with the vote of the other."""

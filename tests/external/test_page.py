@@ -41,3 +41,11 @@ def test_the_description_of_an_election_tells_the_nodes_apart(folder):
 def test_the_configuration_names_the_command(folder):
     Path("quorate.toml").write_text(blocks(PAGE, "toml")[0])
     assert load_configuration(folder).entries[0].command == "quorate check raft.external --node 'python node.py'"
+
+
+def test_the_paxos_example_holds_unless_it_ignores_accepted_values():
+    example = Path(__file__).parents[2] / "adapters" / "paxos"
+    model, source = load(str(example / "synod.py")).model, (example / "peer.py").read_text()
+    assert check(with_node(model, function(source))(crashes=1), threads=1)
+    ignoring = function(source, ("latest[1] if latest else ", ""))
+    assert check(with_node(model, ignoring)(), threads=1).violation.name == "agreement"

@@ -11,13 +11,13 @@ from importlib import resources
 import pytest
 from jsonschema import Draft202012Validator
 
-from quorate.checker import Executable, Verdict, check, with_node
+from quorate.checker import Executable, Limits, StopReason, Verdict, check, check_for, with_node
 from quorate.checker.nodes import program
 from quorate.models.language import ModelError
 from quorate.models.raft.external import ExternalRaft
 
 from .conftest import is_running
-from .nodes import ELECTION, RAFT, RETURN, Election, command, election, function
+from .nodes import ALWAYS_YES, ELECTION, RAFT, RETURN, VERSION_1, Election, command, election, function
 
 START = '[{"input":"start","node":0,"nodes":2}]'
 PRINT = "print(json.dumps(reply(json.loads(line))), flush=True)"
@@ -50,6 +50,9 @@ def program_of(tmp_path, *edits):
         ('answer["sent"] = [{"to": 0}]', "bad-reply"),
         ('answer["sent"] = [{"to": 0, "body": json.loads("[" * 40 + "]" * 40)}]', "bad-reply"),
         ('answer["sent"] = [{"to": 0, "body": chr(0xD800)}]', "bad-reply"),
+        ('answer["sent"] = [{"to": 0, "body": 0, "unsynced": 1}]', "bad-reply"),
+        ('answer["sent"] = [{"to": 0, "body": {"type": "(reset)"}}]', "bad-reply"),
+        ('answer["sent"] = [{"to": 0, "body": 0}] * 1001', "oversized-reply"),
         ('answer["sent"] = [{"to": 2, "body": 0}]', "unknown-receiver"),
         ('answer["sent"] = [{"to": -1, "body": 0}]', "unknown-receiver"),
         ('answer["sent"] = [{"to": True, "body": 0}]', "unknown-receiver"),
@@ -142,10 +145,19 @@ def wait_until(condition):
 
 
 def with_child(pids, then=""):
-    """Return an edit that makes the node start a child, and append both IDs to a file."""
+    """Return an edit that makes the node start a child and a daemon, and append all IDs to a file."""
     start = f"""import json, os, signal, sys
 if not (child := os.fork()):
     signal.pause()
+if sys.platform == "linux":
+    if not (middle := os.fork()):
+        os.setsid()
+        if not (daemon := os.fork()):
+            signal.pause()
+        with open({str(pids)!r}, "a") as file:
+            file.write(f"{{daemon}} ")
+        os._exit(0)
+    os.waitpid(middle, 0)
 with open({str(pids)!r}, "a") as file:
     file.write(f"{{os.getpid()}} {{child}} ")
 {then}"""
@@ -173,19 +185,20 @@ def test_a_hanging_node_ends_with_the_command(tmp_path, stop, status, request):
     wait_until(lambda: not any(is_running(int(pid)) for pid in pids.read_text().split()))
 
 
-def test_requests_and_replies_match_the_schema():
-    schema = json.loads(resources.files("quorate.checker.nodes").joinpath("node-1.json").read_text())
+@pytest.mark.parametrize("version", [1, 2])
+def test_requests_and_replies_match_the_schema(version):
+    schema = json.loads(resources.files("quorate.checker.nodes").joinpath(f"node-{version}.json").read_text())
     Draft202012Validator.check_schema(schema)
     request, reply, fields = (
         Draft202012Validator({"$defs": schema["$defs"], "$ref": f"#/$defs/{name}"})
         for name in ("request", "reply", "raft_fields")
     )
-    plain, slots, seen = function(RAFT), {}, []
+    plain, slots, seen = function(RAFT, *VERSION_1[: 2 * (version == 1)]), {}, []
 
     def node(inputs):
         history = [*(slots[inputs[0]["slot"]] if inputs[0]["input"] == "resume" else inputs[:1]), *inputs[1:]]
         slots[inputs[0].get("slot", 0)] = history
-        seen.append((inputs, {**plain(history), "resume": True, "version": 1}))
+        seen.append((inputs, {**plain(history), "resume": True, "version": version}))
         return seen[-1][1]
 
     check(with_node(ExternalRaft, node)(), never="any(node.commit for node in self.nodes)", threads=1)
@@ -197,3 +210,33 @@ def test_requests_and_replies_match_the_schema():
         fields.validate(answer["fields"])
     assert {inputs[0]["input"] for inputs, _ in seen} == {"start", "resume"}
     assert not request.is_valid([{"input": "timeout"}])
+
+
+def test_blank_lines_a_byte_order_mark_and_whole_floats_are_accepted(tmp_path):
+    odd = 'sys.stdout.buffer.write(b"\\xef\\xbb\\xbf" + json.dumps(reply(json.loads(line))).encode() + b"\\r\\n\\r\\n")'
+    floats = ('"to": 1 - me', '"to": 1.0 - me'), ('"hidden"', '"version": 1.0, "hidden"')
+    assert check(program_of(tmp_path, (PRINT, f"{odd}; sys.stdout.flush()"), *floats), threads=1)
+
+
+@pytest.mark.parametrize("threads", [1, 2])
+@pytest.mark.parametrize("delay", ["sys.stdin.read()", "while True: print(flush=True)"])
+def test_the_time_limit_holds_while_a_reply_is_awaited(tmp_path, monkeypatch, threads, delay):
+    monkeypatch.setattr(program, "REPLY_SECONDS", 600)
+    result = check(program_of(tmp_path, on_ask(delay)), limits=Limits(seconds=1), threads=threads)
+    assert (result.verdict, result.stop_reason) == (Verdict.INCONCLUSIVE, StopReason.TIME)
+
+
+def test_endless_messages_end_the_search_but_not_the_walks():
+    pings = 'elif type(kind) is int:\n            sent = [{"to": 1 - me, "body": {"type": kind + 1}}]\n        '
+    result = check_for(election(('{"type": "Ask"}', '{"type": 0}'), (ON_ASK, pings + ON_ASK)), threads=1)
+    assert (result.verdict, result.stop_reason) == (Verdict.INCONCLUSIVE, StopReason.STATES)
+    assert "ever new messages" in result.reason
+    assert "all the walks and rounds found no violation" in result.reason
+
+
+@pytest.mark.parametrize("member", ["TEXT: 1", '"a": {TEXT: 1}', '"a": {"type": "A", "fields": {TEXT: 1}}'])
+def test_the_names_in_a_message_stay_text(member):
+    body = '{"type": "Ask", ' + member.replace("TEXT", r'"\x1b[31m\n"') + "}"
+    text = check(election(ALWAYS_YES, ('{"type": "Ask"}', body)), threads=1).violation.trace.export("text")
+    assert r"\x1b[31m\n" in text
+    assert "\x1b" not in text

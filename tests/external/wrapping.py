@@ -18,6 +18,13 @@ from quorate.models.semantics.node_protocol import from_json
 from quorate.models.semantics.shape import methods_with_role
 from quorate.traces.states import decode_envelope, encode_envelope
 
+NEVER_BLOCKED = """
+    @assume
+    def never_blocked(self) -> bool:
+        return not any(each.blocked for name in self._clusters for each in getattr(self, name))
+"""
+"""A step that the model does not take is no step of the node either, so the properties must not see it."""
+
 
 def load(source, name):
     module = sys.modules[name] = types.ModuleType(name)
@@ -109,8 +116,8 @@ def as_function(system):
 def wrap(source, system, name):
     """Return the model's protocol with external processes, whose fields and properties are the model's own."""
     source = source.replace("(Process):", "(External):\n    blocked: Blocked = durable(0)")
-    source = source.replace("class Model(Protocol):", "class Model(Protocol):\n    no_block: int = 0")
-    prelude = "from typing import Annotated\nfrom quorate.models.language import External, Range, durable\n"
+    source = source.replace("class Model(Protocol):", "class Model(Protocol):\n    no_block: int = 0" + NEVER_BLOCKED)
+    prelude = "from typing import Annotated\nfrom quorate.models.language import External, Range, assume, durable\n"
     future = "from __future__ import annotations\n"
     source = future + prelude + 'Blocked = Annotated[int, Range(0, "no_block")]\n' + source.replace(future, "")
     model = load(source, name).Model

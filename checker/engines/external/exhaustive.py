@@ -5,14 +5,15 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import cast
+from itertools import chain, repeat
+from typing import Any, cast
 
 from ...core import LimitExceeded, Statistics, Stop, StopReason
 from .node_table import BATCH
-from .numbering import list_bits
+from .numbering import Lazy, Numbering, list_bits
 from .observations import PRUNED
 from .paths import Found, Path, take_alarms
-from .tables import Configuration, Move, Tables
+from .tables import Configuration, Control, Move, Tables
 
 PAUSE_STATES = 200
 """The number of states between two pauses, in which the caller checks its limits."""
@@ -22,8 +23,8 @@ MAX_IDLE_MESSAGES = 5000
 
 ENDLESS = Stop("the nodes send ever new messages without changing their states", StopReason.STATES)
 
-Control = tuple[tuple[int, ...], int, int]
-"""A configuration without its network."""
+_CONTROLS = 2**32 - 5
+"""More control states than fit in memory. It is odd, so that the low bits of a pair differ."""
 
 
 def explore(tables: Tables, statistics: Statistics) -> Iterator[Found | None]:
@@ -40,39 +41,76 @@ def explore(tables: Tables, statistics: Statistics) -> Iterator[Found | None]:
     statistics.complete = True
 
 
-@dataclass
 class _PlainSearch:
-    """A search that stores every configuration."""
+    """A search that stores every configuration, as the numbers of its control state and network, which recur often."""
 
-    tables: Tables
-    statistics: Statistics
-    taken: Counter[int]
+    def __init__(self, tables: Tables, statistics: Statistics, taken: Counter[int]) -> None:
+        self._tables = tables
+        self._statistics = statistics
+        self._taken = taken
+        self._controls: Numbering[Control] = Numbering()
+        self._networks: Numbering[Any] = Numbering()
+        self._offers = Lazy(self._list_offers)
+        self._sends = Lazy(self._send)
+        self._steps: defaultdict[int, dict[int, tuple[Move | None, int | None]]] = defaultdict(dict)
+        self._spontaneous: dict[int, list[int]] = {}
+        self._paths: dict[int, Path] = {}
+        self._level: list[int] = []
 
     def run(self, first: Configuration) -> Iterator[Found | None]:
-        tables, statistics = self.tables, self.statistics
-        paths: dict[Configuration, Path] = {first: None}
-        level, actions = [first], [event for events in tables.actions for event in events]
-        while level:
-            statistics.start_level(len(level), len(paths))
-            current, level = level, []
+        statistics = self._statistics
+        self._level.append(self._networks[first.network] * _CONTROLS + self._controls[first[:3]])
+        self._paths[self._level[0]] = None
+        while self._level:
+            statistics.start_level(len(self._level), len(self._paths))
+            current, self._level = self._level, []
             for count, state in enumerate(current):
                 if not count % PAUSE_STATES:
-                    statistics.distinct = len(paths)
+                    statistics.distinct = len(self._paths)
                     yield None
-                events = [*actions, *tables.network_events(state.network), *tables.faults(state.faults).steps]
-                for event in events:
-                    after, _ = tables.take(state, event)
-                    if move := tables.moves[state.locals[tables.events[event].target]].get(event):
-                        events += move.interruptions
-                    if tables.observations.alarms:
-                        yield from take_alarms(tables, (paths[state], event))
-                    if after is not None:
-                        self.taken[event] += 1
-                        if after not in paths:
-                            paths[after] = paths[state], event
-                            level.append(after)
-        statistics.distinct = len(paths)
+                yield from self._expand(state)
+        statistics.distinct = len(self._paths)
         yield None
+
+    def _list_offers(self, network: int) -> list[tuple[int, int]]:
+        """Return the events of a network, each with the network that it leaves."""
+        tables, held = self._tables, self._networks.listed[network]
+        return [
+            (each, self._networks[tables.receive(held, each)]) for each in dict.fromkeys(tables.network_events(held))
+        ]
+
+    def _send(self, key: tuple[int, tuple[int, ...]]) -> int:
+        network = self._tables.send(self._networks.listed[key[0]], key[1])
+        return PRUNED if network is None else self._networks[network]
+
+    def _expand(self, state: int) -> Iterator[Found]:
+        tables, paths, path = self._tables, self._paths, self._paths[state]
+        network, number = divmod(state, _CONTROLS)
+        control, steps, alarms = self._controls.listed[number], self._steps[number], tables.observations.alarms
+        if (own := self._spontaneous.get(number)) is None:
+            own = [*chain(*tables.actions), *tables.faults(control[2]).steps]
+        offers = [*zip(own, repeat(network)), *self._offers[network]]
+        for event, left in offers:
+            move, after = steps.get(event) or steps.setdefault(event, (tables.move_in(control, event), None))
+            if move:
+                if move.interruptions:
+                    offers += zip(move.interruptions, repeat(left))
+                held = self._sends[left, move.sent] if move.sent else left
+                if held == PRUNED:
+                    tables.overflow(control[1], move, event)
+                elif after is None:
+                    end = tables.advance(control, move, event)
+                    after = PRUNED if end is None else self._controls[end]
+                    steps[event] = move, after
+                if held != PRUNED and after is not None and after != PRUNED:
+                    self._taken[event] += 1
+                    if (successor := held * _CONTROLS + after) not in paths:
+                        paths[successor] = path, event
+                        self._level.append(successor)
+            if alarms:
+                yield from take_alarms(tables, (path, event))
+        if number not in self._spontaneous:
+            self._spontaneous[number] = [event for event in own if steps[event][0]]
 
 
 @dataclass(slots=True)

@@ -15,6 +15,7 @@ from ....models.semantics.properties import Argument, evaluate_predicate, witnes
 from ....models.semantics.state import freeze_value
 from ...core import Problem, failed_step
 from .activity import Activity, milestones_of
+from .numbering import Lazy
 from .projections import Memoised, Observation, Projection, Projections
 
 PRUNED = -1
@@ -51,6 +52,8 @@ class Observations:
         self._activity = activity
         self.projections = Projections(problem.system)
         self.views = self.projections.views
+        self.pruned = Lazy[int, int](lambda view: self.views[self.views.listed[view]._replace(is_pruned=True)])
+        """The same view for a step that the properties see, but that the search does not take."""
         self.listed: list[Observation] = []
         self._packed: list[int] = []
         self._verdicts: dict[int, tuple[int, tuple[str, ...]]] = {}
@@ -67,6 +70,7 @@ class Observations:
             for step in _BY_SEVERITY
         ]
         names = {each.name for each in checks}
+        self._guarantees = {check for each, check in checks.items() if not each.is_rule}
         self._witnesses = [self._memoise(*each) for each in witnesses(shape) if each.property in names]
         self._milestones = [self._memoise(each.missing, each.is_reached) for each in milestones_of(shape)]
         self._constraints, self._assumptions = (
@@ -86,9 +90,10 @@ class Observations:
             self._raised.add(alarm)
             self.alarms.append(alarm)
 
-    def pruned(self, view: int) -> int:
-        """Return the same view for a step that the properties see, but that the search does not take."""
-        return self.views[self.views.listed[view]._replace(is_pruned=True)]
+    def drop_rules(self) -> None:
+        """Check only the guarantees from now on, if there are any."""
+        for checks in (self._invariants, *self._on_steps) if self._guarantees else ():
+            checks[:] = [each for each in checks if each in self._guarantees]
 
     def begin(self, views: tuple[int, ...]) -> int:
         """Return the initial observation, or `PRUNED`."""

@@ -6,6 +6,7 @@ one too. Its result therefore holds for every state that agrees on those fields.
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 from functools import cache
@@ -202,7 +203,8 @@ class Memoised(Generic[T]):
     def _project(self, after: frozenset[str], before: frozenset[str]) -> None:
         self.results: dict[int, T | None] = {}
         self._after, self._before = self._owner[after, 0], self._owner[before, 1]
-        self._misses = self._passed = 0
+        self._misses: Counter[tuple[int, frozenset[str]]] = Counter()
+        self._passed = 0
         self.update_mask()
 
     def update_mask(self) -> None:
@@ -226,23 +228,22 @@ class Memoised(Generic[T]):
             if not unread:
                 self.results[key] = result
                 return result
-            self._missed = unread[0]
+            self._misses[unread[0]] += 1
             unread.clear()
             if self._rest:
                 self.results[key] = None
-                self._misses += 1
             else:
                 self._widen()
         if (known := self.results[key]) is not None:
             return known
         assert self._rest is not None
         self._passed += 1
-        if self._passed > MIN_PASSED and self._misses > MISS_SHARE * len(self.results):
+        if self._passed > MIN_PASSED and self._misses.total() > MISS_SHARE * len(self.results):
             self._widen()
         return self._rest.of(bits, after, before)
 
     def _widen(self) -> None:
-        (side, missed), names = self._missed, [self._after.names, self._before.names]
+        (side, missed), names = self._misses.most_common(1)[0][0], [self._after.names, self._before.names]
         if missed <= names[side]:
             raise ModelError("failed-model", f"a method has deleted the field {', '.join(sorted(missed))}")
         names[side] |= missed

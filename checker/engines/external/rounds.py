@@ -158,7 +158,7 @@ class Rounds(Sampler):
         losses = [] if tables.is_set or kind in (OLD_MESSAGE, INTERRUPTION) else self._list_losses(start.network)
         for first in self._first_steps(start, kind):
             given = tables.events[first]
-            if given.target in allowed.down or (given.effect and given.fault not in allowed.steps):
+            if not allowed.allows(given):
                 continue
             for group in self._groups[given.target]:
                 if self._hops[start.locals[given.target]].get(first) == ():

@@ -155,6 +155,5 @@ def relate(one: Any, other: Any) -> int:
     if type(one) is tuple and type(other) is tuple:
         return 1 if other[: len(one)] == one else 2 if one[: len(other)] == other else 3
     if type(one) is type(other) and isinstance(one, (int, frozenset)):
-        # Both have the same type, which mypy cannot infer from `type(...) is`.
-        return 1 if one < other else 2 if one > other else 3  # type: ignore[operator]
+        return 1 if one < other else 2 if one > other else 3
     return 3

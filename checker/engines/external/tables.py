@@ -2,49 +2,26 @@
 
 from __future__ import annotations
 
-import json
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from functools import partial
 from typing import Any, NamedTuple, cast
 
-from ....models.language import Crash, External, MessageSet, ModelError, Process
-from ....models.language.external import RESET, Opaque, Packet
-from ....models.semantics import Cut, Envelope, Interruption, Kind, Step, StepFailed
+from ....models.language import Crash, ModelError, Process
+from ....models.semantics import Cut, Step, StepFailed
 from ....models.semantics.external import Intent
-from ....models.semantics.faults import FaultEffect
 from ....models.semantics.interruptions import unsent_choices
 from ....models.semantics.local_transitions import run_guarded
-from ....models.semantics.network import NetworkFull, build_network_semantics
 from ....models.semantics.node_protocol import BadReply
 from ....models.semantics.state import Locals
-from ....models.semantics.steps import INTERRUPTED
 from ...core import Problem, failed_step
 from .activity import Activity
+from .events import Event, Events
 from .histories import History, list_inputs
 from .node_table import PANICKED, Answer, NodeTable, Question
 from .numbering import Lazy, Numbering
-from .observations import PRUNED, Alarm, Observations, severity
+from .observations import PRUNED, Alarm, Observations
 from .projections import Memoised, NodeView
-
-
-class Event(NamedTuple):
-    """A step that a state may offer. `target` is the node that acts, or -1 for a loss.
-
-    `envelope` stands for a message in the network: its sender, its receiver and the event that delivers it. `line` is
-    the input, if it does not depend on the state. `effect` is set for a fault. `label` is shared by similar events.
-    `fault` is the event whose budget it spends, and `whole` the one that it interrupts; either may be -1.
-    """
-
-    step: Step
-    target: int
-    label: str
-    envelope: Any = None
-    line: str | None = None
-    effect: FaultEffect | None = None
-    severity: int = 0
-    fault: int = -1
-    whole: int = -1
 
 
 class _Input(NamedTuple):
@@ -75,70 +52,32 @@ class Configuration(NamedTuple):
     network: Any
 
 
-class Faults(NamedTuple):
-    """A state of the faults: the next state after each event that it allows, and the nodes that are down."""
-
-    steps: dict[int, int]
-    down: frozenset[int]
+Control = tuple[tuple[int, ...], int, int]
+"""A configuration without its network."""
 
 
-class Tables:
-    """Numbered events and local states. A local state is a state of the real node with a view of its fields.
+class Tables(Events):
+    """Numbered local states. A local state is a state of the real node with a view of its fields.
 
-    `moves[local][event]` is a `Move`, or None for a step that is disabled or fails. `actions` has each node's
-    actions, and `breaks` the notices of each event that breaks a connection. `first` is the initial configuration, or
-    None if there is none. `idle` has the inputs that kept a state, by label.
+    `moves[local][event]` is a `Move`, or None for a step that is disabled or fails. `first` is the initial
+    configuration, or None if there is none. `idle` has the inputs that kept a state, by label.
 
     Raises: `ModelError` for a bad node, here and wherever a table is filled.
     """
 
     def __init__(self, problem: Problem, activity: Activity | None = None) -> None:
+        super().__init__(problem.system)
         self.problem = problem
         self.activity = activity or Activity()
         self.idle: defaultdict[str, list[tuple[int, str]]] = defaultdict(list)
-        self.system = system = problem.system
-        assert system.nodes is not None
-        self._external, count = system.nodes, len(system.refs)
-        self._shapes = [system.shape.shapes[ref.cluster] for ref in system.refs]
-        self.nodes = NodeTable(system.nodes, count)
-        self.cut: Counter[str] = Counter()
-        self.events: list[Event] = []
-        self.channels: list[int] = []
-        """For each event with a message, `sender * nodes + receiver`."""
+        self.nodes = NodeTable(self._external, len(self._shapes))
         self.locals: Numbering[tuple[int, int]] = Numbering()
         self.moves: list[dict[int, Move | None]] = []
-        self.is_set = isinstance(type(system.protocol).network, MessageSet)
-        self._resets: set[int] = set()
-        resets = self._resets if system.nodes.has_connections else None
-        self.network = build_network_semantics(
-            type(system.protocol).network, tuple, system.shape.resolver.count, resets
-        )
         self._failures: dict[tuple[int, int], str] = {}
         self._intents: dict[tuple[int, ...], _Input | str | None] = {}
         self._unreported = Lazy(self._without_reports)
         self._excesses: set[tuple[str, int]] = set()
         self._observed: dict[tuple[int, int], int] = {}
-        self._deliveries: dict[tuple[int, int, str], int] = {}
-        self._variants: dict[tuple[int, Kind], int] = {}
-        self._interruptions: dict[tuple[int, tuple[int, ...]], int] = {}
-        self._fault_states: Numbering[tuple[Any, ...]] = Numbering()
-        self._faults: dict[int, Faults] = {}
-        self.actions = [
-            [self._add(Event(step, number, step.title)) for step in steps if system.takes(step.title)]
-            for number, steps in enumerate(map(system.moves.actions_of, range(count)))
-        ]
-        fresh = tuple(each.fresh() for each in system.fault_semantics)
-        self.fault_events = {
-            step: self._add_fault(step, system.number(step.process), effect)
-            for semantics, kept in zip(system.fault_semantics, fresh, strict=True)
-            for step, effect in semantics.steps(kept)
-            if step.process and system.takes(step.title)
-        }
-        self.breaks = {
-            self._add(Event(step, -1, step.title)): tuple(map(self._delivery_of, notices))
-            for step, notices in system.nodes.breaks
-            if system.takes(step.title)
-        }
         self.observations = Observations(problem, self.cut, self.activity)
         self._guards = {
             event: Memoised(
@@ -147,20 +86,7 @@ class Tables:
             for own in self.actions
             for event in own
         }
-        self.first = self._begin(self._fault_states[fresh])
-
-    def _add(self, event: Event) -> int:
-        self.events.append(event)
-        self.channels.append(
-            event.envelope.source * len(self._shapes) + event.envelope.target if event.envelope else -1
-        )
-        return len(self.events) - 1
-
-    def _add_fault(self, step: Step, number: int, effect: FaultEffect) -> int:
-        shape = self._shapes[number]
-        is_plain = effect.restarts and getattr(shape.cls, str(shape.restart)) is External.recover
-        line = '{"input":"crash"}' if is_plain else None
-        return self._add(Event(step, number, step.title, None, line, effect, severity(step), len(self.events)))
+        self.first = self._begin(self._first_faults)
 
     def _begin(self, faults: int) -> Configuration | None:
         states, views, network = [], [], self.network.empty()
@@ -179,42 +105,6 @@ class Tables:
             self.moves.append({})
         return local
 
-    def _delivery(self, source: int, target: int, body: str) -> int:
-        event = self._deliveries.get((source, target, body))
-        if event is None:
-            refs = self.system.refs
-            step = self._external.delivery_step(target, Envelope(refs[source], refs[target], Packet(Opaque(body))))
-            is_plain = getattr(self._shapes[target].cls, step.name) is External.deliver and self.system.takes(
-                step.title
-            )
-            if body == RESET.body:
-                self._resets.add(len(self.events))
-                is_plain = False
-            line = f'{{"body":{body},"from":{source},"input":"receive"}}' if is_plain else None
-            # The number of the delivery event stands in for the opaque message.
-            envelope = Envelope(source, target, len(self.events))  # type: ignore[arg-type]
-            event = self._add(Event(step, target, _label(json.loads(body)), envelope, line))
-            self._deliveries[source, target, body] = event
-        return event
-
-    def _delivery_of(self, envelope: Envelope) -> int:
-        source, target, packet = envelope
-        return self._delivery(self.system.number(source), self.system.number(target), str(packet.body))
-
-    def _crash_of(self, event: int) -> int | None:
-        return self.fault_events.get(Step(Kind.CRASH, Crash.title, self.events[event].step.process))
-
-    def _interrupted(self, event: int, unsent: tuple[int, ...]) -> int:
-        """Return the event in which a crash keeps some of an event's unsynced messages from leaving."""
-        if (event, unsent) not in self._interruptions:
-            given, crash = self.events[event], self._crash_of(event)
-            assert crash is not None
-            position = [fault.title for fault in type(self.system.protocol).faults].index(Crash.title)
-            step = given.step._replace(crash=Interruption(1, position, (), unsent))
-            variant = self.events[crash]._replace(step=step, envelope=given.envelope, whole=event)
-            self._interruptions[event, unsent] = self._add(variant._replace(label=given.label + INTERRUPTED))
-        return self._interruptions[event, unsent]
-
     def _list_interruptions(self, event: int, answer: Answer) -> tuple[int, ...]:
         if self.events[event].effect or self._crash_of(event) is None:
             return ()
@@ -223,39 +113,6 @@ class Tables:
         # In a set, more messages allow every behaviour that fewer do.
         choices = [()] if self.is_set else unsent_choices(self.system.shape, receivers)
         return tuple(self._interrupted(event, unsent) for unsent in choices)
-
-    def variant(self, delivery: int, kind: Kind) -> int:
-        """Return the event that duplicates or loses a message."""
-        if (delivery, kind) not in self._variants:
-            event = self.events[delivery]
-            other = event._replace(step=event.step._replace(kind=kind))
-            if kind is Kind.LOSE:
-                other = Event(Step(kind, "lose", None, (), event.step.envelope), -1, "lose", event.envelope)
-            self._variants[delivery, kind] = self._add(other)
-        return self._variants[delivery, kind]
-
-    def event_of(self, step: Step) -> int:
-        """Return the event of a step that the system offers."""
-        if step.crash:
-            return self._interrupted(self.event_of(step._replace(crash=None)), step.crash.unsent)
-        if step.envelope is None or (step.kind is Kind.LOSE and self.breaks):
-            return next(number for number, event in enumerate(self.events) if event.step == step)
-        delivery = self._delivery_of(step.envelope)
-        return delivery if step.kind is Kind.RECEIVE else self.variant(delivery, step.kind)
-
-    def faults(self, number: int) -> Faults:
-        """Return a state of the faults."""
-        if number not in self._faults:
-            system, state = self.system, self._fault_states.listed[number]
-            down = frozenset(system.number(ref) for _, refs in state for ref in refs)
-            steps = {
-                event: self._fault_states[(*state[:at], effect.kept, *state[at + 1 :])]
-                for at, semantics in enumerate(system.fault_semantics)
-                for step, effect in semantics.steps(state[at])
-                if (event := self.fault_events.get(step)) is not None and self.events[event].target not in down
-            }
-            self._faults[number] = Faults(steps, down)
-        return self._faults[number]
 
     def fill(self, local: int, event: int) -> Question | None:
         """Fill an entry of `moves`, or return the question that the node must answer first."""
@@ -414,56 +271,36 @@ class Tables:
     def overflow(self, observation: int, move: Move, event: int) -> None:
         """Let the properties see a step for whose messages the network has no room."""
         if move.view >= 0:
-            self.change(observation, self.observations.pruned(move.view), event)
+            self.change(observation, self.observations.pruned[move.view], event)
 
-    def send(self, network: Any, sent: Sequence[int]) -> Any:
-        """Return the network with more messages, or None if they exceed its capacity."""
-        try:
-            return self.network.send(network, [self.events[each].envelope for each in sent]) if sent else network
-        except NetworkFull as full:
-            self.cut[full.bound] += 1
+    def move_in(self, control: Control, event: int) -> Move | None:
+        """Return the move of any event, or None if the faults or the node rule it out."""
+        if not self.faults(control[2]).allows(given := self.events[event]):
             return None
+        local = control[0][given.target]
+        return self.move(local, event) if given.target >= 0 else Move(local, -1, ())
 
-    def receive(self, network: Any, event: int) -> Any:
-        """Return the network after an event has taken its message, if any, or None if that is not possible."""
-        given = self.events[event]
-        if given.envelope is None:
-            return self.send(network, self.breaks.get(event, ()))
-        if given.step.kind is Kind.LOSE:
-            return next((left for lost, left in self.network.losses(network) if lost == given.envelope), None)
-        if given.envelope not in self.network.deliverable(network):
+    def advance(self, control: Control, move: Move, event: int) -> Control | None:
+        """Return the control state after a move, or None if it is pruned."""
+        given, states = self.events[event], list(control[0])
+        if (observation := self.change(control[1], move.view, event)) == PRUNED:
             return None
-        is_copy = given.step.kind is Kind.DUPLICATE
-        return self.network.kept(network) if is_copy else self.network.received(network, given.envelope)
-
-    def network_events(self, network: Any) -> list[int]:
-        """Return the deliveries, duplications and losses that a network offers."""
-        events = [envelope.message for envelope in self.network.deliverable(network)]
-        if self.network.kept(network) is not None:
-            events += [self.variant(each, Kind.DUPLICATE) for each in events]
-        events += self.breaks or [self.variant(lost.message, Kind.LOSE) for lost, _ in self.network.losses(network)]
-        if self.system.without:
-            return [each for each in events if self.system.takes(self.events[each].step.title)]
-        return events
+        states[given.target] = move.local
+        return tuple(states), observation, self.faults(control[2]).steps.get(given.fault, control[2])
 
     def take(self, before: Configuration, event: int) -> tuple[Configuration | None, tuple[str, ...]]:
         """Return the configuration after any event, or None if there is none, and the properties that it breaks."""
-        given, faults = self.events[event], self.faults(before.faults)
-        network = self.receive(before.network, event)
-        if network is None or given.target in faults.down or (given.effect and given.fault not in faults.steps):
+        given, network = self.events[event], self.receive(before.network, event)
+        if network is None or not self.faults(before.faults).allows(given):
             return None, ()
-        states, view, left = before.locals, -1, faults.steps.get(given.fault, before.faults)
-        if given.target >= 0:
-            if (move := self.move(states[given.target], event)) is None:
-                failure = self._failures.get((states[given.target], event))
-                return None, (failure,) if failure else ()
-            if (network := self.send(network, move.sent)) is None:
-                self.overflow(before.observation, move, event)
-                return None, ()
-            states, view = (*states[: given.target], move.local, *states[given.target + 1 :]), move.view
-        observation = self.change(before.observation, view, event)
-        broken = self.observations.violations.get((before.observation, view, given.severity), ())
-        return None if observation == PRUNED else Configuration(states, observation, left, network), broken
+        if (move := self.move_in(before[:3], event)) is None:
+            failure = self._failures.get((before.locals[given.target], event))
+            return None, (failure,) if failure else ()
+        if (network := self.send(network, move.sent)) is None:
+            return None, ()
+        after = self.advance(before[:3], move, event)
+        broken = self.observations.violations.get((before.observation, move.view, given.severity), ())
+        return None if after is None else Configuration(*after, network), broken
 
     def claims(self, path: Sequence[int]) -> Iterator[tuple[History, int]]:
         """Yield, for each input along a path, the node's whole history and the state in which the table took it."""
@@ -491,11 +328,3 @@ class Tables:
         bound = next(iter(self.cut), "a constraint or an assumption")
         advice = f"raise it with -p {bound}=N, or give no bounds" if bound in self.system.protocol.parameters else ""
         return ModelError("no-initial-state", f"the nodes start in a state that {bound} excludes", instead=advice)
-
-
-def _label(body: Any) -> str:
-    """Return a guess at the kind of a message. It only steers walks and shrinking."""
-    if isinstance(body, dict):
-        kind = body.get("type")
-        return str(kind) if isinstance(kind, str | int) else ",".join(body)
-    return body[0] if isinstance(body, list) and body and isinstance(body[0], str) else ""

@@ -10,7 +10,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from functools import partial
 
-from ....models.language import Protocol
+from ....models.language import MessageSet, Protocol
 from ...core import LimitExceeded, Limits, Options, Result, Statistics, StopReason, WalkOptions, run_until_stopped
 from ...core.runs import Outcome, Run
 from ...engines.external.rounds import Rounds
@@ -37,6 +37,9 @@ WALK_TRANSITIONS = 145_000
 ROUND_STEPS, ROUND_TRANSITIONS = 700_000, 60_000
 """The same for the search by rounds, whose steps are cheaper."""
 
+RULE_STEPS = 30_000
+"""The steps for which rounds check the design rules too. Those fail without a deep search, and take most time."""
+
 AUDIT_STEPS = 20_000
 """The steps of each series at exact bounds, once the search there has finished. They only test the node's key."""
 
@@ -47,6 +50,9 @@ OPTIONAL_STATES = 20_000
 
 FIRST_STATES = 400_000
 """The state limit of the search at bounds that the user did not choose."""
+
+PLAIN_FACTOR = 4
+"""The factor on that limit for a `Bag` or a `Fifo`, whose states are cheaper."""
 
 _FATAL = (StopReason.WORKER_LOST, StopReason.MEMORY, StopReason.TIME)
 
@@ -188,7 +194,8 @@ class _Check:
         if not query.walks:
             larger = {name: raise_bounds(protocol, {name: 1}) for name in self._free if query.is_automatic}
             larger = {name: each for name, each in larger.items() if each is not protocol}
-            states = self._limits.states or (FIRST_STATES if query.is_automatic and not query.seconds else None)
+            usual = FIRST_STATES * (1 if isinstance(type(protocol).network, MessageSet) else PLAIN_FACTOR)
+            states = self._limits.states or (usual if query.is_automatic and not query.seconds else None)
             limits = Limits(depth=self._limits.depth, states=states, memory=memory)
             search = Search(protocol, larger, OPTIONAL_STATES, query.selection, limits)
             yield Run(protocol.parameters, "initial bounds"), partial(search.run, 0)
@@ -204,9 +211,7 @@ class _Check:
             if simulation is None:
                 yield replace(walks, steps=WALK_STEPS, transitions=WALK_TRANSITIONS, is_endless=bool(query.seconds))
                 if not number:
-                    rounds = replace(
-                        walks, sampler=Rounds, selection=self._evidence.guarantees, is_endless=bool(query.seconds)
-                    )
+                    rounds = replace(walks, sampler=Rounds, rule_steps=RULE_STEPS, is_endless=bool(query.seconds))
                     yield replace(rounds, steps=ROUND_STEPS, transitions=ROUND_TRANSITIONS)
             elif share := len(range(number, simulation.walks, len(WIDENINGS))):
                 yield replace(walks, walks=share, limits=Limits(states=self._limits.states))

@@ -143,7 +143,8 @@ class Search:
 class Walks:
     """Walks of at most `length` steps, until they number `walks`, or have taken `steps` or run `transitions`.
 
-    With `is_endless` they go on after that, until the caller stops them.
+    With `is_endless` they go on after that, until the caller stops them. After `rule_steps`, they check only
+    the guarantees.
     """
 
     protocol: Protocol
@@ -156,6 +157,7 @@ class Walks:
     transitions: float = math.inf
     is_endless: bool = False
     sampler: type[Sampler] = Walker
+    rule_steps: float = math.inf
 
     def run(self, job: int) -> Iterator[Report]:
         """Take the walks."""
@@ -170,6 +172,8 @@ class Walks:
                     for found in walker.run(self.walks - walks) if _can_leave_start(tables) else ():
                         yield from _confirm(tables, found) if found else reporter.now_and_then(tables)
                         self.limits.check(statistics)
+                        if statistics.generated >= self.rule_steps:
+                            tables.observations.drop_rules()
                         is_enough = self._is_enough(status, walks + walker.walks)
                         if (is_enough and not status.is_done) or tables.nodes.transitions > TABLE_TRANSITIONS:
                             break

@@ -74,13 +74,6 @@ class Evidence:
         self.declined = list(dict.fromkeys(name for n in range(len(system.refs)) for name in system.nodes.declined(n)))
 
     @property
-    def guarantees(self) -> Selection:
-        """The selection without its design rules, unless it has nothing else. A rule fails without a deep search."""
-        selected = self.selection.problem(self.protocol).evaluator.properties
-        names = tuple(each.name for each in selected if not each.is_rule)
-        return self.selection._replace(properties=names) if names else self.selection
-
-    @property
     def search(self) -> Status | None:
         """The search at the protocol's own bounds."""
         return self.statuses.get(0)
