@@ -76,9 +76,9 @@ class Committed:
 Log = Annotated[tuple[Entry, ...], AtMost("entries")]
 
 
-def _commit_terms(raft: ExternalRaft) -> list[int]:
-    """Return the terms in which an elected leader's entry was committed. A node may start with other commits."""
-    return [each.term for each in raft.committed for term, _ in raft.led if each.entry.term == term]
+def _commits(raft: ExternalRaft) -> list[Committed]:
+    """Return the commits of the entries of elected leaders. A node may start with others."""
+    return [each for each in raft.committed for term, _ in raft.led if each.entry.term == term]
 
 
 _MILESTONES = (
@@ -88,12 +88,17 @@ _MILESTONES = (
         {"terms": 1},
     ),
     Milestone(
-        lambda raft: bool(_commit_terms(raft)),
+        lambda raft: bool(_commits(raft)),
         "no leader committed an entry; run each input to completion, and check the fields log and commit",
         {"terms": 1, "entries": 1},
     ),
     Milestone(
-        lambda raft: any(later > term for term in _commit_terms(raft) for later, _ in raft.led),
+        lambda raft: len(_commits(raft)) > len({each.entry.term for each in _commits(raft)}),
+        "no leader committed a second entry; check that a request reaches the log",
+        {"terms": 1, "entries": 2},
+    ),
+    Milestone(
+        lambda raft: any(later > each.term for each in _commits(raft) for later, _ in raft.led),
         "no leader was elected after a commit, so nothing tests leader_completeness; if followers ignore elections "
         "while they trust a leader, let timeout expire that lease, or turn it off",
         {"terms": 2, "entries": 1},
@@ -117,7 +122,11 @@ class Node(External):
     }
     required_effects: ClassVar[Mapping[str, str]] = {
         "timeout": "start an election",
+        "heartbeat": "send heartbeats",
         "request": "propose an entry",
+        "compact": "take a snapshot",
+        "add": "propose the addition",
+        "remove": "propose the removal",
         "crash": "discard the node and create it again from its disk",
     }
 

@@ -19,6 +19,10 @@ NO_CRASH = "server.restart()", "pass"
 NO_COMMIT = "if 2 * holders > self.size", "if False"
 LOYAL = " and is_up_to_date:", " and not self.log and not message['last'][1]:"
 CRASH = "            pass"
+QUEUES_FOR_EVER = [
+    ('self.become("leader")', 'self.become("leader"); self.request("")'),
+    ('server.request(each["value"])', "server.votes = [0]"),
+]
 
 
 def raft(*edits):
@@ -33,6 +37,7 @@ def raft(*edits):
         ([("server.timeout()", "pass")], 'the input "timeout" never'),
         ([("server.heartbeat()", "pass")], 'the input "heartbeat" never'),
         ([('server.receive(each["from"], each["body"])', "pass")], 'the input "receive" never'),
+        (QUEUES_FOR_EVER, "no leader committed a second entry"),
         ([MUTE], "no message was delivered"),
         ([LOYAL], "no leader was elected after a commit"),
         ([*BOOTSTRAPS, NO_COMMIT], "no leader committed an entry"),
@@ -200,3 +205,22 @@ def test_a_trace_is_not_fixed_by_a_node_that_does_less(lost_entry, edits, words)
 def test_a_trace_outlives_a_change_of_version(lost_entry):
     assert replay(lost_entry, raft(*VERSION_1, ANY_LOG)).outcome is Replay.REPRODUCED
     assert replay(lost_entry, raft(*VERSION_1)).outcome is Replay.FIXED
+
+
+def test_an_ignored_crash_fixes_nothing_even_without_a_key():
+    forgets = RAFT_BUGS["forgets-vote"]
+    trace = check(raft(forgets)(crashes=1), threads=1).violation.trace.export("json")
+    assert replay(trace, raft(forgets, NO_CRASH, ('"hidden"', '"other"'))).outcome is Replay.STALE
+
+
+class Unwitnessed(Election):
+    @invariant
+    def one_winner(self) -> bool:
+        return sum(voter.won for voter in self.voters) <= 1
+
+
+def test_a_field_that_never_changes_is_noticed_without_a_witness():
+    never_wins = election(ALWAYS_YES, ('"won": won', '"won": False'), model=Unwitnessed)
+    trace = check(election(ALWAYS_YES, model=Unwitnessed), threads=1).violation.trace.export("json")
+    assert "the field won never changes" in replay(trace, type(never_wins)).reason
+    assert "the field won never changed" in check_for(never_wins, threads=1).warnings[0]

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from itertools import compress
+from operator import ne
 from typing import Any
 
 from ....models.language import External, Opaque
@@ -26,6 +28,7 @@ class Activity:
         effective: Those that changed its state or sent a message, within the bounds.
         pruned: For an input that took a field beyond a bound, that bound and a description.
         outliers: A description for each field that went far beyond its bound.
+        changed: The fields that an input has changed.
         reached: The properties whose witness has held, and the `missing` texts of the milestones that have.
         proposed: Some `Distinct` arguments of inputs that added an opaque value to the fields.
         stored: The values that they added.
@@ -36,6 +39,7 @@ class Activity:
     effective: set[str] = field(default_factory=set)
     pruned: dict[str, tuple[str, str]] = field(default_factory=dict)
     outliers: dict[str, str] = field(default_factory=dict)
+    changed: set[str] = field(default_factory=set)
     reached: set[str] = field(default_factory=set)
     proposed: set[str] = field(default_factory=set)
     stored: set[str] = field(default_factory=set)
@@ -52,11 +56,15 @@ class Activity:
         """Note the fields that an input has taken beyond their bounds."""
         for each, value in zip(named, fields, strict=True):
             if bound := each.domain.check(value):
-                used = max((amount for _, amount in usage(each.domain, value)), default=0)
+                used = max((amount for limit, amount in usage(each.domain, value) if limit == bound), default=0)
                 text = f"{name} takes the field {each.name} to {used}, beyond {bound}={parameters[bound]}"
                 self.pruned.setdefault(name, (bound, text))
                 if used > OUTLIER_FACTOR * (_highest(each.domain) + 1):
                     self.outliers.setdefault(each.name, text)
+
+    def note_change(self, named: Sequence[d.NamedDomain], before: Locals, after: Locals) -> None:
+        """Note the fields that differ."""
+        self.changed.update([each.name for each in compress(named, map(ne, before, after))])
 
     def note_value(self, proposed: str, before: Locals, after: Locals) -> None:
         """Note what a node has made of a `Distinct` argument."""

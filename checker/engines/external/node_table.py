@@ -80,6 +80,10 @@ class NodeTable:
         self._live: OrderedDict[int, tuple[int, History]] = OrderedDict()
         self._free = list(range(SLOTS, 0, -1))
 
+    def differ(self, one: int, other: int) -> bool:
+        """Return whether two states are known to differ. Without a key, each history has a number of its own."""
+        return self.states[one][:3] != self.states[other][:3]
+
     def fetch(self, questions: Iterable[Question]) -> None:
         """Run at most `BATCH` inputs that have no answer yet. Raises: `ModelError` for a bad node."""
         asked = [(question, *self._request(question)) for question in dict.fromkeys(questions)]

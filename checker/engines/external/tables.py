@@ -76,6 +76,7 @@ class Tables(Events):
         self._failures: dict[tuple[int, int], str] = {}
         self._intents: dict[tuple[int, ...], _Input | str | None] = {}
         self._unreported = Lazy(self._without_reports)
+        self._started: dict[int, Locals] = {}
         self._excesses: set[tuple[str, int]] = set()
         self._observed: dict[tuple[int, int], int] = {}
         self.observations = Observations(problem, self.cut, self.activity)
@@ -148,7 +149,7 @@ class Tables(Events):
         activity, views = self.activity, self.observations.views.listed
         activity.given.add(name)
         if not views[after].is_pruned:
-            if answer.sent or answer.state != state:
+            if name not in activity.effective and (answer.sent or self.nodes.differ(state, answer.state)):
                 activity.effective.add(name)
         elif (name, after) not in self._excesses:
             self._excesses.add((name, after))
@@ -256,6 +257,7 @@ class Tables(Events):
                 observed, bound = self._external.observe(number, fields, self.nodes.reports[described.report])
             except BadReply as bad:
                 raise bad.error(list_inputs(described.history)) from None
+            self.activity.note_change(self._shapes[number].fields, self._started.setdefault(number, observed), observed)
             if bound:
                 self.cut[bound] += 1
             after = self.observations.views[NodeView(number, observed, False, bool(bound))]

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from ....models.language import Protocol
 from ....models.semantics import System
 from ....models.semantics.properties import properties
+from ....traces import Recording
 from ...core import LimitExceeded, Statistics
 from ...engines.external.activity import Activity, milestones_of
 from ...engines.external.observations import PRUNED
@@ -27,9 +28,9 @@ PATIENCE = 5
 """The factor by which the search goes on while the nodes have not shown that they work."""
 
 
-def doubt_fix(system: System, violated: str) -> str:
-    """Return a reason not to call the violation of a property fixed, or "". Raises: `ModelError` for a bad node."""
-    probe = _Probe(system, violated)
+def doubt_fix(system: System, recording: Recording) -> str:
+    """Return a reason not to call a trace fixed, or "". Raises: `ModelError` for a bad node."""
+    probe = _Probe(system, recording)
     with asking_until(Deadline.after(scheduler.RUN_SECONDS)):
         try:
             return probe.run()
@@ -37,10 +38,23 @@ def doubt_fix(system: System, violated: str) -> str:
             return f"{reached.stop} before the nodes had shown that they work"
 
 
+def _list_changed_fields(system: System, recording: Recording) -> list[str]:
+    """Return the reported fields that a trace changes before its last step, which may record only the failure."""
+    assert system.nodes is not None
+    states, changed = [step["state"]["processes"] for step in recording.steps[:-1]], []
+    for number, ref in enumerate(system.refs):
+        for _, field in system.nodes.reported(number):
+            values = [state.get(repr(ref), {}).get(field.name) for state in states]
+            if any(value != values[0] for value in values):
+                changed.append(field.name)
+    return changed
+
+
 class _Probe:
-    def __init__(self, system: System, violated: str) -> None:
+    def __init__(self, system: System, recording: Recording) -> None:
         self._system = system
-        self._violated = violated
+        self._violated = recording.header.violated
+        self._changing = _list_changed_fields(system, recording)
         self._used = used_at_start(system)
         self._protocol = self._with_room()
         self._required = [each.name for each in properties(system.shape) if each.required]
@@ -78,5 +92,6 @@ class _Probe:
         missed = list_missed_milestones(system, activity, [self._protocol.parameters], self._used)
         yield from (each.text for each in (*list_idle_inputs(system, activity, ()), *missed) if each.is_fatal)
         yield from (f"no state exercises {name}" for name in self._required if name not in activity.reached)
+        yield from (f"the field {name} never changes" for name in self._changing if name not in activity.changed)
         if not activity.effective:
             yield "no input changes a node"

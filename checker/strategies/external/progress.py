@@ -29,7 +29,7 @@ def list_idle_inputs(system: System, activity: Activity, free: Container[str]) -
     excused = {name for cls in classes for name in cls.idle_inputs}
     required = {name: effect for cls in classes for name, effect in cls.required_effects.items()}
     required["receive"] = "pass `body` to the node, and convert `from` to your own IDs"
-    may_progress = not blocks_progress(system)
+    may_progress = not blocks_progress(system) and len(system.refs) > 1
     for text in activity.outliers.values():
         yield Gap(f"{text}, so nothing after that step is checked; look for an overflow or a sentinel value", True)
     # The first required input gets the others going, so its failure explains theirs.

@@ -46,7 +46,7 @@ def replay_on_nodes(recording: Recording, system: System) -> Replayed:
     replayed = follow(replace(recording, steps=steps), system)
     if replayed.outcome is not Replay.FIXED:
         return replayed
-    doubt = doubt or _declined_input(system, replayed, recording) or doubt_fix(system, recording.header.violated)
+    doubt = doubt or _declined_input(system, replayed, recording) or doubt_fix(system, recording)
     if doubt := doubt or _postponed_message(system, replayed, recording):
         return replace(replayed, outcome=Replay.STALE, reason=doubt, action="")
     return replayed

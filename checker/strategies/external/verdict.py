@@ -63,6 +63,7 @@ class Evidence:
     used: dict[str, int] = field(default_factory=dict)
     untraced: list[Counterexample] = field(default_factory=list)
     declined: Sequence[str] = ()
+    reported: Sequence[str] = ()
     statuses: dict[int, Status] = field(default_factory=dict)
 
     def start_nodes(self) -> None:
@@ -71,6 +72,7 @@ class Evidence:
         assert system.nodes is not None
         self.used = used_at_start(system)
         self.protocol = raise_bounds(self.protocol, {name: self.used.get(name, 0) for name in self.free})
+        self.reported = sorted({each.name for n in range(len(system.refs)) for _, each in system.nodes.reported(n)})
         self.declined = list(dict.fromkeys(name for n in range(len(system.refs)) for name in system.nodes.declined(n)))
 
     @property
@@ -180,16 +182,19 @@ class Evidence:
             yield from list_missed_milestones(system, activity, bounds, self.used)
         taken = sum((each.statistics.actions for each in self.statuses.values()), Counter[str]())
         excused = {name for cls in descriptions_of(system.shape) for name in cls.idle_inputs} | {"deliver"}
-        is_unrestricted = not (system.without or self.declined) and list(self.free) == bound_names(self.protocol)
+        is_unrestricted = not system.without and list(self.free) == bound_names(self.protocol)
         for title in result.actions if self.free else ():
             name = title.rpartition(".")[2]
             if taken[title] or name in self.declined:
                 continue
-            if is_unrestricted and title in system.step_names() and name not in excused:
+            if is_unrestricted and not self.declined and title in system.step_names() and name not in excused:
                 advice = f"check the fields that its guard reads, or add --without {title}"
                 yield Gap(f"{describe_idle(title)}; {advice}", True)
             else:
                 yield Gap(describe_idle(title), False)
+        for name in self.reported if is_unrestricted and self.free else ():
+            if name not in activity.changed:
+                yield Gap(f"the field {name} never changed; check what the adapter reports for it", False)
         yield from list_equal_values(activity)
 
     def _statistics(self) -> Statistics:
