@@ -85,7 +85,8 @@ def test_an_input_that_is_never_given_is_inconclusive():
 
 def test_distinct_values_show_a_misplaced_entry_and_equal_ones_give_a_warning():
     newest = "entries=entries", 'entries=[{**each, "value": self.log[-1]["value"]} for each in entries]'
-    assert check(raft(newest)(nodes=2, entries=2), threads=1).violation.name == "log_matching"
+    found = check(raft(newest)(nodes=2, entries=2), go_on=True, threads=1)
+    assert found.properties["log_matching"] is Verdict.VIOLATED
     for edits in (VERSION_1, [('each["value"]', '"x"')]):
         result = check(raft(newest, *edits)(nodes=2, entries=2), threads=1)
         assert result.verdict is Verdict.HOLDS
