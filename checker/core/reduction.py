@@ -47,6 +47,8 @@ class Sampling(NamedTuple):
     """For each, the most values that the fields from which it predicts may have together."""
     seeds: Sequence[tuple[int, Locals]] = ()
     """Local states that the sample must have."""
+    spent: int = 0
+    """The moves that the samples for this search have taken so far."""
 
 
 class Mispredicted(LocalStateLimit):

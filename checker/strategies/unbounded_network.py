@@ -226,7 +226,7 @@ def _run_until_predicted(
             return _run_unbounded(compiled, run, options, partial(abstract, sampling))
         except LocalStateLimit as limit:
             better = limit.sampling if isinstance(limit, Mispredicted) else None
-            if better is None or better == sampling or len(better.seeds) > MAX_SAMPLES:
+            if better is None or better[:2] == (sampling or ())[:2] or len(better.seeds) > MAX_SAMPLES:
                 raise explain_limit(compiled.program, compiled.problem.system, limit) from limit
             sampling = better
 

@@ -127,6 +127,14 @@ def test_wrong_predictions_restart_the_search_and_at_last_bound_the_network(monk
         assert "too many local states" in search(protocol).fallbacks[0].reason
 
 
+def test_all_samples_of_a_search_share_one_budget(monkeypatch):
+    protocol = load("paxos").model(ballots=2, values=1, acceptors=2)
+    with poor_samples(16) as used:
+        assert search(protocol).any_messages
+        monkeypatch.setattr(analysis, "MAX_SAMPLE_MOVES", min(each.spent for each in used if each.spent))
+        assert "even in a sample" in search(protocol).fallbacks[0].reason
+
+
 @message
 class Shout:
     is_loud: bool

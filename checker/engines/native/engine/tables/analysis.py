@@ -34,6 +34,9 @@ from .shape import Shape
 MAX_MOVES = 30_000_000
 """The budget for all processes, which amounts to a few seconds."""
 
+MAX_SAMPLE_MOVES, SAMPLE_DIVISOR = 60_000_000, 4
+"""The moves of all samples for one search, after which it does not start again; and the part of a given budget."""
+
 MAX_STATES = 2**16
 """The number of local states of one process."""
 
@@ -63,23 +66,31 @@ def analyse_processes(
 
     Raises: `LocalStateLimit`; `FallbackRequired`; `LimitExceeded`; `SelfCheckFailed`.
     """
+    most = min(budget or MAX_MOVES, MAX_MOVES)
+    for_samples = most // SAMPLE_DIVISOR if budget else MAX_SAMPLE_MOVES
 
-    def analyse(kind: type[_Analysis], sampled: Sampling) -> LocalTables:
+    def analyse(kind: type[_Analysis], sampled: Sampling, moves: int) -> LocalTables:
         with closing(RegionAllocator(2**62, whole=False)) as memory:
-            moves = min(budget or MAX_MOVES, MAX_MOVES)
             analysis = kind(system, Group(system, symmetry), silent, linked, memory, moves, heard, sampled)
             run_cancellable(analysis, replace(options, progress=lambda statistics: None), Statistics())
             return analysis.result()
 
     while True:
+        moves = most
+        if sampling and sampling.projections:
+            if sampling.spent >= for_samples:
+                raise LocalStateLimit(
+                    system.refs[min(sampling.projections)], "has too many local states, even in a sample"
+                )
+            moves = min(most, for_samples)
         try:
-            return analyse(_Analysis, sampling or Sampling())
+            return analyse(_Analysis, sampling or Sampling(), moves)
         except LocalStateLimit as limit:
             if heard or possible_liars(system):
                 break
             if sampling is None or limit.message or not (sampling := coarsen(sampling, system.number(limit.process))):
                 raise
-    return analyse(_Listing, Sampling())
+    return analyse(_Listing, Sampling(), most)
 
 
 class _Analysis:
@@ -179,6 +190,8 @@ class _Analysis:
         header = self._arena.cells
         if not self._explore(dict.fromkeys(self._senders, MAX_STATES), self._budget):
             raise self._limit()
+        sampling = self._tables.sampling
+        self._tables.sampling = sampling._replace(spent=sampling.spent + self._graphs.cells[cells.MOVES])
         for process in self._silent:
             columns = header[self._row(process) + cells.COLUMNS]
             self._explore({process: (MAX_SILENT_DELIVERIES - 1) // columns if columns else MAX_STATES}, MAX_MOVES)
