@@ -33,7 +33,7 @@ class FieldDeclaration:
         def __get__(self, instance: object, owner: type) -> FieldDeclaration:
             """Report the read of a field that an instance lacks, if it was made to find out what a method reads."""
             if report := getattr(instance, "_read_absent", None):
-                report(name for name in owner._declared if getattr(owner, name) is self)
+                report(self)
             return self
 
 

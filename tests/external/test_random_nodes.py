@@ -174,7 +174,7 @@ def compare(seed):
 
 
 @examples(15)
-@given(st.integers(0, 10**9), st.sampled_from([0, 3, 100]))
+@given(st.integers(0, 10**9), st.sampled_from([1, 3, 100]))
 def test_the_engines_agree_on_random_nodes(seed, patience):
-    with patch.object(projections, "MIN_PASSED", patience):
+    with patch.object(projections, "REVIEW_RUNS", patience):
         assert any(compare(each) for each in range(seed, seed + 50))

@@ -7,7 +7,7 @@ one too. Its result therefore holds for every state that agrees on those fields.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from dataclasses import replace
 from functools import cache
 from typing import Any, Generic, NamedTuple, NoReturn, TypeVar
@@ -23,8 +23,8 @@ T = TypeVar("T")
 Observation = tuple[int, ...]
 """The number of each node's view, then that of the ghost fields."""
 
-MISS_SHARE, MIN_PASSED = 0.7, 100
-"""The share of runs that may need further fields before all get them, and the evidence needed for that."""
+MISS_SHARE, REVIEW_RUNS = 0.7, 100
+"""The share of runs that may need further fields before all get them, and the runs between two tests of it."""
 
 
 class NodeView(NamedTuple):
@@ -80,6 +80,12 @@ class Projections(dict[tuple[frozenset[str], int], "Projection"]):
         fields = [*(shape.shapes[ref.cluster].fields for ref in shape.refs), shape.fields]
         self.names = [[each.name for each in own] for own in fields]
         self.every_name = frozenset(name for own in self.names for name in own)
+        self.declaring: dict[int, frozenset[str]] = {}
+        """The names of the fields that each declaration stands for, by its identity."""
+        for cls in (type(system.protocol), *shape.classes.values()):
+            for name in cls._declared:
+                key = id(getattr(cls, name))
+                self.declaring[key] = self.declaring.get(key, frozenset()) | {name}
         self.packing = Packing(self.names, self._update_masks)
         self.view_bits = Lazy(self._pack_view)
         self.ghost_bits = Lazy(self._pack_ghosts)
@@ -132,8 +138,9 @@ class Projection:
             self._settings_with if is_mutable else cache(self._settings_with)
         )
 
-    def _read_absent(self, names: Iterable[str] | None) -> NoReturn:
-        self._owner.unread.append((self._side, self._owner.every_name if names is None else frozenset(names)))
+    def _read_absent(self, field: object) -> NoReturn:
+        """Note a read of the field with this declaration, or else of every field."""
+        self._owner.unread.append((self._side, self._owner.declaring.get(id(field), self._owner.every_name)))
         raise _Unread
 
     def _shared_process(self, view: int) -> Process:
@@ -238,7 +245,7 @@ class Memoised(Generic[T]):
             return known
         assert self._rest is not None
         self._passed += 1
-        if self._passed > MIN_PASSED and self._misses.total() > MISS_SHARE * len(self.results):
+        if not self._passed % REVIEW_RUNS and self._misses.total() > MISS_SHARE * len(self.results):
             self._widen()
         return self._rest.of(bits, after, before)
 

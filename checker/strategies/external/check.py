@@ -28,8 +28,8 @@ from .verdict import Evidence
 WIDENINGS = (3, 4)
 """The amount by which each series of walks raises every bound."""
 
-WALK_STEPS = 350_000
-"""The steps that each series takes for a pass."""
+WALK_STEPS, SHARES = 350_000, (1.2, 0.8)
+"""The steps that a series takes for a pass, and the factor on that for each. The second may have to start later."""
 
 WALK_TRANSITIONS = 145_000
 """The number of real transitions that ends a series sooner. Without a state key, almost every step is one."""
@@ -140,9 +140,15 @@ class _Check:
                 yield Outcome(run)
 
         def plan() -> Series:
-            yield [alone(run) for run, _ in jobs]
+            runs = [run for run, _ in jobs]
+            if query.options.workers == 2 and query.is_automatic and not (query.seconds or query.walks):
+                # Rounds reach the deepest bugs, so the second series of walks waits for them.
+                walks, rounds, more_walks, search = runs
+                yield [alone(walks), (each for each in (rounds, more_walks)), alone(search)]
+            else:
+                yield [alone(run) for run in runs]
 
-        # Walks can be endless, so all runs start at once. The heartbeat applies the time limit.
+        # Walks can be endless, so every series has a worker. The heartbeat applies the time limit.
         work = Work(plan(), perform, self._is_decisive, Deadline.after(math.inf), has_children=True)
         with Scheduler(len(jobs) if query.options.workers > 1 else 0) as workers:
             log = workers.finish(work, lambda _: self._heartbeat())
@@ -209,9 +215,10 @@ class _Check:
             length = min(simulation.steps if simulation else WALK_LENGTH, (self._limits.depth or math.inf) - 1)
             walks = Walks(protocol, query.selection, Limits(), hash((query.seed, number)), int(length))
             if simulation is None:
-                yield replace(walks, steps=WALK_STEPS, transitions=WALK_TRANSITIONS, is_endless=bool(query.seconds))
+                factor, walks = SHARES[number % len(SHARES)], replace(walks, is_endless=bool(query.seconds))
+                yield replace(walks, steps=factor * WALK_STEPS, transitions=factor * WALK_TRANSITIONS)
                 if not number:
-                    rounds = replace(walks, sampler=Rounds, rule_steps=RULE_STEPS, is_endless=bool(query.seconds))
+                    rounds = replace(walks, sampler=Rounds, rule_steps=RULE_STEPS)
                     yield replace(rounds, steps=ROUND_STEPS, transitions=ROUND_TRANSITIONS)
             elif share := len(range(number, simulation.walks, len(WIDENINGS))):
                 yield replace(walks, walks=share, limits=Limits(states=self._limits.states))
