@@ -33,6 +33,9 @@ NOVELTY = 2
 QUESTION_STEPS = 10
 """The work of a real transition, in steps."""
 
+KIND_PRICE, ITEM_PRICE = 3, 2
+"""The divisors of a queue's share of the work for one more kind, and one more item in the longest sequence."""
+
 TURN_STATES = 8
 """The number of states that a queue expands before the one with the least work is chosen again."""
 
@@ -65,10 +68,7 @@ class _Hop(NamedTuple):
 
 
 class Rounds(Sampler):
-    """A best-first search with a queue for each set of kinds of first step, so that the small sets get deep.
-
-    One more kind, or one more item in the longest sequence, halves a queue's share of the work.
-    """
+    """A best-first search with a queue for each set of kinds of first step, so that the small sets get deep."""
 
     def __init__(self, tables: Tables, statistics: Statistics, seed: int, length: int) -> None:
         super().__init__(tables, statistics, seed, length)
@@ -92,12 +92,17 @@ class Rounds(Sampler):
         self._alike: Counter[tuple[int, ...]] = Counter()
         self._queues: dict[int, list[tuple[float, int, int, _Start]]] = {}
         self._spent: dict[int, int] = {}
+        self._prices = Lazy(self._price)
         self._now = self._turn = self._current = 0
         first = tables.first
         assert first is not None
         cell = sum(self._hashes[self._shape_of[view]] for view in tables.observations.listed[first.observation][:-1])
         network = sum(1 << each.message for each in first.network) if tables.is_set else first.network
         self._save(_Start(*first[:3], cell, network, None, 0), 0, 0)
+
+    def _price(self, used: int) -> int:
+        items, kinds = divmod(used, 1 << len(self._kinds))
+        return int(KIND_PRICE ** kinds.bit_count() * ITEM_PRICE ** items.bit_count())
 
     def _anonymise(self, view: int) -> int:
         number, fields, is_down, _ = self._tables.observations.views.listed[view]
@@ -154,7 +159,7 @@ class Rounds(Sampler):
     def _expand(self, start: _Start, kind: int, used: int, level: int) -> Iterator[Question | Found]:
         """Take every round of one kind from a state."""
         tables, allowed = self._tables, self._tables.faults(start.faults)
-        self._spent[used] += 1 << used.bit_count()
+        self._spent[used] += self._prices[used]
         losses = [] if tables.is_set or kind in (OLD_MESSAGE, INTERRUPTION) else self._list_losses(start.network)
         for first in self._first_steps(start, kind):
             given = tables.events[first]
@@ -225,7 +230,7 @@ class Rounds(Sampler):
                         break
                 else:
                     self._save(_Start(tuple(states), observation, faults, cell, network, path, depth), used, level)
-        self._spent[used] += work + depth - start.depth << used.bit_count()
+        self._spent[used] += (work + depth - start.depth) * self._prices[used]
         return has_sent
 
     def _learn(self, local: int, event: int, path: Path) -> Generator[Question | Found, None, _Hop | tuple[()]]:
