@@ -82,9 +82,10 @@ class Projections(dict[tuple[frozenset[str], int], "Projection"]):
         self.every_name = frozenset(name for own in self.names for name in own)
         self.declaring: dict[int, frozenset[str]] = {}
         """The names of the fields that each declaration stands for, by its identity."""
-        for cls in (type(system.protocol), *shape.classes.values()):
-            for name in cls._declared:
-                key = id(getattr(cls, name))
+        classes = *(shape.classes[ref.cluster] for ref in shape.refs), type(system.protocol)
+        for cls, names in zip(classes, self.names, strict=True):
+            for name in names:
+                key = id(getattr(cls, name, cls))
                 self.declaring[key] = self.declaring.get(key, frozenset()) | {name}
         self.packing = Packing(self.names, self._update_masks)
         self.view_bits = Lazy(self._pack_view)
