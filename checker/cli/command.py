@@ -31,7 +31,8 @@ _SECTIONS = {
     "Search": "--walks --steps --k --symmetry --engine --threads --jobs --seed --hash-seed --no-cache",
     "Limits (inconclusive when reached)": "--time-limit --memory-limit --state-limit --max-states --max-depth",
     "Large state spaces": "--checkpoint --resume --disk --cluster --shards",
-    "Output": "--trace --keep --save-lemmas --traces --format --output --report --curves --quiet --verbose --progress --color",
+    "Output": "--trace --keep --save-lemmas --traces --format --output --report --curves"
+    " --quiet --verbose --progress --color",
     "Exit status": "--allow-inconclusive --strict",
 }
 
