@@ -14,8 +14,8 @@ from .tool import PeerReport
 MODEL = Path(__file__).parent.parent / "spin" / "two_phase_commit.pml"
 SAFETY = ["-O3", "-march=native", "-DSAFETY", "-DNOREDUCE", "-DMEMLIM=16000"]
 ERRORS = re.compile(r"errors: (\d+)")
-STORED = re.compile(r"^\s*(\d+) states, stored", re.MULTILINE)
-TRANSITIONS = re.compile(r"^\s*(\d+) transitions", re.MULTILINE)
+STORED = re.compile(r"^\s*([\d.e+]+) states, stored", re.MULTILINE)
+TRANSITIONS = re.compile(r"^\s*([\d.e+]+) transitions", re.MULTILINE)
 TIME = re.compile(r"elapsed time ([\d.e+-]+) seconds")
 
 
@@ -54,4 +54,5 @@ class Spin:
         errors, stored, transitions, time = (match[1] if match else "" for match in matches)
         if not (errors and stored and transitions and time):
             raise ValueError("SPIN did not finish")
-        return PeerReport(errors == "0", int(stored), int(transitions), float(time))
+        # SPIN rounds a count to eight digits.
+        return PeerReport(errors == "0", int(float(stored)), int(float(transitions)), float(time))

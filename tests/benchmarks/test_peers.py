@@ -79,3 +79,9 @@ def test_missing_tools_are_reported(rows: list[dict[str, Any]]) -> None:
         ("Raft, small", "tlc"): {"--tlc"},
         (ANY_MESSAGES, "tlc"): {"--tlc"},
     }
+
+
+def test_counts_that_spin_prints_with_an_exponent_are_read(tmp_path):
+    output = "errors: 0\n 10340352 states, stored\n1.235584e+08 transitions (= stored+matched)\n"
+    report = Spin(tmp_path).read(output + "pan: elapsed time 42.5 seconds\n")
+    assert (report.distinct, report.generated) == (10_340_352, 123_558_400)
