@@ -53,9 +53,13 @@ HISTORY = "input_history"
 
 
 class Intent(NamedTuple):
-    """What a step does before the node runs: its input `line`, if any, and the fields with their ghosts updated.
+    """The result of running a step's method, before its input is sent to the node.
 
-    `name` is that of the input, and `distinct` its `Distinct` argument, if it has one.
+    Attributes:
+        line: The input as JSON, or None if the method made no call.
+        fields: The process's fields, with the ghost fields updated.
+        name: The name of the input.
+        distinct: Its `Distinct` argument, if any.
     """
 
     line: str | None

@@ -6,7 +6,7 @@ from typing import Annotated
 import pytest
 
 from quorate.checker import Verdict, check, check_for, replay, with_node
-from quorate.models.language import Bag, ModelError, Range, action, durable, invariant, require
+from quorate.models.language import Bag, External, ModelError, Range, action, durable, invariant, require
 from quorate.models.raft.external import ExternalRaft
 from quorate.traces import Replay
 
@@ -60,7 +60,7 @@ class Strict(Voter):
 
 
 class Unused(Voter):
-    optional_inputs = {}  # noqa: RUF012
+    optional_inputs = External.optional_inputs
 
     @action
     def resign(self) -> None:
@@ -140,12 +140,20 @@ class Ticking(Voter):
         self.call("tick")
 
 
+class TickingLate(Voter):
+    @action
+    def tick(self) -> None:
+        require(self.tries > 2)  # beyond the exhaustive searches
+        self.call("tick")
+
+
+@pytest.mark.parametrize("process", [Ticking, TickingLate])
 @pytest.mark.parametrize("ticks", [3, 7, 30])
-def test_a_counter_that_the_key_omits_is_an_error(ticks):
+def test_a_counter_that_the_key_omits_is_an_error(ticks, process):
     counts = "    for each in history", "    ticks = 0\n    for each in history"
     expires = f'"crash":\n{CRASH}', f'"tick":\n            ticks += 1; vote = None if ticks == {ticks} else vote'
     with pytest.raises(ModelError) as raised:
-        check_for(election(counts, expires, model=Election.with_process(Ticking)), threads=1)
+        check_for(election(counts, expires, model=Election.with_process(process)), threads=1)
     assert raised.value.code == "incomplete-key"
 
 

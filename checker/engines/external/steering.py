@@ -65,8 +65,8 @@ def draw_style(tables: Tables, random: Random) -> Style:
     )
     rates = ((0.2, 0.4, 0.6, 0.8), (0, 0, 0.05, 0.2), (0, 0.3, 0.8), (0, 0.5, 0.9), (0, 0, 0.1, 0.3))
     channels = frozenset(sender * len(nodes) + receiver for sender, receiver in blocked)
-    # mypy cannot count the arguments that `map` supplies.
-    return Style(spontaneous, *map(random.choice, rates), channels)  # type: ignore[call-arg, arg-type]
+    delivers, repeats, newest, oldest, loses = (random.choice(each) for each in rates)
+    return Style(spontaneous, delivers, repeats, newest, oldest, loses, channels)
 
 
 class Features:

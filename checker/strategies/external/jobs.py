@@ -38,6 +38,9 @@ from ...engines.external.walker import Walker
 MERGE_AUDITS = 2000
 """The number of transitions that each job repeats from another history of the same state."""
 
+IDLE_KINDS = 200
+"""The most kinds of idle input that a job repeats. Each message is a kind if its `type` has a counter."""
+
 TABLE_TRANSITIONS = 150_000
 """The number of real transitions after which walks start again with empty tables, which limits their memory."""
 
@@ -232,10 +235,10 @@ def _can_leave_start(tables: Tables) -> bool:
 
 
 def _audit_key(tables: Tables, random: Random, count: int) -> None:
-    """Test the state key with about `count` merged histories, and half as many repetitions of idle inputs."""
+    """Test the state key with about `count` merged histories, and with repetitions of each kind of idle input."""
     tables.nodes.audit_merges(random, count)
-    for idle in list(tables.idle.values())[: count // 10]:
-        tables.nodes.audit_idle(random, idle, count // 2 // len(tables.idle))
+    for idle in list(tables.idle.values())[:IDLE_KINDS]:
+        tables.nodes.audit_idle(random, idle, MERGE_AUDITS // 2 // len(tables.idle))
 
 
 def _confirm(tables: Tables, found: Found) -> Iterator[Counterexample]:

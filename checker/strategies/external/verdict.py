@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 
 from ....models.language import Protocol
 from ....models.semantics import System
-from ....traces.show import format_bounds, pluralise
+from ....traces.show import format_bounds
 from ...core import (
     COMPLETED,
     Doubt,
@@ -117,8 +117,8 @@ class Evidence:
         """Say what a check has covered whose first search did not finish."""
         text = ""
         if self.search and self.search.statistics.depth > 1:
-            text += f"; it covered every run of up to {pluralise(self.search.statistics.depth - 1, 'step')}"
-        if self.walks and all(each.is_done for each in self.walks):
+            text += f"; it reached depth {self.search.statistics.depth}"
+        if self.walks and not self.untraced and all(each.is_done for each in self.walks):
             text += "; all the walks and rounds found no violation"
         if stop.reason is StopReason.STATES and self.is_automatic:
             text += "; check that neither `hidden` nor a message has a counter that grows without end"
