@@ -175,7 +175,7 @@ def _to_step(system: System, move: LocalMove, later: Sequence[LocalMove]) -> Ste
         return _to_whole_step(system, move, later)
     if call.interrupts is None:
         return move.to_fault_step()
-    fault = type(system.protocol).faults.index(call.fault)
+    fault = system.faults.index(call.fault)
     crash = Interruption(call.interrupts.sync, fault, call.restart, call.interrupts.unsent)
     return _to_whole_step(system, move, later)._replace(crash=crash)
 

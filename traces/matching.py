@@ -90,7 +90,7 @@ def _match_interruption(system: System, state: State, process: Ref[Any], recorde
 
 def list_interrupting_faults(system: System, state: State, process: Ref[Any], stays_down: bool) -> list[int]:
     """Return the positions of the crashes of one kind that have budget left for a process."""
-    faults = zip(type(system.protocol).faults, system.fault_semantics, state.faults, strict=True)
+    faults = zip(system.faults, system.fault_semantics, state.faults, strict=True)
     return [
         number
         for number, (fault, semantics, kept) in enumerate(faults)
@@ -149,7 +149,7 @@ def _match_initial(system: System, recorded: dict[str, Any]) -> Step:
 def _match_faulty(system: System, names: list[str]) -> frozenset[Ref[Any]]:
     """Return the recorded faulty processes. Raises: `StaleStep` if the model's faults do not cover them."""
     left = faulty = frozenset(_find_process(system, name) for name in names)
-    for fault in (each for each in type(system.protocol).faults if isinstance(each, Byzantine)):
+    for fault in (each for each in system.faults if isinstance(each, Byzantine)):
         members = faulty.intersection(system.shape.members(fault.of))
         left -= members if len(members) <= system.shape.resolver.count(fault.at_most)[0] else frozenset()
     if left:

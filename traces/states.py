@@ -25,7 +25,7 @@ def encode_state(system: System, state: State) -> dict[str, Json]:
         "shared": encode_fields(system.shape.fields, state.shared),
         "processes": {repr(ref): encode_fields(get_process_fields(system, ref), values) for ref, values in processes},
         "network": _encode_network(system, state.network),
-        "faults": [_encode_fault(system, *pair) for pair in zip(_faults(system), state.faults, strict=True)],
+        "faults": [_encode_fault(system, *pair) for pair in zip(system.faults, state.faults, strict=True)],
         "ever_sent": [encode_envelope(system, e) for e in sorted(state.sent, key=system.key)],
     }
 
@@ -152,10 +152,6 @@ def _fill_network(system: System, envelopes: tuple[Envelope, ...], at: str) -> A
     return held
 
 
-def _faults(system: System) -> tuple[Any, ...]:
-    return type(system.protocol).faults
-
-
 def _group(system: System) -> SetDomain:
     return SetDomain(IdentityDomain(system.refs))
 
@@ -172,7 +168,7 @@ def _get_affected_field(system: System, fault: Any) -> NamedDomain:
 
 
 def _decode_faults(system: System, data: Json, at: str) -> tuple[Any, ...]:
-    items, faults = as_array(data, at), _faults(system)
+    items, faults = as_array(data, at), system.faults
     if len(items) != len(faults):
         raise make_mismatch_error(at, f"{len(faults)} elements, one for each fault of the model", data)
     fresh = [b.fresh()[0] for b in system.fault_semantics]

@@ -49,12 +49,12 @@ def encode_step(system: System, step: Step) -> dict[str, Json]:
 
 def encode_faulty(system: System, faulty: frozenset[Ref[Any]]) -> dict[str, Json]:
     """Encode the member `faulty` of a first step, which a model without a Byzantine fault does not have."""
-    is_byzantine = any(isinstance(fault, Byzantine) for fault in type(system.protocol).faults)
+    is_byzantine = any(isinstance(fault, Byzantine) for fault in system.faults)
     return {"faulty": encode(SetDomain(IdentityDomain(system.refs)), faulty)} if is_byzantine else {}
 
 
 def _encode_interruption(system: System, process: Ref[Any], crash: Interruption) -> Json:
-    fault = type(system.protocol).faults[crash.fault]
+    fault = system.faults[crash.fault]
     assert isinstance(fault, Crash)
     arguments = encode_fields(get_restart_parameters(system, process, fault.stays_down), crash.arguments)
     encoded: dict[str, Json] = {"sync": crash.sync, "fault": crash.fault, "stays_down": fault.stays_down}
@@ -78,7 +78,7 @@ def decode_step(system: System, data: Json, at: str) -> Step:
 
 
 def _decode_interruption(system: System, process: Ref[Any], data: Any, at: str) -> Interruption:
-    fault = dict(enumerate(type(system.protocol).faults)).get(data["fault"])
+    fault = dict(enumerate(system.faults)).get(data["fault"])
     if not (isinstance(fault, Crash) and fault.title == Crash.title and fault.stays_down == data["stays_down"]):
         raise make_mismatch_error(join_pointer(at, "fault"), "the position of such a crash in faults", data["fault"])
     parameters = get_restart_parameters(system, process, fault.stays_down)
@@ -159,7 +159,7 @@ def get_expected_parameters(system: System, step: Step, has_arguments: bool) -> 
     """Return the parameters of a step whose arguments are yet to be decoded. A crash without any may be for good."""
     if step.kind is not Kind.CRASH or step.process is None:
         return get_step_parameters(system, step)
-    crashes = [each for each in type(system.protocol).faults if isinstance(each, Crash) and each.title == step.name]
+    crashes = [each for each in system.faults if isinstance(each, Crash) and each.title == step.name]
     may_stay_down = any(each.stays_down and step.process in system.shape.members(each.of) for each in crashes)
     return get_restart_parameters(system, step.process, may_stay_down and not has_arguments)
 

@@ -36,7 +36,7 @@ def _with_enough_crashes(problem: Problem, steps: int) -> Problem:
     if problem.reduction is None or not problem.reduction.uncounted:
         return problem
     protocol, faults = problem.system.protocol, problem.reduction.uncounted
-    crashes = [(number, fault) for number, fault in enumerate(type(protocol).faults) if isinstance(fault, Crash)]
+    crashes = [(number, fault) for number, fault in enumerate(problem.system.faults) if isinstance(fault, Crash)]
     raised = {str(fault.times): faults[number] + steps for number, fault in crashes if number in faults}
     return replace(problem, system=System(protocol.with_parameters(**raised), problem.system.without)).fresh_copy()
 

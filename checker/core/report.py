@@ -10,6 +10,7 @@ from typing import Any, Protocol
 
 from ...models.language import Crash, LostDisk, RestoredDisk
 from ...models.semantics import System
+from ...models.semantics.timers.timing import describe_assumption
 from ...traces import Trace
 from ..runtime.stop import LimitExceeded, Stop, StopReason
 from .counterexample import reconstruct_trace
@@ -104,7 +105,7 @@ class FinishedRun:
             ),
             symmetry=self.problem.symmetry.names,
             constraints=self._constraints(),
-            assumptions=self.problem.system.shape.assumptions,
+            assumptions=self._assumptions(),
             faults=tuple(describe_faults(self.problem.system)),
             beginning=self.problem.beginning,
             without=self.problem.system.without,
@@ -123,7 +124,7 @@ class FinishedRun:
     def _parameters(self) -> dict[str, Any]:
         """Return the parameters, with `ANY` for the crashes that the search did not count."""
         protocol, reduction = self.problem.system.protocol, self.problem.reduction
-        faults = [type(protocol).faults[number] for number in reduction.uncounted] if reduction else []
+        faults = [self.problem.system.faults[number] for number in reduction.uncounted] if reduction else []
         return {**protocol.parameters, **{str(each.times): ANY for each in faults if isinstance(each, Crash)}}
 
     def _violation(self, finding: Finding) -> Violation:
@@ -181,10 +182,12 @@ class FinishedRun:
 
     def _describe_coverage(self) -> str:
         seen = describe_state_space(self._constraints(), self.problem.reduction is not None)
-        provided = describe_disabled(self.problem.system.without) + describe_assumptions(
-            self.problem.system.shape.assumptions
-        )
+        provided = describe_disabled(self.problem.system.without) + describe_assumptions(self._assumptions())
         return f"explored {seen}{describe_start(self.problem.beginning)}{provided}"
+
+    def _assumptions(self) -> tuple[str, ...]:
+        shape = self.problem.system.shape
+        return tuple(describe_assumption(each, shape.timing, shape.protocol.parameters) for each in shape.assumptions)
 
     def _describe_stop(self) -> str:
         """Describe the stop reason, with advice if the network grows indefinitely."""
@@ -218,7 +221,7 @@ class FinishedRun:
 
 def _disk_loss_warnings(system: System, violations: Sequence[Violation]) -> Iterator[str]:
     """Warn about counterexamples that involve a disk fault which the protocol does not claim to tolerate."""
-    faults = [f for f in type(system.protocol).faults if isinstance(f, LostDisk | RestoredDisk) and not f.promised]
+    faults = [f for f in system.faults if isinstance(f, LostDisk | RestoredDisk) and not f.promised]
     hit = {(fault.title, ref) for fault in faults for ref in system.shape.members(fault.of)}
     for violation in violations:
         steps = [moment.step for moment in violation.found.moments] if violation.found else []

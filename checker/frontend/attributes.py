@@ -12,6 +12,7 @@ from ...models.language import Process, Protocol
 from ...models.language.aliases import field_name
 from ...models.language.fields import FieldDeclaration
 from ...models.language.parameters import parameter_type
+from ...models.language.timers import RunningTimer
 from .. import ir
 from . import dicts
 from .aliasing.origins import Operation
@@ -78,6 +79,8 @@ def lower_member(scope: LocalScope, node: ast.Attribute, owner: ir.Expr, name: s
     match owner.type:
         case ir.EnumT(cls=cls) if name == "value" and all(type(each.value) is int for each in cls):
             return enum_table(owner, ir.Int())
+        case ir.RecordT(cls=record) if record is RunningTimer and name != "slot":
+            raise scope.error("timer-read", node)
         case ir.RecordT(names=names):
             name = field_name(owner.type.cls, name)
             item = owner.type.item(name)

@@ -14,6 +14,7 @@ from types import MappingProxyType
 from ...models.language import Map, Process, has_lost_writes, heard, is_down, is_faulty, only, present, rank
 from ...models.language.aliases import resolve_keywords
 from ...models.language.records import is_named_tuple
+from ...models.language.timers import Timer, outlasts
 from .. import ir
 from . import build, dicts
 from .aliasing.origins import Operation
@@ -39,6 +40,7 @@ from .scope import LocalScope
 from .selections import combinations, free_clauses, permutations
 from .sorting import lower_sorted
 from .static import MISSING, resolve_static, unsupported_error
+from .timers.calls import lower_outlasts, lower_timer
 from .truth import truth
 from .types import dict_type
 from .unions import lower_isinstance
@@ -478,6 +480,8 @@ BUILTINS: MappingProxyType[object, Builtin] = MappingProxyType(
         is_faulty: lower_is_faulty,
         has_lost_writes: lower_has_lost_writes,
         heard: lower_heard,
+        Timer: lower_timer,
+        outlasts: lower_outlasts,
         only: _only,
         present: _present,
         dataclasses.replace: _replace,

@@ -11,6 +11,7 @@ from typing import Any
 from ...models.language import Crash, Has, ModelError, Protocol
 from ...models.language.decorators import MethodRole, is_also_lemma, keeps_message
 from ...models.language.disks import disk_fields
+from ...models.language.faults import stateful_faults
 from ...models.language.fields import StorageClass
 from ...models.language.hints import type_hints
 from ...models.language.proofs import premises_of
@@ -57,6 +58,8 @@ from .signatures import check_messages
 from .source import SourceIndex, is_bundled_file, name_place
 from .symbols import SymbolTable, defining_class, find_method
 from .symmetry import check_identities, check_skips, record_asymmetries
+from .timers.lowering import lower_timers
+from .timers.rules import check_timers, is_timer
 from .types import Annotations, origin_of
 from .usage import overridden_methods, record_usage
 
@@ -76,6 +79,8 @@ def translate(cls: type[Protocol]) -> ir.Program:
         if (compiler.notes.hearing, compiler.notes.syncing) != (without.notes.hearing, without.notes.syncing):
             raise
         program = _check(program, without)
+        if program.timing:  # The same holds for timers.
+            raise
         gap = ir.Uncompiled(error.place or program.place, error.what, error.instead)
         return program.replaced(cls=cls, uncompiled=gap, notices=_every_asymmetry(program, gap))
 
@@ -117,11 +122,12 @@ def _check(program: ir.Program, compiler: FunctionCompiler) -> ir.Program:
         *check_bounds(symbols, compiler.annotations, sources),
     ]
     program, refusals = check_step_rules(program)
-    compiler.errors += [*_check_notes(program, compiler), *refusals]
+    compiler.errors += [*_check_notes(program, compiler), *refusals, *check_timers(program, compiler)]
     # The program lacks what had errors, so these checks can only miss further ones.
     for check in CHECKS:
         compiler.errors += check(program)
     _raise_first(compiler, sources.file(program.cls))
+    program = lower_timers(program, compiler)
     verify(program)
     return program
 
@@ -226,7 +232,7 @@ class ProgramBuilder:
             processes=processes,
             shared=shared,
             network=cls.network,
-            faults=cls.faults,
+            faults=stateful_faults(cls),
             initial=steps[MethodRole.INITIAL],
             actions=steps[MethodRole.ACTION],
             histories=histories,
@@ -262,6 +268,8 @@ class ProgramBuilder:
             try:
                 place, wanted = self._locate(cls, name), declared.type
                 value = declared_fields(cls)[name].default
+                if is_timer(wanted) and (value is not None or not isinstance(wanted, ir.OptionalT)):
+                    raise make_error("timer-default", place, name=name)
                 translator = DefaultTranslator(place, name, self.symbols, self.compiler.annotations)
                 first = translator.lower(value, wanted, declared_value(declared.hint, False))
                 fields.append(ir.Field(place, name, wanted, declared.keeping, first))
@@ -290,7 +298,7 @@ class ProgramBuilder:
 
     def _fault_conditions(self) -> Iterator[ir.FaultCondition]:
         protocol = self.symbols.protocol
-        for number, fault in enumerate(protocol.faults):
+        for number, fault in enumerate(stateful_faults(protocol)):
             if not isinstance(fault, Crash) or fault.condition is None:
                 continue
             method = find_method(protocol, fault.condition)

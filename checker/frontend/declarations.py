@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from types import FunctionType
 
-from ...models.language import Bag, Byzantine, Crash, Fifo, MessageSet, ModelError, Partition, Process, Protocol
+from ...models.language import Bag, Byzantine, Clocks, Crash, Fifo, MessageSet, ModelError, Partition, Process, Protocol
 from ...models.language.arithmetic import names_in
 from ...models.language.decorators import MethodRole, method_role
 from ...models.language.domains import Bound
@@ -18,9 +18,9 @@ from .symbols import SymbolTable, defining_class
 from .types import Annotations
 
 _NETWORKS = (MessageSet, Bag, Fifo)
-_MINIMUMS = {"copies": 1, "capacity": 1, "duplicates": 0, "times": 0, "at_most": 0}
+_MINIMUMS = {"copies": 1, "capacity": 1, "duplicates": 0, "times": 0, "at_most": 0, "drift": 0, "faulty": 0}
 _TUPLE_SETTINGS: dict[str, tuple[tuple[type, ...], str]] = {
-    "faults": ((Crash, Partition, Byzantine), "faults such as (Crash(times=1),)"),
+    "faults": ((Crash, Partition, Byzantine, Clocks), "faults such as (Crash(times=1),)"),
     "invariants": ((FunctionType,), "functions such as (agreement,)"),
     "step_invariants": ((FunctionType,), "functions such as (epoch_monotonic,)"),
     "lemmas": ((FunctionType,), "functions such as (votes_are_safe,)"),
@@ -39,6 +39,9 @@ def check_settings(cls: type[Protocol], sources: SourceIndex) -> None:
             if not isinstance(item, kinds):
                 raise _setting_error(cls, sources, name, item, f"a tuple of {wanted}")
     for setting, class_name, name, bound in _bounds(cls):
+        if class_name == Clocks.__name__ and type(bound) not in (int, str):
+            details = {"setting": f"{name} of Clocks", "actual": repr(bound), "wanted": "an int (round up) or a name"}
+            raise make_error("bad-setting", sources.attribute(defining_class(cls, setting), setting), **details)
         if isinstance(bound, int) and bound < _MINIMUMS[name]:
             details = {
                 "setting": f"{name} of {class_name}",

@@ -456,6 +456,34 @@ ERROR_TEMPLATES: Mapping[str, ErrorTemplate] = MappingProxyType(
             "a step that has reached the disk cannot be disabled any more",
             "move the guard before the first sync(self), or write if ...: return",
         ),
+        "no-clocks": ErrorTemplate(
+            "{protocol} has timers, but {count} Clocks among its faults",
+            "the order in which timers expire depends on how far their clocks can drift apart",
+            "declare it once, in percent: faults: Faults = (Clocks(drift=1), ...)",
+        ),
+        "timer-place": ErrorTemplate(
+            "a timer cannot be in {where}", "a timer runs in one field, on the clock of one process", "{advice}"
+        ),
+        "timer-default": ErrorTemplate(
+            "the timer {name} must be a Timer | None that starts as None",
+            "only a step can start a timer, and it becomes None when it expires",
+            "write {name}: Timer | None = volatile(None), and start it in an action or a @restart method",
+        ),
+        "timer-start": ErrorTemplate(
+            "a timer is started {where}",
+            "a timer starts on the clock of the process that takes the step",
+            "write self.lease = Timer(duration) in an action, a handler or a method that they call",
+        ),
+        "timer-read": ErrorTemplate(
+            "timers cannot be compared, collected or inspected",
+            "a model sees only whether a timer runs, and not its deadline or its remaining time",
+            "test it with `is None`; to act before it expires, start a shorter timer with it",
+        ),
+        "outlasts-place": ErrorTemplate(
+            "outlasts(...) is used outside a lemma or invariant that is a method of the protocol",
+            "it states what the checker knows about deadlines, which no process can observe",
+            "test whether a timer runs with `is not None`",
+        ),
         "fault-condition": ErrorTemplate(
             "{fault}(when=...) names {method}, which {problem}",
             "the condition of a fault is a protocol method that takes the process",

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from ...models.language import ModelError, Protocol
 from ...models.language.external import is_external
+from ...models.language.timers import RunningTimer
 from ...models.semantics.facts import ModelFacts
 from ..ir.facts import find_facts
 from .compile import check_step_rules, lower_protocol, translate
@@ -22,12 +23,16 @@ def translate_for_facts(model: type[Protocol]) -> ModelFacts:
         return unknown._replace(error=error.what)
     program, refusals = check_step_rules(program)
     facts = find_facts(program)._replace(refusal=next(iter(refusals), None))
-    if not compiler.errors:
+    has_timers = RunningTimer in compiler.annotations.records
+    if not compiler.errors and not has_timers:
         return facts
-    if facts.hears and not is_external(model):  # Its guards are checked only if they are compiled.
+    # Guards are checked, and timers lowered, only if they are compiled.
+    if (facts.hears or has_timers) and not is_external(model):
         try:
             return find_facts(translate(model))
         except ModelError as error:
             facts = facts._replace(refusal=facts.refusal or error)
+    if not compiler.errors:
+        return facts
     syncing = frozenset(model._clusters) if compiler.notes.syncing else unknown.syncing
     return facts._replace(syncing=syncing, forgers=(), assigns_items=True, error=compiler.errors[0].what)

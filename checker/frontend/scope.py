@@ -70,6 +70,10 @@ class Notes:
     """The sends without a handler: the pairs of which one must be in `heard`, and the error otherwise."""
     lost_writes: list[tuple[str, Place]] = field(default_factory=list)
     """The functions that call `has_lost_writes`, and where."""
+    timer_starts: set[str] = field(default_factory=set)
+    """The functions that stand for `Timer(...)`."""
+    outlasts: dict[str, tuple[ir.ReadField, ir.ReadField]] = field(default_factory=dict)
+    """The functions that stand for `outlasts(...)`, with its arguments."""
     has_class_arguments: bool = False
 
 

@@ -12,6 +12,7 @@ from ...models.language import AtMost, Map, Place, Process, Protocol, Ref, Sent,
 from ...models.language import Range as Bounds
 from ...models.language.hints import expand_aliases, is_admitted, type_hints
 from ...models.language.records import MESSAGES, is_frozen_dataclass, is_record_like, record_fields
+from ...models.language.timers import RunningTimer, Timer
 from .. import ir
 from .aliasing.objects import PLAIN, declared
 from .errors import make_error
@@ -147,6 +148,8 @@ class Annotations:
         if issubclass(hint, Enum | Symbol) and hint is not Symbol:
             self._constants[hint] = None
             return ir.EnumT(hint) if issubclass(hint, Enum) else ir.SymbolT(hint)
+        if hint is Timer:
+            return self.record(RunningTimer)
         if issubclass(hint, Protocol):
             return ir.ProtocolT(hint)
         if issubclass(hint, Process):

@@ -103,6 +103,8 @@ class _CutBuilder:
         if restart:
             call = ir.Call(place, restart.returns, (restart.name,), self._self, tuple(map(_read, chosen)))
             body.append(ir.Perform(place, call))
+        elif epilogue := self._process.epilogue:
+            body.append(ir.Perform(place, ir.Call(place, ir.NoneT(), (epilogue,), self._self, ())))
         parameters = (*step.parameters, point, *chosen)
         name = self._add("cut" if restarts else "stop", step.replaced(parameters=parameters, body=tuple(body)))
         most = self._most_points(step.body)
@@ -226,7 +228,7 @@ class _CutBuilder:
                 fewer = ir.Arithmetic(place, ir.Int(), ir.ArithmeticOp.SUBTRACT, _read(left), _number(place, 1))
                 yield from (_assign(left, fewer), self._leave_if_cut(place, twin), stmt)
                 yield from map(_assign, on_disk, map(self._field, self._durable))
-            case ir.Perform(call=call) if not isinstance(call, ir.Call):
+            case ir.Perform(call=call) if not isinstance(call, ir.Call) or self._process.epilogue in call.functions:
                 pass
             case ir.If(then=then, other=other):
                 yield stmt.replaced(then=self._block(then, twin), other=self._block(other, twin))

@@ -48,4 +48,5 @@ def find_facts(program: Program) -> ModelFacts:
         error=program.uncompiled.what if program.uncompiled else "",
         is_without_retransmissions=program.uncompiled is not None,
         limits=program.limits,
+        timing=program.timing,
     )

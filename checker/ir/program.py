@@ -9,6 +9,7 @@ from ...models.language import Bag, Fifo, MessageSet, Place, Process, Protocol
 from ...models.language.faults import Fault
 from ...models.language.fields import StorageClass
 from ...models.semantics.facts import Limit
+from ...models.semantics.timers.timing import Timing
 from .expressions import Expr
 from .frozen import Node
 from .statements import Stmt
@@ -72,6 +73,8 @@ class ProcessClass(Node):
     actions: tuple[str, ...]
     handlers: tuple[Handler, ...]
     restart: str | None
+    epilogue: str | None = None
+    """The function that the steps call last to settle timers. If a crash cuts a step short, it runs after that."""
 
     @property
     def steps(self) -> tuple[str, ...]:
@@ -175,6 +178,8 @@ class Program(Node):
     """The first domain such as `Ref[A | B]`, for which the IR only has the type of all identities."""
     limits: tuple[Limit, ...] = ()
     """The values of parameters for which the uses of `heard` have been checked."""
+    timing: Timing | None = None
+    """The timers, which the other parts of the program already implement."""
 
     def fault_condition(self, fault: int, process: type[Process]) -> str | None:
         """Return the function that says whether the fault with this index can strike a process of this exact class."""

@@ -64,7 +64,8 @@ def classify_parameters(program: Program, indirect: Collection[str] = ()) -> dic
     whose weights come from a table of fixed length is always fixed.
     """
     roles = _roles(program) | dict.fromkeys(indirect, ParameterRole.BOUND)
-    if loose := {name for name, role in roles.items() if role is ParameterRole.RULE} - constrained_parameters(program):
+    related = constrained_parameters(program) | time_constants(program)
+    if loose := {name for name, role in roles.items() if role is ParameterRole.RULE} - related:
         sizes = {cluster.name for cluster in program.clusters} | _counted_against(program, loose, roles)
         roles |= dict.fromkeys(sizes - _resized_by_presets(program, roles), ParameterRole.RULE)
     roles |= {each.parameter: ParameterRole.RULE for each in program.limits if each.most is not None}
@@ -88,7 +89,16 @@ def indirect_bounds(program: Program, uses: ParameterUses) -> set[str]:
         return is_source or uses.of(name) - {Use.FITS, Use.DERIVED} == {Use.CONSTRAINT}
 
     found = {name for name, role in roles.items() if role is ParameterRole.RULE and is_indirect(name)}
-    return found - byzantine_thresholds(program)
+    return found - byzantine_thresholds(program) - time_constants(program)
+
+
+@once_per_check
+def time_constants(program: Program) -> frozenset[str]:
+    """Return the parameters of durations and clocks, except counters such as the attempts of a backoff."""
+    if program.timing is None:
+        return frozenset()
+    names = program.timing.parameters - length_bounds(program)
+    return frozenset(name for name in names if not _counts_up(program, name))
 
 
 @once_per_check
@@ -300,7 +310,7 @@ def _roles(program: Program) -> dict[str, ParameterRole]:
         ParameterRole.HARM: _names(_faults(program, promised=False)),
         ParameterRole.CAPACITY: _names([program.network.capacity] if isinstance(program.network, Bag | Fifo) else []),
         ParameterRole.SYMBOLS: _names(symbols),
-        ParameterRole.BOUND: _names(bound for type_ in types for bound in _bounds(type_)),
+        ParameterRole.BOUND: _names(bound for type_ in types for bound in _bounds(type_)) - time_constants(program),
     }
     numbers = [p.name for p in program.parameters if isinstance(p.type, Int)]
     known = (*(cluster.name for cluster in program.clusters), *numbers)

@@ -41,7 +41,7 @@ def uncounted_faults(program: ir.Program, system: System) -> dict[int, int]:
     names = [name for name in unlimited_crash_bounds(program) if try_parameters(protocol, {name: _MANY})]
     return {
         number: protocol.parameters[name]
-        for number, fault in enumerate(type(protocol).faults)
+        for number, fault in enumerate(system.faults)
         for name in names
         if _is_counted_by(fault, name) and protocol.parameters[name]
     }
@@ -53,7 +53,7 @@ def with_crashes_of(protocol: Protocol, traces: Iterable[Trace]) -> Protocol:
     for trace in traces:
         states, last = [moment.state for moment in trace.moments if moment.state], trace.moments[-1]
         searched = trace.system.protocol.parameters
-        for number, fault in enumerate(type(protocol).faults if states else ()):
+        for number, fault in enumerate(trace.system.faults if states else ()):
             name = str(fault.times) if isinstance(fault, Crash) else ""
             if name in searched and searched[name] != protocol.parameters[name]:
                 # A restart that fails leaves no state that shows its crash.

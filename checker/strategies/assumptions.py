@@ -12,8 +12,10 @@ from random import Random
 from typing import NamedTuple
 
 from ...models.language import ModelError, Protocol
+from ...models.language.decorators import MethodRole
 from ...models.language.errors import place_of
 from ...models.semantics import Outcome, State, Step, System
+from ...models.semantics.shape import methods_with_role
 from ...models.semantics.walks import advance, candidate_steps
 from ...traces import Moment
 from ...traces.show import format_source_path
@@ -49,7 +51,11 @@ def has_inherited_assumptions(system: System) -> bool:
 
 def _inherited(system: System, base: type[Protocol]) -> list[str]:
     model = type(system.protocol)
-    return [name for name in system.shape.assumptions if getattr(base, name, None) is getattr(model, name)]
+    return [
+        name
+        for name in methods_with_role(model, MethodRole.ASSUME)
+        if getattr(base, name, None) is getattr(model, name)
+    ]
 
 
 def find_masking(protocol: Protocol, without: Collection[str] = ()) -> list[Masking]:

@@ -81,7 +81,7 @@ def _find(system: System, wanted: set[int]) -> set[int]:
 
 def _shows(system: System, number: int, before: State, step: Step, after: State) -> bool:
     """Return whether a step is due to the fault with this index."""
-    fault = type(system.protocol).faults[number]
+    fault = system.faults[number]
     if isinstance(fault, Byzantine):
         liars = system.faulty(before).intersection(system.shape.members(fault.of))
         if step.envelope is not None and system.is_forged(before, step.envelope):

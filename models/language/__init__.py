@@ -35,7 +35,7 @@ from .domains import AtMost, Range
 from .errors import ModelError, Place
 from .explanations import explanation
 from .external import External, Opaque
-from .faults import Byzantine, Crash, LostDisk, Partition, RestoredDisk, is_faulty
+from .faults import Byzantine, Clocks, Crash, LostDisk, Partition, RestoredDisk, is_faulty
 from .fields import durable, ghost, parameter, shared, volatile
 from .networks import Bag, Fifo, MessageSet, Network
 from .parameters import derived
@@ -48,12 +48,14 @@ from .records import message, record
 from .recovery import operator_action, recovery_goal, retransmission, timer
 from .sizes import Figures, Size, Sizes
 from .temporal import Fairness, StrongFairness, WeakFairness, always_eventually, eventually, eventually_always, leads_to
+from .timers import Timer, outlasts
 from .values import Map, Ref, Symbol, every, only, rank
 
 __all__ = [
     "AtMost",
     "Bag",
     "Byzantine",
+    "Clocks",
     "Cluster",
     "Crash",
     "External",
@@ -83,6 +85,7 @@ __all__ = [
     "StepInvariants",
     "StrongFairness",
     "Symbol",
+    "Timer",
     "WeakFairness",
     "action",
     "always_eventually",
@@ -118,6 +121,7 @@ __all__ = [
     "message",
     "only",
     "operator_action",
+    "outlasts",
     "parameter",
     "present",
     "proof_ghosts",
@@ -140,7 +144,17 @@ __all__ = [
     "with_lemmas",
 ]
 
-_LATER_NAMES = ("Byzantine", "RestoredDisk", "has_lost_writes", "heard", "is_faulty", "sync")
+_LATER_NAMES = (
+    "Byzantine",
+    "Clocks",
+    "RestoredDisk",
+    "Timer",
+    "has_lost_writes",
+    "heard",
+    "is_faulty",
+    "outlasts",
+    "sync",
+)
 """The names that a model may have defined for itself before the language had them."""
 
 if not TYPE_CHECKING:

@@ -129,4 +129,25 @@ class Partition:
         return True
 
 
+@dataclass(frozen=True)
+class Clocks:
+    """The accuracy of the clocks behind each `Timer`.
+
+    One clock may run up to `drift` percent faster than another, so `Timer(d)` lasts between `d` and
+    `d * (1 + drift / 100)`. Up to `faulty` clocks may fail for good: they jump or stand still, and their timers expire
+    at any time or never.
+    """
+
+    drift: Bound
+    faulty: Bound = 0
+
+    title: ClassVar[str] = "clocks"
+
+
 Fault = Crash | Partition | Byzantine
+"""A fault with a component in each state."""
+
+
+def stateful_faults(model: type[Any]) -> tuple[Fault, ...]:
+    """Return the faults of a protocol in the order of `State.faults`. `Clocks` is lowered to generated code instead."""
+    return tuple(fault for fault in model.faults if not isinstance(fault, Clocks))

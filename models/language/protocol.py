@@ -13,7 +13,7 @@ from typing import Any, ClassVar, Generic, Self, TypeVar, cast
 from .aliases import adapt_properties
 from .bytecode import reject_stale_modules
 from .errors import ModelError, place_of, place_of_attribute, suggest_names
-from .faults import Crash, Fault
+from .faults import Clocks, Crash, Fault
 from .fields import (
     Declarations,
     FieldDeclaration,
@@ -40,7 +40,7 @@ M_co = TypeVar("M_co", covariant=True)
 I_co = TypeVar("I_co", covariant=True)
 
 
-Faults = tuple[Fault, ...]
+Faults = tuple[Fault | Clocks, ...]
 """The type of `Protocol.faults`. Use this annotation to let subclasses declare other faults."""
 
 Invariants = tuple[Callable[[Any], bool], ...]

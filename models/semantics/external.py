@@ -10,7 +10,20 @@ from functools import cached_property
 from itertools import combinations
 from typing import Any, NamedTuple, cast
 
-from ..language import Byzantine, Crash, External, Fifo, Map, ModelError, Partition, Protocol, Ref, RestoredDisk, Symbol
+from ..language import (
+    Byzantine,
+    Clocks,
+    Crash,
+    External,
+    Fifo,
+    Map,
+    ModelError,
+    Partition,
+    Protocol,
+    Ref,
+    RestoredDisk,
+    Symbol,
+)
 from ..language.errors import place_of
 from ..language.external import (
     PENDING_CALL,
@@ -383,6 +396,7 @@ def _validate(shape: Shape) -> None:
             isinstance(fault, Partition) for fault in model.faults
         ),
         "a Byzantine fault": any(isinstance(fault, Byzantine) for fault in model.faults),
+        "timers with durations": Clocks.title in titles,
         "a RestoredDisk fault": any(isinstance(fault, RestoredDisk) for fault in model.faults),
         "a fault with a condition": any(isinstance(fault, Crash) and fault.when for fault in model.faults),
         "a @restart method with parameters": any(each.restart_parameters for each in shape.shapes.values()),

@@ -15,6 +15,7 @@ from weakref import WeakKeyDictionary
 from ..language import ModelError, Place, Protocol
 from ..language.memo import once_per_check
 from .lineage import before_network_change, has_only_bundled_code
+from .timers.timing import Timing
 
 PROVIDER = "...checker.frontend.facts"
 """The module whose `translate_for_facts` computes the facts of a protocol class."""
@@ -60,6 +61,7 @@ class ModelFacts(NamedTuple):
     refusal: ModelError | None = None
     """The reason why the model must not run, such as a guard that more messages could make false."""
     limits: tuple[Limit, ...] = ()
+    timing: Timing | None = None
 
     def check(self, parameters: Mapping[str, Any]) -> None:
         """Raise `ModelError` if the model must not run with these parameters."""
@@ -72,7 +74,7 @@ class ModelFacts(NamedTuple):
                 raise ModelError("heard-limit", what, place=place, because=because, instead=f"make {name} {wanted}")
 
 
-_TRANSLATED = ("byzantine", "epaxos", "kafka", "fsync")
+_TRANSLATED = ("byzantine", "epaxos", "kafka", "fsync", "lock", "timed_lease")
 """The bundled modules that have facts other than the defaults. A test compares the others with their IR."""
 
 _KNOWN: WeakKeyDictionary[type[Protocol], ModelFacts] = WeakKeyDictionary()

@@ -8,6 +8,7 @@ from typing import Any
 
 from ..language import Crash, MessageSet, ModelError, Protocol, Ref, RestoredDisk
 from ..language.external import RESET, is_external
+from ..language.faults import stateful_faults
 from ..language.forwarding import FORWARDED
 from .envelopes import EnvelopeIndex
 from .facts import facts_of
@@ -38,9 +39,9 @@ class Instance:
         validate_faults(type(protocol), self.shape.members)
         if (self.shape.hears or self.shape.syncs) and not is_external(protocol):
             facts_of(type(protocol)).check(protocol.parameters)
+        self.faults = stateful_faults(type(protocol))
         self.fault_semantics = tuple(
-            build_fault_semantics(f, self.shape.members, count, self.shape.restart_choices)
-            for f in type(protocol).faults
+            build_fault_semantics(f, self.shape.members, count, self.shape.restart_choices) for f in self.faults
         )
         self._byzantine = [i for i, each in enumerate(self.fault_semantics) if isinstance(each, ByzantineSemantics)]
         self._inboxes: tuple[State | None, dict[Ref[Any], Inbox]] = None, {}
@@ -124,7 +125,9 @@ class Instance:
 
     def step_names(self) -> tuple[str, ...]:
         """Return the titles of all actions and handlers."""
-        names = [m.name for m in self.shape.actions]
+        names, timing = [m.name for m in self.shape.actions], self.shape.timing
+        if timing and timing.failure:
+            names.remove(timing.failure)  # It is a fault.
         for cluster, shape in self.shape.shapes.items():
             names += [f"{cluster}.{name}" for name in shape.step_names()]
         return tuple(names)
@@ -139,8 +142,10 @@ class Instance:
             else []
         )
         lost = ["lose"] if getattr(network, "loses", False) else []
-        faults = [fault.title for i, fault in enumerate(type(self.protocol).faults) if i not in self._byzantine]
+        faults = [fault.title for i, fault in enumerate(self.faults) if i not in self._byzantine]
         faults += ["heal"] * ("partition" in faults) + [Kind.BACKUP.value] * (RestoredDisk.title in faults)
+        if self.shape.timing and self.shape.timing.failure:
+            faults.append(self.shape.timing.failure)
         syncing = tuple(f"{cluster}." for cluster in self.shape.facts.syncing if Crash.title in faults)
         interrupted = [f"{name}{INTERRUPTED}" for name in (*names, *copies) if name.startswith(syncing)]
         return tuple(dict.fromkeys([*names, *copies, *interrupted, *lost, *faults]))

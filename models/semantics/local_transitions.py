@@ -19,6 +19,7 @@ from .inbox import Guarded, Inbox
 from .shape import Shape
 from .state import Envelope, Locals, freeze_value
 from .steps import Cut, Kind, Step, StepFailed
+from .timers.runtime import settle
 from .views import View
 
 
@@ -243,6 +244,8 @@ class LocalTransitions:
 
     def _conclude(self, step: Step, number: int, fields: Locals) -> Effect | Cut:
         """Return the effect that a step from `fields` has left in the view."""
+        timers = self._view.timers
+        invalid = settle(timers[number]) if timers and timers[number] else None
         seat, left = self._view.processes[number]._seat, self._view.locals(number)
         outbox, cut = seat.outbox, seat.cut
         if left == fields and not outbox and not cut:
@@ -252,7 +255,12 @@ class LocalTransitions:
         outbox.sort(key=lambda posted: self._numbers[posted[0]])
         freeze = self._shape.message_converter.freeze
         sent = freeze_value(tuple([Envelope(seat.id, to, freeze(m)) for to, m in outbox]))
-        bound = self._check_fields(step, number, fields, after) or self._check_messages(step, sent)
+        try:
+            bound = self._check_fields(step, number, fields, after) or self._check_messages(step, sent)
+        except StepFailed:
+            if invalid is None:
+                raise
+            raise StepFailed(step, invalid) from None
         return Cut(bound) if bound else Effect(after, sent, tuple(sorted(cut, key=self._numbers.__getitem__)))
 
     def same(self, owner: str, fields: Locals) -> Locals:

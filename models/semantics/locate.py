@@ -9,6 +9,8 @@ from types import FrameType
 from typing import Any
 
 from ..language import Place
+from ..language.decorators import MethodRole
+from .shape import methods_with_role
 from .state import State
 from .steps import Kind, Step
 from .system import System
@@ -34,7 +36,8 @@ def locate_method(system: System, step: Step, field: str) -> Place | None:
     owner: type = protocol if step.process is None else shape.classes[step.process.cluster]
     restart = step.process and shape.shapes[step.process.cluster].restart
     methods = [getattr(owner, step.name, None) or getattr(owner, restart or "", None)]
-    methods += [each for name in shape.histories if field in (each := getattr(protocol, name)).__code__.co_names]
+    histories = (getattr(protocol, name) for name in methods_with_role(protocol, MethodRole.HISTORY))
+    methods += [each for each in histories if field in each.__code__.co_names]
     code = getattr(methods[-1], "__code__", None)
     return code and Place(code.co_filename, code.co_firstlineno)
 

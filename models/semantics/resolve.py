@@ -13,6 +13,7 @@ from ..language.arithmetic import evaluate_bound, names_in
 from ..language.domains import Bound
 from ..language.hints import expand_aliases, is_admitted, type_hints
 from ..language.records import is_frozen_dataclass, is_record_like, record_fields, union_order
+from ..language.timers import RunningTimer, Timer
 from .cardinality import require_enumerable
 from .domains import (
     BoolDomain,
@@ -120,6 +121,8 @@ class Resolver:
             return EnumDomain(hint)
         if issubclass(hint, Symbol):
             return SymbolDomain(hint, self.bound(hint.size)[0])
+        if hint is Timer:
+            return self.record(RunningTimer)
         if is_record_like(hint):
             return self.record(hint)
         if hint in EXTERNAL_DOMAINS:

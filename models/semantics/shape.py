@@ -6,7 +6,7 @@ import inspect
 import itertools
 import types
 import typing
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from functools import cached_property, reduce
 from operator import or_
 from typing import Any
@@ -23,6 +23,7 @@ from ..language.memo import once_per_check
 from ..language.protocol import cluster_classes, reject_assignments
 from ..language.records import MESSAGES, union_order
 from ..language.recovery import retransmissions_of
+from ..language.timers import RunningTimer
 from .cardinality import require_enumerable
 from .domains import BoolDomain, IdentityDomain, NamedDomain, OutOfDomainError, RecordDomain, TupleDomain
 from .facts import ModelFacts, facts_of
@@ -30,6 +31,7 @@ from .mutable import Converter, MessageConverter, freezing
 from .resolve import Resolver
 from .retransmissions import takes_retransmissions
 from .state import freeze_value
+from .timers.timing import ASSUMPTION, HISTORY, RESTART, Ghost, Timing
 
 
 class MethodShape:
@@ -74,18 +76,23 @@ class ProcessShape:
     """
 
     def __init__(
-        self, cls: type[Process], resolver: Resolver, retransmits: bool = True, disk: DiskFields | None = None
+        self,
+        cls: type[Process],
+        resolver: Resolver,
+        retransmits: bool = True,
+        disk: DiskFields | None = None,
+        ghosts: Iterable[Ghost] = (),
     ) -> None:
         self.cls = cls
         self.disk = disk = disk or DiskFields()
-        own = fields_of(cls, cls._declared, resolver)
-        initial = initial_of(cls, cls._declared, own)
+        declared, own = _with_ghosts(cls, ghosts, resolver)
+        initial = initial_of(cls, declared, own)
         self._copied = [at for at, f in enumerate(own) if f.name in disk.copies]
         added = [NamedDomain(disk.copies[own[at].name], own[at].domain) for at in self._copied]
         added += [NamedDomain(name, BoolDomain()) for name in disk.flags]
         self.fields = (*own, *added)
         self.initial = (*initial, *(initial[at] for at in self._copied), *[False] * len(disk.flags))
-        self.keeping = keeping = (*(cls._declared[f.name].keeping for f in own), *[StorageClass.GHOST] * len(added))
+        self.keeping = keeping = (*(declared[f.name].keeping for f in own), *[StorageClass.GHOST] * len(added))
         self._backup_at = len(own)
         self._volatile = tuple(each is StorageClass.VOLATILE for each in keeping)
         self._not_ghosts = tuple(each is not StorageClass.GHOST for each in keeping)
@@ -162,10 +169,12 @@ class Shape:
         self._members: dict[type[Process], tuple[Ref[Any], ...]] = {}
         self.resolver = Resolver(protocol.parameters, self.members)
         retransmits = takes_retransmissions(cls)
-        self.shapes = {
-            name: ProcessShape(process, self.resolver, retransmits, disk_fields(cls, process, facts.asks_lost_writes))
-            for name, process in self.classes.items()
-        }
+        self.timing = timing = facts.timing
+        self.shapes: dict[str, ProcessShape] = {}
+        for name, process in self.classes.items():
+            disk = disk_fields(cls, process, facts.asks_lost_writes)
+            ghosts = timing.process_ghosts(name) if timing else ()
+            self.shapes[name] = ProcessShape(process, self.resolver, retransmits, disk, ghosts)
         self.hears, self.syncs = facts.hears, bool(facts.syncing)
         if self.hears:
             self._accept_heard_classes(facts.messages)
@@ -175,8 +184,8 @@ class Shape:
             signed = NamedDomain("m", self.resolver.domain(reduce(or_, kinds)))
             author = NamedDomain("author", IdentityDomain(self.members(self.classes[name])))
             self.shapes[name].actions += (MethodShape(FORWARDED, (signed, author)),)
-        self.fields = fields_of(cls, cls._declared, self.resolver)
-        self.initial = initial_of(cls, cls._declared, self.fields)
+        declared, self.fields = _with_ghosts(cls, timing.protocol_ghosts(self.classes) if timing else (), self.resolver)
+        self.initial = initial_of(cls, declared, self.fields)
         self.actions = tuple(
             MethodShape(n, parameters_of(cls, n, self.resolver)) for n in action_names(cls, retransmits)
         )
@@ -186,6 +195,11 @@ class Shape:
         self.histories = methods_with_role(cls, MethodRole.HISTORY)
         self.constraints = methods_with_role(cls, MethodRole.CONSTRAINT)
         self.assumptions = methods_with_role(cls, MethodRole.ASSUME)
+        if timing:
+            self._add_timer_steps(timing)
+        elif any(each.cls is RunningTimer for each in self.resolver.records):
+            what = f"the timers of {cls.__name__} need a compiled model"
+            raise facts.refusal or ModelError("timer-place", what, place=place_of(cls), because=facts.error)
         for function in facts.loops:
             limit_loops(function)
         self._build_converters(facts.assigns_items)
@@ -194,6 +208,18 @@ class Shape:
     def facts(self) -> ModelFacts:
         """The facts about the model's code."""
         return facts_of(type(self.protocol))
+
+    def _add_timer_steps(self, timing: Timing) -> None:
+        for bound in (timing.clocks.drift, timing.clocks.faulty):
+            self.resolver.count(bound)
+        for field in timing.fields:
+            process = self.shapes[field.cluster]
+            process.actions += (MethodShape(field.expiry, ()),)
+            process.restart = process.restart or RESTART
+        if timing.failure:
+            self.actions += (MethodShape(timing.failure, (NamedDomain("process", IdentityDomain(self.refs)),)),)
+        self.histories = (HISTORY, *self.histories)
+        self.assumptions = (ASSUMPTION, *self.assumptions)
 
     def _accept_heard_classes(self, used: frozenset[type]) -> None:
         """Let every process be sent every message class. The front end reports one that is never handled or heard."""
@@ -250,6 +276,18 @@ def fields_of(cls: type, declared: dict[str, FieldDeclaration], resolver: Resolv
                 instead=f"write {name}: Term = ...",
             )
     return tuple(NamedDomain(name, resolver.domain(hints[name])) for name in declared)
+
+
+def _with_ghosts(
+    cls: type[Process | Protocol], ghosts: Iterable[Ghost], resolver: Resolver
+) -> tuple[dict[str, FieldDeclaration], tuple[NamedDomain, ...]]:
+    """Return the declarations and domains of a class's fields, followed by those that are generated for timers."""
+    declared = cls._declared
+    fields = fields_of(cls, declared, resolver)
+    for name, hint, default in ghosts:
+        declared[name] = FieldDeclaration(default, StorageClass.GHOST)
+        fields += (NamedDomain(name, resolver.domain(hint)),)
+    return declared, fields
 
 
 def initial_of(cls: type, declared: dict[str, FieldDeclaration], fields: tuple[NamedDomain, ...]) -> tuple[Any, ...]:

@@ -111,7 +111,7 @@ class TemporalSpecification:
     @cached_property
     def has_optional_steps(self) -> bool:
         """Whether the faults can make a fair step optional."""
-        withholds = any(not isinstance(each, Crash) or each.stays_down for each in self._model.faults)
+        withholds = any(not isinstance(each, Crash) or each.stays_down for each in self.system.faults)
         forges = any(isinstance(each, Byzantine) for each in self._model.faults)
         return bool(self.fairness) and (forges or (withholds and self.system.shape.hears))
 

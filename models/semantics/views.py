@@ -17,6 +17,7 @@ from .inbox import Inbox
 from .network import FifoSemantics
 from .shape import Shape
 from .state import Envelope, Locals, State
+from .timers.runtime import add_timers
 
 
 class _LazyEnvelopes:
@@ -60,6 +61,7 @@ class View:
         self._lent: State | None = None
         self._loaded: list[Locals | None] = [None] * len(shape.refs)
         self.protocol = self._protocol()
+        self.timers = add_timers(shape.timing, self.protocol, self.processes) if shape.timing else []
 
     def _thawed(self, envelopes: frozenset[Envelope]) -> frozenset[Envelope]:
         converter = self._shape.message_converter
@@ -139,7 +141,15 @@ class View:
             # Neighbouring states share the fields of most processes.
             if self._loaded[number] is not fields:
                 self._fill(number, fields)
+                if self.timers:
+                    self._show_timers(number)
         return self.protocol
+
+    def _show_timers(self, number: int) -> None:
+        fields = vars(self.processes[number])
+        for timer in self.timers[number]:
+            if fields[timer.field.name] is not None:
+                fields[timer.field.name] = timer
 
     def lend_protocol(self, state: State) -> Protocol:
         """Return the protocol object for a step that may modify it, reloading the state only if necessary."""

@@ -219,7 +219,7 @@ def _encode_variant(domain: RecordDomain, value: Any) -> Json:
 def _encode_faults(system: System, state: State) -> dict[str, Json]:
     variables: dict[str, Json] = {}
     group = SetDomain(IdentityDomain(system.refs))
-    for fault, (left, affected) in zip(type(system.protocol).faults, state.faults, strict=True):
+    for fault, (left, affected) in zip(system.faults, state.faults, strict=True):
         if isinstance(fault, Byzantine):
             variables["faulty"] = to_itf(group, system.faulty(state))
             continue

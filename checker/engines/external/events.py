@@ -131,7 +131,7 @@ class Events:
         if (event, unsent) not in self._interruptions:
             given, crash = self.events[event], self._crash_of(event)
             assert crash is not None
-            position = [fault.title for fault in type(self.system.protocol).faults].index(Crash.title)
+            position = [fault.title for fault in self.system.faults].index(Crash.title)
             step = given.step._replace(crash=Interruption(1, position, (), unsent))
             variant = self.events[crash]._replace(step=step, envelope=given.envelope, whole=event)
             self._interruptions[event, unsent] = self._add(variant._replace(label=given.label + INTERRUPTED))

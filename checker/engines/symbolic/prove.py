@@ -14,6 +14,7 @@ from ....models.language.errors import suggest_names
 from ....models.language.parameters import dependent_parameters
 from ....models.semantics import Outcome as Taken
 from ....models.semantics import PropertyEvaluator, PropertyFailed, State, Step, StepFailed, System
+from ....models.semantics.timers.timing import describe_assumption
 from ....traces import Trace
 from ... import ir
 from ...core import (
@@ -169,7 +170,10 @@ class Prover:
             seed=self.options.seed,
             weakened=collector.plan.weakened,
             assumes=axioms,
-            assumptions=tuple(each.name for each in self.program.assumptions),
+            assumptions=tuple(
+                describe_assumption(each.name, self.program.timing, self.protocol.parameters)
+                for each in self.program.assumptions
+            ),
             interrupted=interrupted,
         )
 

@@ -45,7 +45,7 @@ class Encoder:
         self._system = system
         self._common = in_both(fields_of(system), fields_of(other))
         self._in_order = Fifo.__name__ in self._common["network"]
-        self._stays_down = [isinstance(fault, Crash) and fault.stays_down for fault in type(system.protocol).faults]
+        self._stays_down = [isinstance(fault, Crash) and fault.stays_down for fault in system.faults]
         self._field_cache: dict[tuple[str, Any], Any] = {}
         self._envelopes: dict[Envelope, Any] = {}
         self._networks: dict[Any, Any] = {}
@@ -99,7 +99,7 @@ class Encoder:
         return cached
 
     def _faults(self, state: State) -> Any:
-        faults = zip(type(self._system.protocol).faults, state.faults, strict=True)
+        faults = zip(self._system.faults, state.faults, strict=True)
         common = [(fault.title, stored) for fault, stored in faults if fault.title in self._common["faults"]]
         return tuple(sorted(common, key=lambda each: each[0]))
 

@@ -116,7 +116,7 @@ class Stage:
     @property
     def has_faults(self) -> bool:
         """Whether the protocol declares a fault that takes steps. No process is Byzantine in these runs."""
-        return not all(isinstance(fault, Byzantine) for fault in type(self.system.protocol).faults)
+        return not all(isinstance(fault, Byzantine) for fault in self.system.faults)
 
     def _search(self, milestone: Milestone, rounds: int, failure_free: bool) -> RunPrefix | None:
         goal = make_milestone_test(milestone, self.parts, self.down)

@@ -137,9 +137,7 @@ def _explain_absent_messages(system: System, available: Iterable[Envelope]) -> I
 
 
 def _explain_faults(system: System, state: State, taken: Container[Step]) -> Iterator[DisabledEntry]:
-    for fault, semantics, fault_state in zip(
-        type(system.protocol).faults, system.fault_semantics, state.faults, strict=True
-    ):
+    for fault, semantics, fault_state in zip(system.faults, system.fault_semantics, state.faults, strict=True):
         left = [step for step, _ in semantics.steps(fault_state)]
         # As for an action, one enabled choice of the restart's arguments is enough.
         enabled = {(step.name, step.process) for step in left if step in taken and step.kind is Kind.CRASH}

@@ -68,7 +68,7 @@ class RecoveryChecker:
         self.needed: set[str] = set()
         self._searches: dict[tuple[int, frozenset[str]], RecoverySearch] = {}
         self._earlier_work = 0
-        self.counts_guards = system.shape.hears or any(isinstance(f, Byzantine) for f in type(system.protocol).faults)
+        self.counts_guards = system.shape.hears or any(isinstance(f, Byzantine) for f in system.faults)
         self._known: dict[tuple[object, ...], Stuck | None] = {}
 
     @property

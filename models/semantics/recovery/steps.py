@@ -31,7 +31,8 @@ def list_recovery_steps(system: System, goal: RecoveryGoal) -> list[list[Recover
     """
     shape = system.shape
     by_process = [list(_classify(shape.classes[ref.cluster], _process_steps(system, ref), goal)) for ref in system.refs]
-    by_process.append(list(_classify(type(system.protocol), system.protocol_steps, goal)))
+    shared = (each for each in system.protocol_steps if not shape.timing or each.name != shape.timing.failure)
+    by_process.append(list(_classify(type(system.protocol), shared, goal)))
     if goal.probe and not any(each.is_probe for steps in by_process for each in steps):
         raise ModelError(
             "recovery-goal",

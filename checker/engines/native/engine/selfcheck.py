@@ -112,7 +112,7 @@ def _exhausted_titles(system: System) -> set[str]:
     """Return the titles of the duplications and faults whose budget is zero, which shared code still has."""
     possible = {step.title for fault in system.fault_semantics for step, _ in fault.steps(fault.fresh())}
     interrupted = (title for title in system.titles() if title.endswith(INTERRUPTED))
-    faults = {"heal", *(fault.title for fault in type(system.protocol).faults), *interrupted} if not possible else set()
+    faults = {"heal", *(fault.title for fault in system.faults), *interrupted} if not possible else set()
     return faults | ({f"{name}{DUPLICATE}" for name in system.step_names()} - set(system.titles()))
 
 

@@ -79,7 +79,8 @@ def _count_choices(shape: Shape, resolver: Resolver) -> int:
     methods: list[tuple[type, str]] = [(model, action.name) for action in shape.actions]
     methods += [(each.cls, action.name) for each in processes for action in each.actions]
     methods += [(each.cls, each.restart) for each in processes if each.restart and each.restart_parameters]
-    declared = (parameters_of(cls, name, resolver) for cls, name in methods)
+    # The generated steps of timers are no methods, and their arguments depend on no bound.
+    declared = (parameters_of(cls, name, resolver) for cls, name in methods if hasattr(cls, name))
     domains: list[Domain] = [TupleDomain(tuple(each.domain for each in parameters)) for parameters in declared]
     if any(isinstance(fault, Byzantine) for fault in model.faults):
         domains += [resolver.record(cls) for each in processes for cls in each.handlers]

@@ -267,7 +267,7 @@ class EnvelopeCodec:
 
 
 def _forgers(system: System) -> tuple[int, ...]:
-    faults = (each for each in type(system.protocol).faults if isinstance(each, Byzantine))
+    faults = (each for each in system.faults if isinstance(each, Byzantine))
     possible = (each for each in faults if system.shape.resolver.count(each.at_most)[0])
     return tuple(sorted({system.number(ref) for each in possible for ref in system.shape.members(each.of)}))
 

@@ -114,7 +114,7 @@ class PartitionLayout(FaultLayout):
 
 def fault_layouts(system: System, base: int) -> tuple[FaultLayout, ...]:
     """Return the layout of each fault in declaration order, or raise `NoLayout`."""
-    faults = type(system.protocol).faults
+    faults = system.faults
     return tuple(_layout(system, fault, base + 2 * number) for number, fault in enumerate(faults))
 
 

@@ -58,7 +58,7 @@ def _sections(packing: Packing) -> Iterator[SectionSummary]:
     network = layout.network
     slots = str(network) if network.envelopes.blocks else "nothing is ever sent"
     yield _part(packing, "network", network.base, network.cells, slots)
-    declared = type(layout.system.protocol).faults
+    declared = layout.system.faults
     for fault, kept in zip(declared, layout.faults, strict=True):
         who = f", of {fault.of.__name__}" if isinstance(fault, Crash | Byzantine) else ""
         most = kept.at_most if isinstance(kept, ByzantineLayout) else kept.times

@@ -328,7 +328,7 @@ def _process_rows(arena: Arena, tables: LocalTables) -> Iterator[list[int]]:
 
 def _fault_rows(tables: LocalTables, *, restores: bool = False) -> Iterator[list[int]]:
     layout, system = tables.linked.layout, tables.system
-    for number, (fault, place) in enumerate(zip(type(system.protocol).faults, layout.faults, strict=True)):
+    for number, (fault, place) in enumerate(zip(system.faults, layout.faults, strict=True)):
         is_crash = isinstance(fault, Crash) and (restores or not isinstance(fault, RestoredDisk))
         is_disk_fault = isinstance(fault, LostDisk | RestoredDisk)
         row = {

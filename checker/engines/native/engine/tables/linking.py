@@ -64,7 +64,7 @@ class KernelSource(NamedTuple):
 def features_of(system: System) -> frozenset[str]:
     """Return the optional parts of the kernels that a model needs."""
     # Byzantine processes share the kernel that leaves their inboxes out of the breadth-first search.
-    hears = system.shape.hears or any(isinstance(fault, Byzantine) for fault in type(system.protocol).faults)
+    hears = system.shape.hears or any(isinstance(fault, Byzantine) for fault in system.faults)
     return frozenset(["hears"] * hears + ["syncs"] * system.shape.syncs)
 
 

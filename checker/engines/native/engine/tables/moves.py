@@ -46,7 +46,7 @@ def shared_moves(system: System, generated: System) -> list[Move]:
     """Return the protocol's steps, and those that heal or form a partition, unless they are excluded."""
     numbers = {step: number for number, step in enumerate(generated.protocol_steps)}
     moves, first = [Move(numbers[step], step) for step in system.protocol_steps], len(generated.protocol_steps)
-    for fault, semantics in zip(type(system.protocol).faults, system.fault_semantics, strict=True):
+    for fault, semantics in zip(system.faults, system.fault_semantics, strict=True):
         if isinstance(fault, Partition):
             steps = [Step(Kind.HEAL, "heal"), *(step for step, _ in semantics.steps((1, frozenset())))]
             moves += [Move(number, step) for number, step in enumerate(steps, first) if semantics.fresh()[0]]

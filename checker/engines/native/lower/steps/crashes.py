@@ -51,7 +51,7 @@ def restart_rows(context: Context, cluster: str, fault: CrashLayout) -> list[lis
 def declaration(context: Context, fault: CrashLayout) -> tuple[int, Crash]:
     """Return the index and the declaration of a fault."""
     index = context.layout.faults.index(fault)
-    declared = type(context.system.protocol).faults[index]
+    declared = context.system.faults[index]
     assert isinstance(declared, Crash)
     return index, declared
 

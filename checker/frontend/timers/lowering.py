@@ -1,0 +1,118 @@
+"""Add the generated code of timers to a checked program."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import replace
+from itertools import product
+
+from ....models.language.fields import StorageClass
+from ....models.semantics.timers.source import generated_code
+from ....models.semantics.timers.timing import ASSUMPTION, HISTORY, RESTART, SETTLE, START, STARTED, Ghost, Timing
+from ... import ir
+from ...ir.callgraph import fields_written
+from ..aliasing.objects import declared
+from ..constants import DefaultTranslator
+from ..functions import FunctionCompiler
+from ..symbols import FieldInfo, ParameterBinding
+from .durations import find_timing
+from .rules import is_timer
+
+
+def lower_timers(program: ir.Program, compiler: FunctionCompiler) -> ir.Program:
+    """Return a program in which timers are ordinary fields and steps. It breaks the rules for ghosts, invisibly."""
+    if not any(is_timer(field.type) for process in program.processes for field in process.fields):
+        return program
+    timing = find_timing(program, compiler.notes.timer_starts)
+    lowering, owner = _Lowering(program, compiler, timing), ir.ProtocolT(program.cls)
+    processes = tuple(map(lowering.process, program.processes))
+    shared = lowering.declare(program.cls, timing.protocol_ghosts(compiler.symbols.clusters))
+    for name, reads in compiler.notes.outlasts.items():
+        lowering.define_outlasts(compiler.functions[name], *reads)
+    assumption = ir.Property(program.place, ASSUMPTION, lowering.compile(ASSUMPTION, owner).name, None, False)
+    failures = [lowering.compile(timing.failure, owner).name] if timing.failure else []
+    return program.replaced(
+        processes=processes,
+        shared=(*program.shared, *shared),
+        actions=(*program.actions, *failures),
+        histories=(lowering.compile(HISTORY, owner).name, *program.histories),
+        assumptions=(assumption, *program.assumptions),
+        timing=timing,
+    )
+
+
+def _call(callee: ir.Function, caller: ir.Function) -> ir.Call:
+    """Return a call that passes on the caller's receiver and, if the callee takes any, its arguments."""
+    place = caller.place
+    given = tuple(ir.Local(place, each.type, each.name) for each in caller.parameters[: len(callee.parameters)])
+    return ir.Call(place, callee.returns, (callee.name,), callee.owner and ir.Self(place, callee.owner), given)
+
+
+class _Lowering:
+    """The compiler of generated code. It extends the symbol table, so the model's own code must be compiled first."""
+
+    def __init__(self, program: ir.Program, compiler: FunctionCompiler, timing: Timing) -> None:
+        self._program, self._compiler, self._timing = program, compiler, timing
+        added = {alias: ParameterBinding(ir.Int(), name) for alias, name in timing.bindings().items()}
+        bindings = {cls: {**own, **added} for cls, own in compiler.symbols.bindings.items()}
+        compiler.symbols = replace(compiler.symbols, bindings=bindings)
+
+    def compile(self, name: str, owner: ir.Type | None, cluster: str = "", *arguments: ir.Type) -> ir.Function:
+        """Compile a generated function."""
+        function = generated_code(self._timing, cluster)[name]
+        return self._compiler.function(function, owner, arguments, self._program.place)
+
+    def declare(self, cls: type, ghosts: Iterable[Ghost]) -> list[ir.Field]:
+        """Add ghost fields to a class, and return them."""
+        symbols, annotations, place = self._compiler.symbols, self._compiler.annotations, self._program.place
+        known, fields = dict(symbols.fields[cls]), []
+        for name, hint, default in ghosts:
+            type_ = annotations.of(hint, place)
+            first = DefaultTranslator(place, name, symbols, annotations).lower(default, type_, declared(hint, False))
+            known[name] = FieldInfo(type_, StorageClass.GHOST, hint)
+            fields.append(ir.Field(place, name, type_, StorageClass.GHOST, first))
+        self._compiler.symbols = replace(symbols, fields={**symbols.fields, cls: known})
+        return fields
+
+    def process(self, process: ir.ProcessClass) -> ir.ProcessClass:
+        """Return a class with its expiries, in which each step that may change a timer ends by settling them."""
+        cluster = next(each.name for each in self._program.clusters if each.process == process.type)
+        timers, functions, (cls,) = self._timing.of(cluster), self._compiler.functions, process.type.classes
+        if not timers:
+            return process
+        own = len(self._compiler.symbols.fields[cls])
+        ghosts = self.declare(cls, self._timing.process_ghosts(cluster))
+        start, settle = (self.compile(name, process.type, cluster) for name in (START, SETTLE))
+        for name in self._compiler.notes.timer_starts:
+            if functions[name].owner == process.type:
+                functions[name] = start.replaced(name=name)
+
+        def settled(name: str) -> str:
+            step = functions[name]
+            body = tuple(ir.Perform(step.place, _call(each, step)) for each in (step, settle))
+            return self._compiler.add_generated(step.replaced(name=f"timed${name}", body=body)).name
+
+        def wrap(name: str) -> str:
+            written = fields_written(self._program, functions[name])
+            return name if written.isdisjoint([STARTED, *(each.name for each in timers)]) else settled(name)
+
+        expiries = [self.compile(each.expiry, process.type, cluster).name for each in timers]
+        return process.replaced(
+            fields=(*process.fields[:own], *ghosts, *process.fields[own:]),
+            actions=(*map(wrap, process.actions), *expiries),
+            handlers=tuple(each.replaced(function=wrap(each.function)) for each in process.handlers),
+            restart=settled(process.restart or self.compile(RESTART, process.type, cluster).name),
+            epilogue=settle.name,
+        )
+
+    def define_outlasts(self, placeholder: ir.Function, first: ir.ReadField, second: ir.ReadField) -> None:
+        """Give a call of `outlasts` its code. A class may be in several clusters, each with its own margins."""
+        classes = {each.name: each.process for each in self._program.clusters}
+        fields = [(classes[each.cluster], each.name) for each in self._timing.fields]
+        place, types = placeholder.place, [each.type for each in placeholder.parameters]
+        calls: list[ir.Expr] = [ir.Literal(place, ir.Bool(), False)]
+        for (n, one), (m, other) in product(enumerate(fields), repeat=2):
+            if one == (first.owner.type, first.name) and other == (second.owner.type, second.name):
+                calls.append(_call(self.compile(f"outlasts_{n}_{m}", None, "", *types), placeholder))
+        result = ir.Logic(place, ir.Bool(), ir.LogicOp.OR, tuple(calls))
+        self._compiler.functions[placeholder.name] = placeholder.replaced(body=(ir.Return(place, result),))

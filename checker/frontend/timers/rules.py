@@ -1,0 +1,111 @@
+"""Check that a model only starts, copies and stops timers, and sees whether they run."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ....models.language import Clocks, ModelError, RestoredDisk
+from ....models.language.fields import StorageClass
+from ....models.language.timers import MAX_TIMERS, RunningTimer
+from ... import ir
+from ...ir.callgraph import walk_reachable
+from ..errors import make_error
+from ..functions import FunctionCompiler
+from ..scope import Notes
+from ..symbols import defining_class
+
+
+def is_timer(type_: ir.Type) -> bool:
+    """Return whether a type is `Timer` or `Timer | None`."""
+    item = type_.item if isinstance(type_, ir.OptionalT) else type_
+    return isinstance(item, ir.RecordT) and item.cls is RunningTimer
+
+
+def _holds_timer(type_: ir.Type) -> bool:
+    """Return whether a type contains a timer, other than in a record, which is reported where it is declared."""
+    return is_timer(type_) or (not isinstance(type_, ir.RecordT) and any(map(_holds_timer, ir.parts(type_))))
+
+
+def check_timers(program: ir.Program, compiler: FunctionCompiler) -> Iterator[ModelError]:
+    """Report the declarations and uses of timers that have no meaning."""
+    if RunningTimer not in compiler.annotations.records:
+        return
+    for place, where, advice in _misplaced(program, compiler):
+        yield make_error("timer-place", place, where=where, advice=advice)
+    declared = sum(isinstance(fault, Clocks) for fault in program.cls.faults)
+    if declared != 1:
+        owner = defining_class(program.cls, "faults")
+        place = compiler.sources.attribute(owner, "faults") if program.cls.faults else program.place
+        yield make_error("no-clocks", place, protocol=program.name, count="several" if declared else "no")
+    for node in ir.walk(*program.functions.values()):
+        if _observes_timer(node):
+            yield make_error("timer-read", node.place)
+    yield from _check_calls(program, compiler.notes)
+
+
+def _misplaced(program: ir.Program, compiler: FunctionCompiler) -> Iterator[tuple[ir.Place, str, str]]:
+    own_field = "give it a field of its own in a process: lease: Timer | None = volatile(None)"
+    for record in map(compiler.annotations.record, compiler.annotations.records):
+        for name in (name for name, item in zip(record.names, record.items, strict=True) if _holds_timer(item)):
+            place = compiler.sources.attribute(record.cls, name)
+            if record.is_message:
+                yield place, "a message", "send the duration as an int, and let the receiver start Timer(m.duration)"
+            else:
+                yield place, "a record", own_field
+    for name in (*program.steps, *(each.function for each in program.temporal)):
+        for each in program.functions[name].parameters:
+            if _holds_timer(each.type):
+                yield each.place, "an argument that the checker chooses", "choose a duration, and start Timer(duration)"
+    yield from (
+        (each.place, "a field of the protocol", own_field) for each in program.shared if _holds_timer(each.type)
+    )
+    for process in program.processes:
+        timers = [each for each in process.fields if _holds_timer(each.type)]
+        backups = (each.of for each in program.faults if isinstance(each, RestoredDisk))
+        has_backups = issubclass(process.type.classes[0], tuple(backups))
+        for field in timers:
+            if not is_timer(field.type):
+                yield field.place, "a collection", "use one field for each timer, or one timer for the latest deadline"
+            elif has_backups and field.keeping is StorageClass.DURABLE:
+                yield field.place, "a backup of RestoredDisk", "make it volatile, and start it in a @restart method"
+        for field in timers[MAX_TIMERS:]:
+            yield field.place, f"more than {MAX_TIMERS} fields of a process", "model other timeouts as actions"
+
+
+def _observes_timer(node: ir.Node) -> bool:
+    """Return whether a node may tell two running timers apart."""
+    match node:
+        case ir.Equal(left=left, right=right) | ir.Order(left=left, right=right):
+            return _holds_timer(left.type) and not _is_none(left) and not _is_none(right)
+        case ir.Contains(item=item) | ir.Count(item=item):
+            return _holds_timer(item.type) and not _is_none(item)
+        case ir.RecordItem(value=value) | ir.Replace(value=value) | ir.Sorted(value=value):
+            return _holds_timer(value.type)
+        case ir.ExtremeOf() | ir.Domain() | ir.Expr(type=ir.SetT() | ir.MapT()):
+            return _holds_timer(node.type)
+    return False
+
+
+def _is_none(expr: ir.Expr) -> bool:
+    return _is_none(expr.value) if isinstance(expr, ir.Widen) else isinstance(expr, ir.Literal) and expr.value is None
+
+
+def _check_calls(program: ir.Program, notes: Notes) -> Iterator[ModelError]:
+    def calls(*roots: ir.Node) -> list[ir.Call]:
+        return [each for each in walk_reachable(program, *roots) if isinstance(each, ir.Call)]
+
+    functions = program.functions
+    predicates = (*program.properties, *program.assumptions, *program.temporal)
+    roots = {*program.steps, *program.histories, *program.constraints, *program.rules}
+    roots.update(each.function for each in program.fault_conditions)
+    roots.update(name for each in predicates for name in (each.function, each.witness) if name)
+    of_processes = {name for process in program.processes for name in process.steps}
+    pure: list[ir.Node] = [functions[name] for name in sorted(roots - of_processes)]
+    pure += [node for node in ir.walk(*functions.values()) if hasattr(node, "generators")]
+    for call in calls(*pure):
+        if call.functions[0] in notes.timer_starts:
+            yield make_error("timer-start", call.place, where="in a comprehension, or outside the steps of its process")
+    on_states = {each.function for each in (*program.invariants, *program.lemmas)}
+    for call in calls(*(functions[name] for name in sorted(roots - on_states))):
+        if call.functions[0] in notes.outlasts:
+            yield make_error("outlasts-place", call.place)

@@ -1,0 +1,87 @@
+"""The expressions that a value may come from, without regard to the order of statements."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator
+from typing import NamedTuple
+
+from ...models.semantics.traversal import BreadthFirst
+from .. import ir
+
+
+class Value(NamedTuple):
+    """An expression in a function."""
+
+    function: str
+    expr: ir.Expr
+
+
+class ValueFlow:
+    """The definitions of a program's variables and fields. Calls of the `opaque` functions are not followed."""
+
+    def __init__(self, program: ir.Program, opaque: Collection[str]) -> None:
+        self._opaque = opaque
+        self._locals: dict[tuple[str, str], list[Value]] = defaultdict(list)
+        self._results: dict[str, list[Value]] = defaultdict(list)
+        self._chosen = {(step, each.name) for step in program.steps for each in program.functions[step].parameters}
+        self.stored: dict[tuple[ir.Type | None, str], list[Value]] = defaultdict(list)
+        """The values that each field of a process or record is given."""
+        for function in program.functions.values():
+            for node in ir.walk(*function.body):
+                self._note(program, function, node)
+
+    def _note(self, program: ir.Program, function: ir.Function, node: ir.Node) -> None:
+        name = function.name
+        match node:
+            case ir.Assign(targets=targets, values=values):
+                for target, value in zip(targets, values, strict=True):
+                    if isinstance(target, ir.ToField):
+                        self.stored[function.owner, target.name].append(Value(name, value))
+                    else:
+                        self._locals[name, target.name].append(Value(name, value))
+            case ir.Call(functions=callees, arguments=arguments):
+                for callee in callees:
+                    for parameter, value in zip(program.functions[callee].parameters, arguments, strict=True):
+                        self._locals[callee, parameter.name].append(Value(name, value))
+            case ir.MakeRecord(type=ir.RecordT(names=fields), items=items) | ir.Replace(names=fields, items=items):
+                for field, value in zip(fields, items, strict=True):
+                    self.stored[node.type, field].append(Value(name, value))
+            case ir.Return(value=ir.Expr() as value):
+                self._results[name].append(Value(name, value))
+            case ir.Pattern():
+                self._chosen.add((name, node.name))
+
+    def _copied_from(self, value: Value) -> list[Value]:
+        function, expr = value
+        match expr:
+            case ir.Widen(value=inner) | ir.Unwrap(value=inner):
+                return [Value(function, inner)]
+            case ir.Conditional(then=then, other=other):
+                return [Value(function, then), Value(function, other)]
+            case ir.Local(name=name):
+                return self._locals[function, name]
+            case ir.Call(functions=callees) if callees[0] not in self._opaque:
+                return [each for callee in callees for each in self._results[callee]]
+        return []
+
+    def origins(self, values: Iterable[Value]) -> Iterator[Value]:
+        """Yield the expressions of which these values may be copies, through variables, calls and conditions."""
+        for each in BreadthFirst(dict.fromkeys(values), self._copied_from):
+            is_chosen = isinstance(each.expr, ir.Local) and (each.function, each.expr.name) in self._chosen
+            if is_chosen or not self._copied_from(each):
+                yield each
+
+    def inputs(self, values: Iterable[Value]) -> Iterable[Value]:
+        """Return the expressions from which these numbers are computed, also through fields and messages."""
+
+        def operands(value: Value) -> list[Value]:
+            match value.expr:
+                case ir.ReadField(owner=owner, name=name) | ir.RecordItem(value=owner, name=name):
+                    return self.stored[owner.type, name]
+                case ir.Length():
+                    return []
+            parts = (each.iterable if isinstance(each, ir.Generator) else each for each in ir.children(value.expr))
+            return self._copied_from(value) or [Value(value.function, e) for e in parts if isinstance(e, ir.Expr)]
+
+        return BreadthFirst(dict.fromkeys(values), operands)

@@ -1,0 +1,1 @@
+"""Timers, lowered to ghost fields, actions, a history method and an assumption."""

@@ -1,0 +1,145 @@
+"""The facts about a model's timers, and the ghost fields that they need."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from itertools import product
+from types import GenericAlias
+from typing import Annotated, Any, NamedTuple
+
+from ...language import AtMost, Clocks, Process, Protocol, Range, Ref
+from ...language.arithmetic import evaluate_bound, names_in
+from ...language.domains import Bound
+from ...language.protocol import Extension
+
+PREFIX = "_timing_"
+"""The start of the names of generated fields and methods, which reports leave out."""
+
+START, SETTLE, RESTART = f"{PREFIX}start", f"{PREFIX}settle", f"{PREFIX}restart"
+HISTORY, ASSUMPTION = f"{PREFIX}history", f"{PREFIX}assumption"
+STARTED, FAILED, EARLY = f"{PREFIX}started", f"{PREFIX}failed", f"{PREFIX}early"
+ZONE, EXACT = f"{PREFIX}zone", f"{PREFIX}exact"
+
+STOPPED = -1
+"""The tag of a field whose timer was stopped, if that could be mistaken for an early expiry."""
+
+WHOLE = 7
+"""The code of a margin that is the whole difference of two durations. A lower code counts periods of the shorter."""
+
+
+class Durations(NamedTuple):
+    """A set of durations with a small code for each, so that their size does not matter to any engine.
+
+    If they are `known` expressions over parameters, the code is a position. Otherwise it is the duration less one.
+    """
+
+    known: tuple[str, ...]
+    longest: Bound = 1
+
+    @property
+    def last_code(self) -> Bound:
+        """An upper bound on the codes."""
+        return len(self.known) - 1 if self.known else self.longest
+
+
+class TimerField(NamedTuple):
+    """A timer field of a cluster. `sources` are the fields whose timers it may come to hold, including itself."""
+
+    cluster: str
+    name: str
+    slot: int
+    expiry: str
+    sources: tuple[str, ...]
+    durations: Durations
+
+    @property
+    def tag(self) -> str:
+        """The ghost field that tells its timer from the others of its process, and from those one step earlier."""
+        return f"{PREFIX}tag_{self.name}"
+
+    @property
+    def code(self) -> str:
+        """The ghost field with the code of its duration."""
+        return f"{PREFIX}code_{self.name}"
+
+
+class Ghost(NamedTuple):
+    """A generated field."""
+
+    name: str
+    hint: Any
+    default: object
+
+
+class Timing(NamedTuple):
+    """The timers of a model. `durations` has those of all fields, and `failure` names the step of a clock's failure."""
+
+    fields: tuple[TimerField, ...]
+    durations: Durations
+    clocks: Clocks
+    clusters: tuple[str, ...]
+    failure: str
+    parameters: frozenset[str]
+    """The parameters that determine a duration or the accuracy of clocks."""
+    is_exact: bool
+
+    def of(self, cluster: str) -> list[TimerField]:
+        """Return the timer fields of a cluster, by slot."""
+        return [each for each in self.fields if each.cluster == cluster]
+
+    def margins(self, first: TimerField, second: TimerField) -> str:
+        """Return the ghost field that says by how much the timers in one field outlast those in another."""
+        return f"{PREFIX}margins_{self.fields.index(first)}_{self.fields.index(second)}"
+
+    def bindings(self) -> dict[str, str]:
+        """Return the parameters that generated code reads, by the name of their attribute in a process."""
+        bounds = [self.clocks.drift]
+        for each in (self.durations, *(field.durations for field in self.fields)):
+            bounds += [*each.known, each.longest]
+        return {f"{PREFIX}parameter_{name}": name for bound in bounds for name in names_in(bound)}
+
+    def process_ghosts(self, cluster: str) -> Iterator[Ghost]:
+        """Yield the generated fields of a process."""
+        own = self.of(cluster)
+        for field in own:
+            yield Ghost(field.tag, Annotated[int, Range(STOPPED, len(own) * (len(own) + 1))], 0)
+            yield Ghost(field.code, Annotated[int, Range(0, field.durations.last_code)], 0)
+        if own:
+            codes = GenericAlias(tuple, (Annotated[int, Range(-1, self.durations.last_code)], ...))
+            yield Ghost(STARTED, Annotated[codes, AtMost(len(own) + 1)], ())
+
+    def protocol_ghosts(self, classes: Mapping[str, type[Process]]) -> Iterator[Ghost]:
+        """Yield the generated fields of the protocol, given the class of each cluster."""
+        for pair in product(self.fields, repeat=2):
+            owners = GenericAlias(tuple, tuple(GenericAlias(Ref, classes[each.cluster]) for each in pair))
+            yield Ghost(self.margins(*pair), GenericAlias(dict, (owners, Annotated[int, Range(0, WHOLE)])), {})
+        yield Ghost(EARLY, bool, False)
+        if self.failure:
+            yield Ghost(FAILED, frozenset[Ref[Process]], frozenset())
+        if self.is_exact:
+            keys = GenericAlias(tuple, (self.key_type(), self.key_type()))
+            yield Ghost(ZONE, GenericAlias(dict, (keys, Annotated[int, Range(-(2**58), 2**58)])), {})
+
+    def key_type(self) -> Any:
+        """Return the type that identifies a timer field of any process."""
+        return GenericAlias(tuple, (Ref[Process], Annotated[int, Range(0, max(each.slot for each in self.fields))]))
+
+    def describe(self, parameters: Mapping[str, Any]) -> str:
+        """Describe what a result assumes of clocks."""
+        drift, faulty = (evaluate_bound(str(each), parameters) for each in (self.clocks.drift, self.clocks.faulty))
+        failures = f"at most {faulty} faulty clock{'s' * (faulty > 1)}" if faulty else "no faulty clock"
+        return f"a clock drift of at most {drift}% and {failures}"
+
+
+def describe_assumption(name: str, timing: Timing | None, parameters: Mapping[str, Any]) -> str:
+    """Return the name of an assumption or, for the generated one, its content."""
+    return timing.describe(parameters) if timing and name == ASSUMPTION else name
+
+
+@dataclass(frozen=True)
+class ExactTime(Extension):
+    """The variant of a model in which every run has real times, at the cost of many more states."""
+
+    def members(self, cls: type[Protocol]) -> dict[str, object]:
+        return {EXACT: True}
