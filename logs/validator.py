@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from typing import Any
 
 from ..models.language import Byzantine, ModelError, Protocol, Ref
-from ..models.language.errors import suggest_names
+from ..models.language.errors import place_of_attribute, suggest_names
 from ..models.semantics import View
 from ..models.semantics.facts import facts_of
 from ..models.semantics.faults import validate_faults
@@ -249,6 +249,15 @@ def _check_model(shape: Shape, unlogged: frozenset[str]) -> None:
             "no-processes",
             f"{type(shape.protocol).__name__} has no processes, and trace validation needs them",
             instead="model each component that writes a log as a subclass of Process",
+        )
+    if shape.timing:
+        first = shape.timing.fields[0]
+        raise ModelError(
+            "timed-model",
+            f"{first.cluster}.{first.name} is a timer, and logs cannot be validated against timers",
+            place=place_of_attribute(shape.classes[first.cluster], first.name),
+            because="a log does not show how the clocks of its processes relate",
+            instead="validate against a model with a bool in its place, and an action that clears it",
         )
     validate_faults(type(shape.protocol), shape.members)
     if shape.hears or shape.syncs:  # Validation relies on their rules as much as a search does.

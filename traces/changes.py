@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
+from ..models.semantics.timers.timing import TAG, declared_only
 from .errors import Json
 from .formatting import format_encoded
 from .show import printable
@@ -52,8 +53,12 @@ def diff_states(before: dict[str, Any] | None, after: dict[str, Any] | None) -> 
 
 def diff_fields(owner: str, old: dict[str, Json], new: dict[str, Json]) -> Iterator[FieldChange]:
     """Yield the changes between the encoded fields of a process, or of the protocol if `owner` is empty."""
-    for name in new:
-        yield from _diff_values(owner, f"{owner}.{name}" if owner else name, old[name], new[name])
+    for name in declared_only(new):
+        path = f"{owner}.{name}" if owner else name
+        if old[name] and new[name] and old.get(TAG + name) != new.get(TAG + name):
+            yield FieldChange(owner, path, old[name], f"another {new[name]}")
+        else:
+            yield from _diff_values(owner, path, old[name], new[name])
 
 
 def _diff_values(owner: str, path: str, old: Json, new: Json) -> Iterator[FieldChange]:

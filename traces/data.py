@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from decimal import Decimal
 from functools import cached_property
 from typing import Any
 
@@ -16,6 +17,7 @@ from .moments import ASSUMED, NO_EVIDENCE, Evidence, Kind, Moment, Reason
 from .phases import assign_phases
 from .states import encode_sent, encode_state
 from .steps import encode_faulty
+from .times import find_times
 from .watching import WatchList
 
 
@@ -76,6 +78,24 @@ class TraceData:
     def faulty(self) -> tuple[str, ...]:
         """The names of the Byzantine processes."""
         return tuple(self.steps[0].get("faulty", ()))
+
+    @property
+    def _is_timed(self) -> bool:
+        return self.system.shape.timing is not None and not self.from_anywhere
+
+    @cached_property
+    def times(self) -> tuple[Decimal, ...]:
+        """A possible time for each step, in the unit of the model's timers. It is empty if the steps have none."""
+        return find_times(self.system, self.moments) if self._is_timed else ()
+
+    @property
+    def is_impossible(self) -> bool:
+        """Whether no times fit the durations of its timers, so that it is no counterexample."""
+        return self._is_timed and not self.times
+
+    def format_time(self, number: int) -> str:
+        """Return a prefix for a step, such as `t=9.5  `, or an empty string."""
+        return f"t={self.times[number].normalize():f}  " if self.times else ""
 
     @cached_property
     def phases(self) -> tuple[Phase | None, ...]:

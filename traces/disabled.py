@@ -12,6 +12,7 @@ from ..models.semantics import Envelope, Kind, State, Step, StepFailed, System
 from ..models.semantics.faults import FaultEffect
 from ..models.semantics.interruptions import unsent_choices
 from ..models.semantics.state import Locals
+from ..models.semantics.timers.timing import ASSUMPTION
 from .formatting import format_envelope
 from .matching import StaleStep, StepDisabled
 from .show import pluralise
@@ -25,6 +26,8 @@ def explain_disabled(system: System, state: State | None, step: Step) -> StepDis
     An absent fault or exhausted fault budget gives `StaleStep`, since it is no evidence of a fix.
     """
     for assumption in system.ruled_out(state, step) if system.shape.assumptions else ():
+        if assumption == ASSUMPTION:
+            return StepDisabled("another timer must expire first")
         return StepDisabled(f"it breaks the assumption {assumption}")
     if state is None:
         return StepDisabled("there is no such initial state")

@@ -41,7 +41,8 @@ def build_state_path(trace: TraceData, flat: bool = False) -> Graph:
     Nodes have `step`, `fingerprint`, `label`, `violates` (a property name) and `state`. Edges have `action`, `kind`,
     `actor`, `args`, `message`, `src`, `dst`, `sent` and `changed`. With `flat`, nested values become JSON text under
     keys such as `state_json`, and no value is None. A step that has them also has `heard`, `forged` and `crash`, as in
-    a trace file. With a Byzantine fault, the graph attribute `faulty` names the faulty processes.
+    a trace file. With a Byzantine fault, the graph attribute `faulty` names the faulty processes. With timers, nodes
+    and edges have a `time`.
 
     A lasso has the graph attribute `loop`, the node to which its last edge returns. That edge has the kind `stutter` if
     the loop has no steps.
@@ -52,12 +53,14 @@ def build_state_path(trace: TraceData, flat: bool = False) -> Graph:
     for number in dict.fromkeys(nodes):
         graph.add_node(number, **_attributes(_describe_node(trace, trace.steps[number]), flat))
     for (source, before), (target, step) in itertools.pairwise(zip(nodes, trace.steps, strict=True)):
-        graph.add_edge(source, target, **_attributes(_describe_edge(before, step), flat))
+        graph.add_edge(source, target, **_attributes(_describe_edge(before, step) | _time(trace, step), flat))
     if trace.loop is not None:
         graph.nodes[trace.loop]["violates"] = _sanitise(trace.violated)
     if trace.loop == trace.length:
         stutter = _STUTTER | {name: trace.steps[-1][name] for name in ("number", "state")}
-        graph.add_edge(trace.loop, trace.loop, **_attributes(_describe_edge(stutter, stutter), flat))
+        graph.add_edge(
+            trace.loop, trace.loop, **_attributes(_describe_edge(stutter, stutter) | _time(trace, stutter), flat)
+        )
     return graph
 
 
@@ -77,7 +80,7 @@ def build_causality_graph(trace: TraceData) -> Graph:
         graph.add_node(node, **_attributes({**about, "label": format_faulty([name])}, True), violates="")
     last: dict[str, int] = {}
     for step in trace.steps[1:]:
-        number, event = step["number"], _describe_event(step)
+        number, event = step["number"], _describe_event(step) | _time(trace, step)
         graph.add_node(number, **_attributes(event, True), violates=_sanitise(_get_violation(trace, number)))
         if event["actor"] in last:
             graph.add_edge(last[event["actor"]], number, kind="program")
@@ -133,7 +136,12 @@ def _describe_node(trace: TraceData, step: dict[str, Any]) -> dict[str, Json]:
         "label": f"{number}: {_format_label(trace, step)}",
         "violates": _get_violation(trace, number),
         "state": state or {},
+        **_time(trace, step),
     }
+
+
+def _time(trace: TraceData, step: dict[str, Any]) -> dict[str, Any]:
+    return {"time": float(trace.times[step["number"]])} if trace.times else {}
 
 
 def _format_label(trace: TraceData, step: dict[str, Any]) -> str:

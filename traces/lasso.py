@@ -67,8 +67,9 @@ class Lasso:
 
     def _enabled(self, state: State) -> list[Step]:
         """Return the steps that would change the state, including those that a bound prunes, unless optional."""
-        attempts = (each for each in self._specification.attempts(state) if not each[0].is_optional)
-        return [step for step, tried in attempts if not (isinstance(tried, Outcome) and tried.state == state)]
+        attempts = self._specification.attempts(state)
+        steps = (step for step, tried in attempts if not (isinstance(tried, Outcome) and tried.state == state))
+        return [each for step in steps if not (each := self._specification.with_timer(state, step)).is_optional]
 
     def _taken(self) -> list[Step]:
         steps = zip(self._states[self._loop :], self._trace.moments[self._loop + 1 :], strict=False)
@@ -102,6 +103,7 @@ class Lasso:
         system, taken = self._trace.system, set(self._taken())
         enabled = dict.fromkeys(step for state in self._states[self._loop :] for step in self._enabled(state))
         starved = [step for step in enabled if step not in taken and step.kind in _CAN_BE_FAIR]
+        starved = [step for step in starved if step.title not in self._specification.expiries]
         if starved:
             shown = "; ".join(format_encoded_step(encode_step(system, step)) for step in starved[:_MAX_SHOWN])
             more = f"; and {len(starved) - _MAX_SHOWN} more" if len(starved) > _MAX_SHOWN else ""

@@ -35,6 +35,7 @@ from .moved_cuts import MAX_PLACEMENTS, Placement, list_placements
 from .show import pluralise
 from .similarity import agree, describe_differences, describe_missing_name
 from .states import encode_state
+from .times import NO_TIMES
 from .trace import Trace
 from .verify import retake
 from .violations import ExpectedViolation, InductionHypothesis, explained
@@ -390,6 +391,8 @@ class _Replayer:
         return all(agree(recorded["state"][part], now[part]) for part in (now.keys() - {"ever_sent"}) | both)
 
     def _build_result(self, outcome: Replay, number: int, reason: str = "") -> Replayed:
+        if outcome is Replay.REPRODUCED and Trace(self._system, tuple(self._moments)).is_impossible:
+            outcome, reason = Replay.FIXED, NO_TIMES
         header, shown = self._recording.header, outcome is Replay.REPRODUCED
         kind, violated = (header.kind, header.violated) if shown else ("run", "")
         moments, assumes = tuple(self._moments), header.assumes or ()

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator
 from difflib import SequenceMatcher
 from typing import Any
 
+from ..models.semantics.timers.timing import declared_only
 from .errors import Json
 from .formatting import format_encoded
 from .show import printable
@@ -23,7 +24,7 @@ def describe_missing_name(owner: str, noun: str, name: str, known: Iterable[str]
 def agree(recorded: Json, now: Json) -> bool:
     """Return whether two states or messages are equal in all fields that they share."""
     if isinstance(recorded, dict) and isinstance(now, dict):
-        return all(agree(recorded[name], now[name]) for name in recorded.keys() & now.keys())
+        return all(agree(recorded[name], now[name]) for name in recorded.keys() & declared_only(now))
     if isinstance(recorded, list) and isinstance(now, list):
         return len(recorded) == len(now) and all(map(agree, recorded, now))
     return recorded == now and type(recorded) is type(now)
@@ -49,7 +50,7 @@ def describe_differences(recorded: dict[str, Any], now: dict[str, Any]) -> Itera
     """Yield the differences between a recorded state and the current one, common fields first."""
     for owner, fields in {"": now["shared"], **now["processes"]}.items():
         old = recorded["processes"].get(owner, {}) if owner else recorded["shared"]
-        for name in fields:
+        for name in declared_only(fields):
             if name in old and not agree(old[name], fields[name]):
                 path = f"{owner}.{name}" if owner else name
                 yield f"{path} is {format_encoded(fields[name])}, not {format_encoded(old[name])}"

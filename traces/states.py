@@ -12,6 +12,7 @@ from ..models.semantics import Envelope, State, System
 from ..models.semantics.domains import IdentityDomain, IntDomain, NamedDomain, RecordDomain, SetDomain
 from ..models.semantics.network import NetworkFull
 from ..models.semantics.opaque import OpaqueDomain
+from ..models.semantics.timers.running import running_timers
 from .errors import Json, TraceError, as_array, as_object, join_pointer, make_mismatch_error
 from .values import decode, decode_fields, encode, encode_fields, require_names
 
@@ -20,10 +21,15 @@ NETWORK_NAMES = {MessageSet: "set", Bag: "bag", Fifo: "fifo"}
 
 def encode_state(system: System, state: State) -> dict[str, Json]:
     """Encode a state as canonical JSON."""
-    processes = zip(system.refs, state.processes, strict=True)
+    stored = zip(system.refs, state.processes, strict=True)
+    processes: dict[str, Any] = {
+        repr(ref): encode_fields(get_process_fields(system, ref), each) for ref, each in stored
+    }
+    for timer in running_timers(system, state):
+        processes[repr(timer.process)][timer.field.name] = f"Timer({timer.duration})"
     return {
         "shared": encode_fields(system.shape.fields, state.shared),
-        "processes": {repr(ref): encode_fields(get_process_fields(system, ref), values) for ref, values in processes},
+        "processes": processes,
         "network": _encode_network(system, state.network),
         "faults": [_encode_fault(system, *pair) for pair in zip(system.faults, state.faults, strict=True)],
         "ever_sent": [encode_envelope(system, e) for e in sorted(state.sent, key=system.key)],
@@ -52,12 +58,15 @@ def get_process_fields(system: System, ref: Ref[Any]) -> tuple[NamedDomain, ...]
 def _decode_processes(system: System, data: Json, at: str) -> tuple[tuple[Any, ...], ...]:
     members = as_object(data, at)
     require_names(map(repr, system.refs), members, at)
-    return tuple(
-        decode_fields(
-            get_process_fields(system, r), members[repr(r)], join_pointer(at, repr(r)), system.shape.classes[r.cluster]
-        )
-        for r in system.refs
-    )
+    return tuple(_decode_process(system, r, members[repr(r)], join_pointer(at, repr(r))) for r in system.refs)
+
+
+def _decode_process(system: System, ref: Ref[Any], data: Json, at: str) -> tuple[Any, ...]:
+    members = dict(as_object(data, at))
+    for field in system.shape.timing.of(ref.cluster) if system.shape.timing else ():
+        if isinstance(members.get(field.name), str):  # A ghost field has the duration.
+            members[field.name] = {"slot": field.slot}
+    return decode_fields(get_process_fields(system, ref), members, at, system.shape.classes[ref.cluster])
 
 
 def encode_envelope(system: System, envelope: Envelope) -> dict[str, Any]:

@@ -13,6 +13,7 @@ from typing import Any
 from ..models.language import Map
 from ..models.language.aliases import field_name
 from ..models.language.external import Opaque
+from ..models.language.timers import RunningTimer
 from ..models.semantics.domains import (
     BoolDomain,
     DictDomain,
@@ -164,6 +165,8 @@ def _(domain: TupleDomain, data: Json, at: str) -> Any:
 
 @encode.register
 def _(domain: RecordDomain, value: Any) -> Json:
+    if domain.cls is RunningTimer:
+        return repr(value)
     return encode_fields(get_record_fields(domain), [getattr(value, name) for name in domain.field_names])
 
 

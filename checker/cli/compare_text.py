@@ -9,6 +9,7 @@ from typing import Any
 import click
 
 from ...models.language.parameters import format_parameter_value
+from ...models.semantics.timers.timing import declared_only
 from ...traces.changes import FieldChange, diff_states
 from ...traces.formatting import format_encoded, format_encoded_message, format_encoded_step
 from ...traces.show import format_bounds, pluralise
@@ -152,7 +153,10 @@ def _changes(before: dict[str, Any], step: Mapping[str, Any]) -> Iterator[str]:
 def _initial_fields(state: Mapping[str, Any]) -> Iterator[str]:
     """Yield every field of an initial state."""
     for owner, fields in {"": state["shared"], **state["processes"]}.items():
-        yield from (f"{owner}.{name} = {format_encoded(value)}".removeprefix(".") for name, value in fields.items())
+        yield from (
+            f"{owner}.{name} = {format_encoded(value)}".removeprefix(".")
+            for name, value in declared_only(fields).items()
+        )
 
 
 def _field_path(change: FieldChange, step: Mapping[str, Any]) -> str:

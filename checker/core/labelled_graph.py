@@ -132,6 +132,22 @@ class LabelledGraph(Edges):
             level = range(self._expand(level), level.stop)
         if not statistics.depth and not self._findings.found:
             raise no_initial_state(self.system)
+        if self.specification.expiries:
+            self._label_expiries()
+
+    def _label_expiries(self) -> None:
+        """Give the expiries of different timers in one field different labels."""
+        expiries = {label for label, step in self.steps.items() if step.title in self.specification.expiries}
+        labels: dict[Step, int] = {}
+        for node in range(len(self)):
+            self._poll()
+            state = None
+            for at, (label, target) in enumerate(self.edges_of(node), self.offsets[node]):
+                if label in expiries:
+                    state = state or self.state(node)
+                    step = self.specification.with_timer(state, self.steps[label])
+                    self.steps[labels.setdefault(step, len(self.steps))] = step
+                    self.edges[at] = labels[step] << LABEL_AT | target
 
     def _apply_constraints(self, level: range) -> int:
         """Mark the states that a constraint excludes, and count the others."""

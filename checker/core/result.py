@@ -205,7 +205,7 @@ class Result:
     faults: tuple[str, ...] = field(default=(), compare=False)
     """Descriptions of the covered Byzantine faults, sync points, backups and fault conditions."""
     unconfirmed: Trace | None = field(default=None, compare=False, repr=False)
-    """A counterexample on the unbounded network that the protocol's own network neither confirmed nor ruled out."""
+    """A counterexample that has no real times, or that the protocol's own network neither confirmed nor ruled out."""
     doubts: tuple[Doubt, ...] = field(default=(), compare=False, repr=False)
     """Internal: the reasons that the verdict is not *holds*, apart from violations."""
     unexercised: tuple[str, ...] = field(default=(), compare=False, repr=False)

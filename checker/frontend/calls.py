@@ -72,8 +72,8 @@ _ADVICE = "use a supported built-in function, or write a helper method"
 _MODULE_ADVICE = {
     "random": "make the choice a parameter of an @action: the checker tries every value",
     "secrets": "make the choice a parameter of an @action: the checker tries every value",
-    "time": "model the timeout as an @action: the checker tries it in every state",
-    "datetime": "model the timeout as an @action: the checker tries it in every state",
+    "time": "model the timeout as an @action: the checker tries it in every state; for a lease, use Timer",
+    "datetime": "model the timeout as an @action: the checker tries it in every state; for a lease, use Timer",
     "itertools": "use combinations, permutations or pairwise, or write a comprehension",
     "operator": "pass attrgetter or itemgetter of constants directly as a key, or write a lambda",
     "collections": "use a dict or a list",

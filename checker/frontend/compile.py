@@ -22,6 +22,7 @@ from ...models.semantics.retransmissions import retransmitting, takes_retransmis
 from ...models.semantics.shape import action_names, methods_with_role
 from .. import ir
 from ..ir.callgraph import reachable_functions
+from ..ir.timers import is_timer
 from ..ir.verify import verify
 from .aliasing.objects import declared as declared_value
 from .aliasing.objects import forget_field_hints
@@ -59,7 +60,7 @@ from .source import SourceIndex, is_bundled_file, name_place
 from .symbols import SymbolTable, defining_class, find_method
 from .symmetry import check_identities, check_skips, record_asymmetries
 from .timers.lowering import lower_timers
-from .timers.rules import check_timers, is_timer
+from .timers.rules import check_timers
 from .types import Annotations, origin_of
 from .usage import overridden_methods, record_usage
 

@@ -44,6 +44,7 @@ from .diagnosis.explosion import diagnose
 from .fallbacks import with_fallbacks
 from .phases import Phase, PhaseKind, PhaseResult, is_due, narrow, plan
 from .plan import Plan, SearchPlan, choose_bounds, plan_searches
+from .real_time import check_in_real_time
 from .recovery import plan_budget, plan_enumeration
 from .request import BoundsMode, CheckRequest
 from .rules import as_undecided, describe_later_error, find_earlier_violation, note_earlier_violation
@@ -56,8 +57,13 @@ PREVIEW_STATES = 100_000
 def run_check(protocol: Protocol, request: CheckRequest, progress: Progress = lambda statistics: None) -> Result:
     """Run the phases of a request and combine their results. Raises: `ModelError`, `ModelFailed`, `SelfCheckFailed`."""
     workers = count_workers(Options(Limits(memory=request.memory_limit), threads=request.threads))
-    with caching_on_disk(not request.no_cache), unchanging_models(), Scheduler(workers) as scheduler:
-        return _run_phases(protocol, request, progress, scheduler)
+
+    def check(variant: Protocol, options: CheckRequest) -> Result:
+        with Scheduler(workers) as scheduler:
+            return _run_phases(variant, options, progress, scheduler)
+
+    with caching_on_disk(not request.no_cache), unchanging_models():
+        return check_in_real_time(check, protocol, request)
 
 
 def _run_phases(protocol: Protocol, request: CheckRequest, progress: Progress, scheduler: Scheduler) -> Result:
@@ -218,6 +224,9 @@ class _GoalCheck:
         if result.violations and result.recovery:
             unlimited, begin = replace(options, limits=Limits()), TracePrefix.of(planned.request.begin)
             result = describe_stuck(shrink_result(result, self._protocol.parameters, unlimited, begin))
+        if self._compiled.program.timing:
+            caveat = "recovery ignores durations: timers expire in any order, so it can miss a stall that they cause"
+            result = replace(result, warnings=(*result.warnings, caveat))
         return replace(result, follow_up=follow_up_arguments(planned, result))
 
 

@@ -305,7 +305,8 @@ def format_unconfirmed(result: Result, render: Callable[[Trace], str] = EXPORTER
     """Format the counterexample that only the unbounded network is known to allow, if there is one."""
     if result.unconfirmed is None:
         return ""
-    title = click.style("unconfirmed counterexample, on a network that may repeat any message", bold=True)
+    why = "without real times" if result.unconfirmed.is_impossible else "on a network that may repeat any message"
+    title = click.style(f"unconfirmed counterexample, {why}", bold=True)
     return f"{title}\n\n{render(result.unconfirmed).rstrip()}"
 
 

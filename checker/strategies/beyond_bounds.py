@@ -65,7 +65,8 @@ class BeyondBounds:
     def successors(self, state: State) -> dict[Step, State | None]:
         """Return the steps that change a state, and the result of each unless it fails or is still pruned."""
         self.poll()
-        attempts = self._specification.attempts(state)
+        specification = self._specification
+        attempts = ((specification.with_timer(state, step), end) for step, end in specification.attempts(state))
         ends = ((step, end.state if isinstance(end, Outcome) else end) for step, end in attempts)
         return {step: end if isinstance(end, State) else None for step, end in ends if end != state}
 

@@ -16,7 +16,7 @@ from ..engines.native.engine.memory import RegionAllocator
 from ..engines.native.engine.program import Kernel
 from ..ir import Program
 from ..ir.parameter_uses import Use
-from ..ir.roles import ParameterRole, byzantine_thresholds
+from ..ir.roles import ParameterRole, byzantine_thresholds, time_constants
 from .beyond_bounds import BeyondBounds, Continuation
 from .bounds import Bounds
 
@@ -135,7 +135,10 @@ class FormulaChecker:
         return self._integers(self._bounds.uses.limiting_steps())
 
     def _integers(self, names: Iterable[str]) -> frozenset[str]:
-        roles, names = self._bounds.roles, set(names) - byzantine_thresholds(self._program)
+        roles, names = (
+            self._bounds.roles,
+            set(names) - byzantine_thresholds(self._program) - time_constants(self._program),
+        )
         return frozenset(name for name in names if roles.get(name, ParameterRole.CLUSTER) is not ParameterRole.CLUSTER)
 
     def _bounds_among(self, names: frozenset[str]) -> frozenset[str]:

@@ -168,7 +168,7 @@ class _Shrinker:
 
     def _consider(self, found: Trace | None) -> bool:
         """Adopt `found` if it is a valid counterexample, and return whether it was."""
-        is_better = found is not None and self._keeps_prefix(found)
+        is_better = found is not None and self._keeps_prefix(found) and not found.is_impossible
         if found is not None and is_better:
             # another cluster size changes the majority, which may allow a shorter trace
             if found.length < self._best.length or found.system.refs != self._best.system.refs:
@@ -262,7 +262,7 @@ class _Shrinker:
         if not outcome.certain:
             outcome = find_shortest_native(system, best, best.length - 1, self._options, self._begin)
         better = self._consider(outcome.found)
-        self._shortest = outcome.certain
+        self._shortest = outcome.certain and not (outcome.found and outcome.found.is_impossible)
         return better
 
     def _search_lower(self) -> None:

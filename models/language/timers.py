@@ -44,6 +44,9 @@ class RunningTimer:
 
     slot: Annotated[int, Range(0, 2 * MAX_TIMERS - 1)]
 
+    def __repr__(self) -> str:
+        return "Timer(...)"
+
 
 def outlasts(first: Timer | None, second: Timer | None, /) -> bool:
     """Return whether both timers run, and `first` is known to expire later: `outlasts(server.key, client.valid)`.

@@ -17,6 +17,7 @@ from ..language.temporal import (
     FairnessDeclaration,
     Operator,
     TemporalDeclaration,
+    WeakFairness,
     fairness_settings,
     temporal_declarations,
 )
@@ -26,8 +27,10 @@ from .shape import MethodShape, hints_of, parameters_of
 from .state import State
 from .steps import Kind, Step, StepFailed, Tried
 from .system import System
+from .timers.running import running_timers
 
 _HANDLER_KEYS = ("sender", "message")
+_EXPIRY = WeakFairness("the expiry of each timer")
 
 
 class Atom(NamedTuple):
@@ -79,6 +82,9 @@ class TemporalSpecification:
         for declaration in self.fairness:
             for title in self._titles(declaration):
                 self._by_title.setdefault(title, []).append(declaration)
+        self.expiries = system.shape.timing.expiries if system.shape.timing else frozenset()
+        if self.expiries:
+            self.fairness += (_EXPIRY,)
 
     def formulas(self, name: str) -> Iterator[Formula]:
         """Yield a property's formula for each combination of arguments."""
@@ -106,7 +112,7 @@ class TemporalSpecification:
 
     def is_fair(self, title: str) -> bool:
         """Return whether a fairness declaration covers the steps with this title."""
-        return title in self._by_title
+        return title in self._by_title and title not in self.expiries
 
     @cached_property
     def has_optional_steps(self) -> bool:
@@ -124,8 +130,21 @@ class TemporalSpecification:
             is_optional = self.is_fair(step.title) and not self.system.is_dependable(state, step)
             yield step._replace(is_optional=True) if is_optional else step, tried
 
+    def with_timer(self, state: State, step: Step) -> Step:
+        """Return a step that, if it is an expiry, has the tag of its timer as an argument.
+
+        A timer that is started again changes its tag, so fairness does not make it expire. A failed clock may stand
+        still, so its expiries are optional.
+        """
+        if step.title not in self.expiries:
+            return step
+        timer = next(each for each in running_timers(self.system, state) if each.expires_in(step))
+        return step._replace(arguments=(timer.tag,), is_optional=not timer.keeps_time)
+
     def conditions(self, step: Step) -> list[Condition]:
         """Return the fairness conditions that taking a step meets. An optional step does not enable them."""
+        if step.title in self.expiries:
+            return [Condition(_EXPIRY, (step.process, step.name, *step.arguments))]
         declarations = self._by_title.get(step.title, ())
         return [Condition(each, (step.process, *(self._key(step, name) for name in each.per))) for each in declarations]
 

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from typing import Any, NamedTuple
 
 from ...models.semantics import State, System
+from ...models.semantics.timers.timing import declared_only
 from ..data import TraceData
 from ..errors import Json
 from ..formatting import format_encoded, format_envelope, list_fault_entries
@@ -61,4 +62,4 @@ def _extract_budgets(network: dict[str, Json]) -> dict[str, Json]:
 
 
 def _format_fields(owner: str, fields: dict[str, Json]) -> Iterator[StateEntry]:
-    yield from (StateEntry(owner, name, format_encoded(value)) for name, value in fields.items())
+    yield from (StateEntry(owner, name, format_encoded(value)) for name, value in declared_only(fields).items())

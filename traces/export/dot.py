@@ -114,6 +114,8 @@ def _style_event(event: dict[str, Any], step: dict[str, Any], has_arrow: bool) -
         label = f"{event['step']}: {event['action']}"
         label += f", and {format_interruption(step['crash'])}" if "crash" in step else ""
     label = "\n".join([_wrap(label), *format_cut(step)])
+    if "time" in event:
+        label += f"\nt={event['time']:.15g}"
     if event["violates"]:
         shown = quote(f"{label}\n{event['violates']} is violated")
         return f'label={shown}, color="#c00000", fillcolor="#ffe0e0"'

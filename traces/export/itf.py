@@ -30,6 +30,7 @@ from ...models.semantics.domains import (
     TupleDomain,
     UnionDomain,
 )
+from ...models.semantics.timers.timing import declared_only
 from ..data import TraceData
 from ..document import pretty_print
 from ..errors import Json
@@ -89,7 +90,7 @@ def _encode_process(system: System, ref: Ref[Any], state: State) -> Json:
 
 
 def _encode_fields(fields: Iterable[NamedDomain], values: Iterable[Any]) -> dict[str, Json]:
-    return {f.name: to_itf(f.domain, v) for f, v in zip(fields, values, strict=True)}
+    return declared_only({f.name: to_itf(f.domain, v) for f, v in zip(fields, values, strict=True)})
 
 
 @singledispatch

@@ -92,7 +92,7 @@ class _SequenceDiagram:
         most = MAX_CHANGES_PER_STEP + len(format_circumstances(step))
         more = [f"… and {len(changes) - most + 1} more"] if len(changes) > most else []
         shown = [" ".join(change.split()) for change in changes[: most - len(more)]]
-        heading = [f"{step['number']}: {_format_without_process(step)}"]
+        heading = [f"{step['number']}: {self._trace.format_time(step['number'])}{_format_without_process(step)}"]
         heading += [format_interruption(step["crash"])] if "crash" in step else []
         for message in step.get("forged", ()):
             yield self._draw_arrow(

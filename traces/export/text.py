@@ -63,8 +63,8 @@ def _format_legend(trace: TraceData) -> list[str]:
 
 
 def format_headline(trace: TraceData, number: int) -> str:
-    """Format a step with its phase, if any: `servers[0] timeout() [initialise]`."""
-    heading, phase = format_encoded_step(trace.steps[number]), trace.phases[number]
+    """Format a step with its time and phase, if any: `servers[0] timeout() [initialise]`."""
+    heading, phase = trace.format_time(number) + format_encoded_step(trace.steps[number]), trace.phases[number]
     return f"{heading}  [{phase}]" if phase else heading
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from ...models.semantics.timers.timing import declared_only
 from ..data import TraceData
 from ..formatting import format_encoded, format_envelope, list_fault_entries
 from ..graph import build_causality_graph
@@ -46,10 +47,11 @@ def _get_watched(trace: TraceData, number: int) -> Fields:
 
 def _format_fields(state: dict[str, Any], messages: dict[str, int]) -> Fields:
     """Format a state, adding its messages in flight to the `messages` index."""
-    shared = {name: format_encoded(value) for name, value in state["shared"].items()}
+    shared = {name: format_encoded(value) for name, value in declared_only(state["shared"]).items()}
     faults = {name: format_encoded(value) for name, value in list_fault_entries(state["faults"]).items()}
     processes = {
-        name: {f: format_encoded(value) for f, value in fields.items()} for name, fields in state["processes"].items()
+        name: {f: format_encoded(value) for f, value in declared_only(fields).items()}
+        for name, fields in state["processes"].items()
     }
     in_flight = [
         messages.setdefault(text, len(messages)) for text in map(format_envelope, state["network"]["messages"])

@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 
 from ....models.language import ModelError
 from ....models.language.errors import suggest_names
+from ....models.semantics.timers.timing import declared_only
 from ....traces.formatting import format_encoded, format_envelope
 
 
@@ -40,9 +41,9 @@ def cluster_of(process: str) -> str:
 
 def flatten_state(state: Mapping[str, Any]) -> dict[StateField, Any]:
     """Return the values of an encoded state by field."""
-    flat = {StateField("", name): value for name, value in state["shared"].items()}
+    flat = {StateField("", name): value for name, value in declared_only(state["shared"]).items()}
     for owner, fields in state["processes"].items():
-        flat |= {StateField(owner, name): value for name, value in fields.items()}
+        flat |= {StateField(owner, name): value for name, value in declared_only(fields).items()}
     flat[StateField("", "network")] = [format_envelope(message) for message in state["network"]["messages"]]
     for fault in state["faults"]:
         flat |= {StateField("", f"{fault['kind']} {name}"): value for name, value in fault.items() if name != "kind"}

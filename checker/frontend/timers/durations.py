@@ -12,8 +12,8 @@ from ....models.language.timers import MAX_DURATION
 from ....models.semantics.timers.timing import EXACT, Durations, TimerField, Timing
 from ....models.semantics.traversal import BreadthFirst
 from ... import ir
+from ...ir.timers import is_timer
 from ...ir.value_flow import Value, ValueFlow
-from .rules import is_timer
 
 MAX_KNOWN = 16
 """The number of expressions beyond which durations are stored as numbers."""

@@ -11,12 +11,12 @@ from ....models.semantics.timers.source import generated_code
 from ....models.semantics.timers.timing import ASSUMPTION, HISTORY, RESTART, SETTLE, START, STARTED, Ghost, Timing
 from ... import ir
 from ...ir.callgraph import fields_written
+from ...ir.timers import is_timer
 from ..aliasing.objects import declared
 from ..constants import DefaultTranslator
 from ..functions import FunctionCompiler
 from ..symbols import FieldInfo, ParameterBinding
 from .durations import find_timing
-from .rules import is_timer
 
 
 def lower_timers(program: ir.Program, compiler: FunctionCompiler) -> ir.Program:

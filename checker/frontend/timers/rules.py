@@ -9,16 +9,11 @@ from ....models.language.fields import StorageClass
 from ....models.language.timers import MAX_TIMERS, RunningTimer
 from ... import ir
 from ...ir.callgraph import walk_reachable
+from ...ir.timers import is_timer
 from ..errors import make_error
 from ..functions import FunctionCompiler
 from ..scope import Notes
 from ..symbols import defining_class
-
-
-def is_timer(type_: ir.Type) -> bool:
-    """Return whether a type is `Timer` or `Timer | None`."""
-    item = type_.item if isinstance(type_, ir.OptionalT) else type_
-    return isinstance(item, ir.RecordT) and item.cls is RunningTimer
 
 
 def _holds_timer(type_: ir.Type) -> bool:

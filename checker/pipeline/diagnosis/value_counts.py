@@ -14,6 +14,7 @@ from random import Random
 from ....models.language.errors import place_of
 from ....models.language.fields import StorageClass
 from ....models.semantics import Outcome, State, System
+from ....models.semantics.timers.timing import PREFIX
 from ....models.semantics.walks import swarm_weights
 from ...core.diagnosis import Diagnosis, ValueCount
 from ...ir import Program
@@ -94,6 +95,8 @@ class _ValueCounter:
     def _count_fields(self, names: list[str], rows: set[tuple[object, ...]]) -> Iterator[ValueCount]:
         for column, name in enumerate(names):
             field = self._declared[name]
+            if field.name.startswith(PREFIX):
+                continue
             yield ValueCount(name, len({row[column] for row in rows}), field.place, field.keeping is StorageClass.GHOST)
 
 

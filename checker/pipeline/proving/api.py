@@ -9,6 +9,7 @@ from ....models.language.memo import unchanging_models
 from ...core import FinishedRun, Progress, Result
 from ...core.proof import Obligation, Proof
 from ...strategies.problem import compile_problem
+from ..real_time import without_impossible
 from .request import ProofRequest
 
 
@@ -86,4 +87,5 @@ def bmc(
     program, problem, warnings = compile_problem(protocol, properties)
     search = BmcSearch(protocol, program, problem.evaluator, seed)
     ended = search.run(depth, time_limit, progress)
-    return FinishedRun("symbolic", problem, search.statistics, search.findings, ended, warnings=warnings).result()
+    run = FinishedRun("symbolic", problem, search.statistics, search.findings, ended, warnings=warnings)
+    return without_impossible(run.result())

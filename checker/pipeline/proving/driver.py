@@ -17,6 +17,7 @@ from ...engines.symbolic.prove import Progress, ProofOptions, Prover
 from ...frontend.overrides import specification_warnings
 from ...ir import Broadcast, Send, Sent, walk
 from ...runtime.resources import available_cpus
+from ..real_time import describe_impossible
 from .goal import ProofModel, choose_goal, describe_error, has_own_lemmas, left_out
 from .induction import ProofAttempt
 from .inference import Inferred, infer_lemmas
@@ -221,6 +222,8 @@ class ProofDriver:
             return result
         # The cross-check ran on the model with the proof's ghost fields, whose bounds may have pruned its steps.
         evidence = self._search.quick if is_complete else self._search.thorough or _real_failure(proof)
+        if isinstance(evidence, ModelFailed) and evidence.found and evidence.trace.is_impossible:
+            evidence = Violation(evidence.trace.violated, "error", evidence.trace)
         if isinstance(evidence, ModelFailed):
             # A command that names invariants has always reported its failed obligation in this case.
             if proof or self._request.invariants is None:
@@ -240,6 +243,11 @@ class ProofDriver:
     def _describe(self, result: _Result) -> Proof:
         """Complete the proof's description of its scope."""
         model, proof = self._goal.plain, result.proof
+        if proof.violation and proof.violation.found and proof.violation.trace.is_impossible:
+            self._warnings.append(f"{describe_impossible(proof.violation.trace)}; quorate check searches further")
+            proof = replace(proof, violation=None)
+            if proof:  # Its obligations do not cover this violation, and a proof without any is not proved.
+                proof = replace(proof, outcomes=())
         free = dependent_parameters(type(model.protocol), (*result.scope, *proof.any))
         derived = [name for name in proof.parameters if name in free and name not in (*result.scope, *proof.any)]
         if proof and (names := ", ".join(self._unproved(proof))):

@@ -5,7 +5,7 @@ from __future__ import annotations
 from ....models.language import Protocol
 from ....models.semantics.recovery import RecoveryBounds
 from ...ir import Program
-from ...ir.roles import ParameterRole, byzantine_thresholds, counter_bounds
+from ...ir.roles import ParameterRole, byzantine_thresholds, counter_bounds, time_constants
 from ..bounds import Bounds
 
 
@@ -17,7 +17,7 @@ def recovery_bounds(program: Program, protocol: Protocol) -> RecoveryBounds:
     symbols = frozenset(name for name in bounds.order if bounds.roles[name] is ParameterRole.SYMBOLS)
     raisable = set(bounds.order) - set(bounds.clusters) - symbols
     thresholds = byzantine_thresholds(program)
-    silent = limiting.intersection(bounds.roles) - set(bounds.followers) - thresholds
+    silent = limiting.intersection(bounds.roles) - set(bounds.followers) - thresholds - time_constants(program)
     dependent = (each for each in uses.all if each.counted_as in (*clusters, *bounds.followers))
     behind = frozenset((each.counted_as, each.parameter) for each in dependent if each.parameter in raisable)
     return RecoveryBounds(silent, silent & raisable & counter_bounds(program), symbols, behind, thresholds)

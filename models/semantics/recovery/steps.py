@@ -40,6 +40,10 @@ def list_recovery_steps(system: System, goal: RecoveryGoal) -> list[list[Recover
             place=place_of(goal.method),
             instead="mark the action that accepts a client's request with @from_client",
         )
+    if shape.timing:
+        expiries = shape.timing.expiries
+        for steps in by_process:
+            steps[:] = [each._replace(is_timer=True) if each.step.title in expiries else each for each in steps]
     return [[each for each in steps if system.takes(each.step.title)] for steps in by_process]
 
 

@@ -25,20 +25,12 @@ class FieldTimer(Timer):
         self._number = timing.fields.index(field)
         self.protocol, self.process, self.field, self.slot = protocol, process, field, field.slot
 
-    def duration(self) -> int:
-        """Return the duration with which it was started."""
-        return int(self._call(f"duration_{self._number}", self.process))
-
-    def tag(self) -> int:
-        """Return its tag, or 0 unless it runs on a clock that keeps time."""
-        return int(self._call(f"tag_{self._number}", self.protocol, self.process))
-
     def _outlasts(self, other: Timer) -> bool:
         assert isinstance(other, FieldTimer)
         return bool(self._call(f"outlasts_{self._number}_{other._number}", self.protocol, self.process, other.process))
 
     def __repr__(self) -> str:
-        return f"Timer({self.duration()})"
+        return f"Timer({self._call(f'duration_{self._number}', self.process)})"
 
 
 def add_timers(timing: Timing, protocol: Protocol, processes: Sequence[Process]) -> list[list[FieldTimer]]:

@@ -6,12 +6,14 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from itertools import product
 from types import GenericAlias
-from typing import Annotated, Any, NamedTuple
+from typing import Annotated, Any, NamedTuple, TypeVar
 
 from ...language import AtMost, Clocks, Process, Protocol, Range, Ref
 from ...language.arithmetic import evaluate_bound, names_in
 from ...language.domains import Bound
 from ...language.protocol import Extension
+
+T = TypeVar("T")
 
 PREFIX = "_timing_"
 """The start of the names of generated fields and methods, which reports leave out."""
@@ -19,13 +21,18 @@ PREFIX = "_timing_"
 START, SETTLE, RESTART = f"{PREFIX}start", f"{PREFIX}settle", f"{PREFIX}restart"
 HISTORY, ASSUMPTION = f"{PREFIX}history", f"{PREFIX}assumption"
 STARTED, FAILED, EARLY = f"{PREFIX}started", f"{PREFIX}failed", f"{PREFIX}early"
-ZONE, EXACT = f"{PREFIX}zone", f"{PREFIX}exact"
+TAG, ZONE, EXACT = f"{PREFIX}tag_", f"{PREFIX}zone", f"{PREFIX}exact"
 
 STOPPED = -1
 """The tag of a field whose timer was stopped, if that could be mistaken for an early expiry."""
 
 WHOLE = 7
 """The code of a margin that is the whole difference of two durations. A lower code counts periods of the shorter."""
+
+
+def declared_only(fields: Mapping[str, T]) -> dict[str, T]:
+    """Return the fields that the model itself declares."""
+    return {name: value for name, value in fields.items() if not name.startswith(PREFIX)}
 
 
 class Durations(NamedTuple):
@@ -42,6 +49,10 @@ class Durations(NamedTuple):
         """An upper bound on the codes."""
         return len(self.known) - 1 if self.known else self.longest
 
+    def decode(self, code: int, parameters: Mapping[str, Any]) -> int:
+        """Return the duration with this code."""
+        return evaluate_bound(self.known[code], parameters) if self.known else code + 1
+
 
 class TimerField(NamedTuple):
     """A timer field of a cluster. `sources` are the fields whose timers it may come to hold, including itself."""
@@ -56,7 +67,7 @@ class TimerField(NamedTuple):
     @property
     def tag(self) -> str:
         """The ghost field that tells its timer from the others of its process, and from those one step earlier."""
-        return f"{PREFIX}tag_{self.name}"
+        return TAG + self.name
 
     @property
     def code(self) -> str:
@@ -87,6 +98,11 @@ class Timing(NamedTuple):
     def of(self, cluster: str) -> list[TimerField]:
         """Return the timer fields of a cluster, by slot."""
         return [each for each in self.fields if each.cluster == cluster]
+
+    @property
+    def expiries(self) -> frozenset[str]:
+        """The titles of the steps in which timers expire."""
+        return frozenset(f"{each.cluster}.{each.expiry}" for each in self.fields)
 
     def margins(self, first: TimerField, second: TimerField) -> str:
         """Return the ghost field that says by how much the timers in one field outlast those in another."""
@@ -129,7 +145,8 @@ class Timing(NamedTuple):
         """Describe what a result assumes of clocks."""
         drift, faulty = (evaluate_bound(str(each), parameters) for each in (self.clocks.drift, self.clocks.faulty))
         failures = f"at most {faulty} faulty clock{'s' * (faulty > 1)}" if faulty else "no faulty clock"
-        return f"a clock drift of at most {drift}% and {failures}"
+        accuracy = f"a clock drift of at most {drift}%" if drift else "no clock drift"
+        return f"{accuracy} and {failures}"
 
 
 def describe_assumption(name: str, timing: Timing | None, parameters: Mapping[str, Any]) -> str:

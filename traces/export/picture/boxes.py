@@ -52,7 +52,7 @@ def build_boxes(trace: TraceData, columns: Columns, briefly: bool) -> Iterator[S
     for step, notes in annotate_steps(trace):
         owner = step["process"] or ENVIRONMENT
         characters = columns.characters(owner)
-        heading = format_whole_step(step).removeprefix(f"{owner} ")
+        heading = trace.format_time(step["number"]) + format_whole_step(step).removeprefix(f"{owner} ")
         title = tuple(wrap_lines(f"{step['number']}  {heading}", characters, 1 if briefly else _MAX_LINES_PER_ITEM))
         if "crash" in step:
             title += _wrap([f"and {format_interruption(step['crash'])}"], characters, _MAX_LINES_PER_ITEM)

@@ -12,6 +12,7 @@ from typing import NamedTuple
 
 from .... import ir
 from ....ir.callgraph import walk_reachable
+from ....ir.timers import declared
 from .claims import VOTER, Match, Operand, Pattern, Phrase, quorums, was_sent
 from .flows import Flows, Site
 from .grammar import Grammar, comparisons, is_comparable
@@ -74,7 +75,7 @@ class _Derivation:
     # Subjects
 
     def _fields(self, process: Term) -> list[Key]:
-        return [Key(term(f"{{0}}.{each.name}", each.type, process), each.name) for each in self._class.fields]
+        return [Key(term(f"{{0}}.{each.name}", each.type, process), each.name) for each in declared(self._class.fields)]
 
     def _parts(self, keys: Iterable[Key]) -> list[Key]:
         return [Key(part, key.site) for key in keys for part in self._grammar.components(key.term)]

@@ -9,12 +9,13 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import cached_property, partial
 
-from .....models.language import Byzantine, MessageSet, Process, is_faulty
+from .....models.language import Byzantine, MessageSet, Process, is_faulty, outlasts
 from .....models.language.arithmetic import names_in
 from .....models.language.literals import StringLiteral
 from .... import ir
 from ....ir.callgraph import reachable_functions, walk_reachable
 from ....ir.features import HEARD
+from ....ir.timers import declared, is_timer
 from ..context import EncodingContext
 from .slicing import reads_any
 from .templates import Template
@@ -123,7 +124,11 @@ class Grammar:
 
     @cached_property
     def _global_terms(self) -> list[Term]:
-        fields = [self._own(field.name, field.type) for field in self.program.shared if field.name not in self.hidden]
+        fields = [
+            self._own(field.name, field.type)
+            for field in declared(self.program.shared)
+            if field.name not in self.hidden
+        ]
         helpers = [f for f in self._helpers(ir.ProtocolT(self.program.cls)) if not f.parameters]
         results = [self._own(f"{_method(f)}()", f.returns) for f in helpers]
         sets = [each for each in results if isinstance(each.type, ir.SetT)]
@@ -196,7 +201,7 @@ class Grammar:
 
     def _selections(self, whole: Term) -> Iterator[Term]:
         match whole.type:
-            case ir.OptionalT():
+            case ir.OptionalT() if not is_timer(whole.type):
                 yield whole.unwrapped()
             case ir.SeqT(most=most):
                 yield term("len({0})", ir.Int(0, most), whole)
@@ -218,7 +223,7 @@ class Grammar:
                 if issubclass(cls, self.liars):
                     yield term(f"{self.names.name(is_faulty)}({{0}})", ir.Bool(), whole)
                 fields_ = next(each.fields for each in self.program.processes if each.type == whole.type)
-                yield from (term(f"{{0}}.{field.name}", field.type, whole) for field in fields_)
+                yield from (term(f"{{0}}.{field.name}", field.type, whole) for field in declared(fields_))
                 for function in self._helpers(whole.type):
                     if not function.parameters and isinstance(function.returns, _SCALARS):
                         yield term(f"{{0}}.{_method(function)}()", function.returns, whole)
@@ -254,7 +259,12 @@ class Grammar:
         groups = [self._terms(each, follow=False) for each in grouped(loops)]
         built = (each for parts in groups for each in (*self._quorums(terms, parts), *self._calls(terms, parts)))
         members = (each for parts in groups for each in self._memberships(terms, parts))
-        return list(dict.fromkeys([*members, *tests, *pairs, *(replace(each, is_rich=True) for each in built)]))
+        rich = (replace(each, is_rich=True) for each in built)
+        return list(dict.fromkeys([*members, *tests, *pairs, *self._deadlines(terms), *rich]))
+
+    def _deadlines(self, terms: list[Term]) -> Iterator[Term]:
+        for pair in itertools.permutations([each for each in terms if is_timer(each.type)], 2):
+            yield atom(f"{self.names.name(outlasts)}({{0}}, {{1}})", "", *pair)
 
     def constants(self, type_: ir.Type) -> list[str]:
         """Return each value of a Boolean, an enum or a small constant range, as part of a form."""

@@ -1,0 +1,115 @@
+"""The treatment of counterexamples for which no real times exist.
+
+Margins allow some orders of expiry that cannot happen. After one, the check is repeated with exact time, which has many
+more states.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+
+from ...models.language import Protocol
+from ...models.language.protocol import as_instance_of, with_extension
+from ...models.semantics import System
+from ...models.semantics.timers.timing import ExactTime
+from ...traces import Trace
+from ...traces.times import NO_TIMES
+from ..core import (
+    Doubt,
+    LimitExceeded,
+    ModelFailed,
+    Result,
+    Stop,
+    StopReason,
+    Verdict,
+    Violation,
+    decide,
+    verify_and_explain,
+)
+from ..strategies.exhaustive import aborted_run
+from ..strategies.problem import compile_problem
+from .budget import explicit_seconds
+from .plan import choose_bounds
+from .request import BoundsMode, CheckRequest
+
+EXACT_STATES = 200_000
+"""The default limit of each search with exact time."""
+
+EXACT_SECONDS = 30.0
+"""The default budget of a check with exact time and automatic bounds."""
+
+Check = Callable[[Protocol, CheckRequest], Result]
+
+
+def describe_impossible(trace: Trace) -> str:
+    """Say that a counterexample is none, and how to avoid it."""
+    return (
+        f"{trace.violated or 'a step'} fails in a run in which {NO_TIMES}; "
+        "if a process waits several times in a row, start one timer for the sum"
+    )
+
+
+def _is_impossible(violation: Violation) -> bool:
+    return violation.found is not None and violation.found.is_impossible
+
+
+def without_impossible(result: Result, expected: str = "") -> Result:
+    """Return a result in which each counterexample without times is a doubt."""
+    dropped = list(filter(_is_impossible, result.violations))
+    if not dropped:
+        return result
+    doubts = [Doubt(describe_impossible(each.trace), is_partial=True, trace=each.trace) for each in dropped]
+    kept = tuple(each for each in result.violations if not _is_impossible(each))
+    properties = {**result.properties, **{each.name: Verdict.INCONCLUSIVE for each in dropped}}
+    result = replace(result, violations=kept, properties=properties, guarantees=None, doubts=())
+    if kept:
+        warnings = (*result.warnings, *(each.reason for each in doubts))
+        result = replace(result, reason=f"{kept[0].name} is violated", warnings=warnings)
+    else:
+        result = replace(result, follow_up=())
+    return decide(result, doubts, expected=expected)
+
+
+def check_in_real_time(check: Check, protocol: Protocol, request: CheckRequest) -> Result:
+    """Run a check, and search on if it ends with a counterexample or an error that has no times."""
+    try:
+        result = without_impossible(check(protocol, request), request.expected)
+    except ModelFailed as error:
+        if error.found is None or not error.found.is_impossible:
+            raise
+        result = _as_undecided(protocol, request, error.found)
+    if result.interrupted or result.unconfirmed is None or not result.unconfirmed.is_impossible:
+        return result
+    model = type(protocol)
+    in_memory = replace(request, checkpoint=None, resume=False, disk=None, cluster=None, shards=None)
+    limited = replace(in_memory, state_limit=request.state_limit or EXACT_STATES)
+    if choose_bounds(request) is BoundsMode.AUTOMATIC and explicit_seconds(request) is None:
+        limited = replace(limited, seconds=EXACT_SECONDS, since=None)
+    try:
+        exact = check(as_instance_of(with_extension(model, ExactTime()), protocol), limited)
+    except ModelFailed as error:
+        error.found = error.found and _without_zones(error.found, model)
+        raise
+    seconds = result.elapsed_seconds + exact.elapsed_seconds
+    if all(each.name == request.expected for each in exact.violations):
+        return replace(result, interrupted=exact.interrupted, elapsed_seconds=seconds)
+    found = tuple(replace(each, found=each.found and _without_zones(each.found, model)) for each in exact.violations)
+    return without_impossible(replace(exact, violations=found, elapsed_seconds=seconds), request.expected)
+
+
+def _as_undecided(protocol: Protocol, request: CheckRequest, trace: Trace) -> Result:
+    reason = describe_impossible(trace)
+    run = aborted_run(
+        request.engine, compile_problem(protocol, None), LimitExceeded(Stop(reason, StopReason.VIOLATION))
+    )
+    return decide(replace(run.result(), doubts=()), [Doubt(reason, trace=trace)])
+
+
+def _without_zones(trace: Trace, model: type[Protocol]) -> Trace:
+    """Return a run with exact time as a run of the model itself, whose states lack the last ghost field."""
+    states = (each.state and each.state._replace(shared=each.state.shared[:-1]) for each in trace.moments)
+    moments = tuple(replace(each, state=state) for each, state in zip(trace.moments, states, strict=True))
+    return verify_and_explain(
+        replace(trace, system=System(as_instance_of(model, trace.system.protocol)), moments=moments)
+    )

@@ -1,0 +1,41 @@
+"""The timers that run in a state."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any, NamedTuple
+
+from ...language import Ref
+from ..state import State
+from ..steps import Kind, Step
+from ..system import System
+from .timing import FAILED, TimerField
+
+
+class Running(NamedTuple):
+    """A timer in a field. It `keeps_time` unless its clock has failed or its process is down."""
+
+    process: Ref[Any]
+    field: TimerField
+    tag: int
+    duration: int
+    keeps_time: bool
+
+    def expires_in(self, step: Step) -> bool:
+        """Return whether a step is the expiry of this field."""
+        return step.kind is Kind.ACTION and (step.process, step.name) == (self.process, self.field.expiry)
+
+
+def running_timers(system: System, state: State | None) -> Iterator[Running]:
+    """Yield each field that holds a timer. Fields of one process with equal tags hold the same."""
+    shape = system.shape
+    if shape.timing is None or state is None:
+        return
+    shared = {each.name: value for each, value in zip(shape.fields, state.shared, strict=True)}
+    for ref, stored in zip(system.refs, state.processes, strict=True):
+        values = {each.name: value for each, value in zip(shape.shapes[ref.cluster].fields, stored, strict=True)}
+        keeps_time = ref not in shared.get(FAILED, ()) and not system.is_down(state, ref)
+        for field in shape.timing.of(ref.cluster):
+            if values[field.name] is not None:
+                duration = field.durations.decode(values[field.code], system.protocol.parameters)
+                yield Running(ref, field, values[field.tag], duration, keeps_time)

@@ -1,0 +1,70 @@
+"""Real times for the steps of a run, as a solution of difference constraints."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from decimal import Decimal
+from itertools import pairwise
+from typing import NamedTuple
+
+from ..models.language.arithmetic import evaluate_bound
+from ..models.semantics import System
+from ..models.semantics.timers.running import running_timers
+from .moments import Moment
+
+NO_TIMES = "no real times fit the durations of the timers"
+
+
+class _Constraint(NamedTuple):
+    """A lower bound on the time from one step to another. If it `is_strict`, equality is not allowed."""
+
+    since: int
+    until: int
+    least: Decimal
+    is_strict: bool
+
+
+def find_times(system: System, moments: Sequence[Moment]) -> tuple[Decimal, ...]:
+    """Return early and round times for the steps, or nothing if no times exist.
+
+    Steps get different times where possible, so that a bug does not seem to need instant messages.
+    """
+    needed = list(_constraints(system, moments))
+    # Each bound is a multiple of 0.01, so the smallest gap fits in whenever any does.
+    gaps = [Decimal(10) ** -digits for digits in range(3 + len(str(len(moments))))]
+    if not _solve(needed, gaps[-1]):
+        return ()
+    apart = [_Constraint(*pair, Decimal(0), True) for pair in pairwise(range(1, len(moments)))]
+    return next(filter(None, (_solve(each, gap) for each in ([*needed, *apart], needed) for gap in gaps)))
+
+
+def _constraints(system: System, moments: Sequence[Moment]) -> Iterator[_Constraint]:
+    """Yield the constraints of a run. A step that starts a timer ties with no earlier step, and with no deadline."""
+    assert system.shape.timing is not None
+    rate = 1 + Decimal(evaluate_bound(str(system.shape.timing.clocks.drift), system.protocol.parameters)) / 100
+    running = [[each for each in running_timers(system, moment.state) if each.keeps_time] for moment in moments]
+    started: dict[object, int] = {}
+    for number, (before, after) in enumerate(pairwise(running), 1):
+        new = {(each.process, each.tag) for each in after} - {(each.process, each.tag) for each in before}
+        yield _Constraint(number - 1, number, Decimal(0), bool(new) and number > 1)
+        for timer in before:
+            start = started[timer.process, timer.tag]
+            yield _Constraint(number, start, -rate * timer.duration, bool(new))
+            if timer.expires_in(moments[number].step):
+                yield _Constraint(start, number, Decimal(timer.duration), False)
+        started.update(dict.fromkeys(new, number))
+
+
+def _solve(constraints: Sequence[_Constraint], gap: Decimal) -> tuple[Decimal, ...]:
+    """Return the earliest times that meet each strict constraint by at least `gap`, or nothing."""
+    import networkx
+
+    graph: networkx.MultiDiGraph[int] = networkx.MultiDiGraph()
+    graph.add_node(0)
+    for each in constraints:
+        graph.add_edge(each.since, each.until, weight=-each.least - gap * each.is_strict)
+    try:
+        distances = networkx.single_source_bellman_ford_path_length(graph, 0)
+    except networkx.NetworkXUnbounded:
+        return ()
+    return tuple(abs(Decimal(distances[number])) for number in sorted(graph))
