@@ -34,7 +34,7 @@ from .plan import choose_bounds
 from .request import BoundsMode, CheckRequest
 
 EXACT_STATES = 200_000
-"""The default limit of each search with exact time."""
+"""The default limit of a search with exact time and fixed bounds."""
 
 EXACT_SECONDS = 30.0
 """The default budget of a check with exact time and automatic bounds."""
@@ -82,12 +82,8 @@ def check_in_real_time(check: Check, protocol: Protocol, request: CheckRequest) 
     if result.interrupted or result.unconfirmed is None or not result.unconfirmed.is_impossible:
         return result
     model = type(protocol)
-    in_memory = replace(request, checkpoint=None, resume=False, disk=None, cluster=None, shards=None)
-    limited = replace(in_memory, state_limit=request.state_limit or EXACT_STATES)
-    if choose_bounds(request) is BoundsMode.AUTOMATIC and explicit_seconds(request) is None:
-        limited = replace(limited, seconds=EXACT_SECONDS, since=None)
     try:
-        exact = check(as_instance_of(with_extension(model, ExactTime()), protocol), limited)
+        exact = check(as_instance_of(with_extension(model, ExactTime()), protocol), _limited(request))
     except ModelFailed as error:
         error.found = error.found and _without_zones(error.found, model)
         raise
@@ -96,6 +92,19 @@ def check_in_real_time(check: Check, protocol: Protocol, request: CheckRequest) 
         return replace(result, interrupted=exact.interrupted, elapsed_seconds=seconds)
     found = tuple(replace(each, found=each.found and _without_zones(each.found, model)) for each in exact.violations)
     return without_impossible(replace(exact, violations=found, elapsed_seconds=seconds), request.expected)
+
+
+def _limited(request: CheckRequest) -> CheckRequest:
+    """Return the request for exact time. It runs in memory, and has limits unless the user gave some."""
+    bounds = choose_bounds(request)
+    request = replace(request, checkpoint=None, resume=False, disk=None, cluster=None, shards=None)
+    if choose_bounds(request) is not bounds:
+        request = replace(request, bounds=bounds)
+    if request.walks or request.max_states or request.state_limit or explicit_seconds(request):
+        return request
+    if bounds is BoundsMode.AUTOMATIC:
+        return replace(request, seconds=EXACT_SECONDS, since=None)
+    return replace(request, state_limit=EXACT_STATES)
 
 
 def _as_undecided(protocol: Protocol, request: CheckRequest, trace: Trace) -> Result:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import replace
 from itertools import product
+from types import MappingProxyType
 
 from ....models.language.fields import StorageClass
 from ....models.semantics.timers.source import generated_code
@@ -27,8 +28,7 @@ def lower_timers(program: ir.Program, compiler: FunctionCompiler) -> ir.Program:
     lowering, owner = _Lowering(program, compiler, timing), ir.ProtocolT(program.cls)
     processes = tuple(map(lowering.process, program.processes))
     shared = lowering.declare(program.cls, timing.protocol_ghosts(compiler.symbols.clusters))
-    for name, reads in compiler.notes.outlasts.items():
-        lowering.define_outlasts(compiler.functions[name], *reads)
+    define_outlasts(program, compiler, timing)
     assumption = ir.Property(program.place, ASSUMPTION, lowering.compile(ASSUMPTION, owner).name, None, False)
     failures = [lowering.compile(timing.failure, owner).name] if timing.failure else []
     return program.replaced(
@@ -37,8 +37,26 @@ def lower_timers(program: ir.Program, compiler: FunctionCompiler) -> ir.Program:
         actions=(*program.actions, *failures),
         histories=(lowering.compile(HISTORY, owner).name, *program.histories),
         assumptions=(assumption, *program.assumptions),
+        functions=MappingProxyType(compiler.functions),  # Analyses of the old mapping are cached by its identity.
         timing=timing,
     )
+
+
+def define_outlasts(program: ir.Program, compiler: FunctionCompiler, timing: Timing) -> None:
+    """Give the new calls of `outlasts` their code. A class may be in several clusters, each with its own margins."""
+    classes = {each.name: each.process for each in program.clusters}
+    fields = [(classes[each.cluster], each.name) for each in timing.fields]
+    while compiler.notes.outlasts:
+        name, (first, second) = compiler.notes.outlasts.popitem()
+        placeholder = compiler.functions[name]
+        place, types = placeholder.place, tuple(each.type for each in placeholder.parameters)
+        calls: list[ir.Expr] = [ir.Literal(place, ir.Bool(), False)]
+        for (n, one), (m, other) in product(enumerate(fields), repeat=2):
+            if one == (first.owner.type, first.name) and other == (second.owner.type, second.name):
+                callee = compiler.function(generated_code(timing, "")[f"outlasts_{n}_{m}"], None, types, program.place)
+                calls.append(_call(callee, placeholder))
+        result = ir.Logic(place, ir.Bool(), ir.LogicOp.OR, tuple(calls))
+        compiler.functions[name] = placeholder.replaced(body=(ir.Return(place, result),))
 
 
 def _call(callee: ir.Function, caller: ir.Function) -> ir.Call:
@@ -57,10 +75,10 @@ class _Lowering:
         bindings = {cls: {**own, **added} for cls, own in compiler.symbols.bindings.items()}
         compiler.symbols = replace(compiler.symbols, bindings=bindings)
 
-    def compile(self, name: str, owner: ir.Type | None, cluster: str = "", *arguments: ir.Type) -> ir.Function:
+    def compile(self, name: str, owner: ir.Type, cluster: str = "") -> ir.Function:
         """Compile a generated function."""
         function = generated_code(self._timing, cluster)[name]
-        return self._compiler.function(function, owner, arguments, self._program.place)
+        return self._compiler.function(function, owner, (), self._program.place)
 
     def declare(self, cls: type, ghosts: Iterable[Ghost]) -> list[ir.Field]:
         """Add ghost fields to a class, and return them."""
@@ -104,15 +122,3 @@ class _Lowering:
             restart=settled(process.restart or self.compile(RESTART, process.type, cluster).name),
             epilogue=settle.name,
         )
-
-    def define_outlasts(self, placeholder: ir.Function, first: ir.ReadField, second: ir.ReadField) -> None:
-        """Give a call of `outlasts` its code. A class may be in several clusters, each with its own margins."""
-        classes = {each.name: each.process for each in self._program.clusters}
-        fields = [(classes[each.cluster], each.name) for each in self._timing.fields]
-        place, types = placeholder.place, [each.type for each in placeholder.parameters]
-        calls: list[ir.Expr] = [ir.Literal(place, ir.Bool(), False)]
-        for (n, one), (m, other) in product(enumerate(fields), repeat=2):
-            if one == (first.owner.type, first.name) and other == (second.owner.type, second.name):
-                calls.append(_call(self.compile(f"outlasts_{n}_{m}", None, "", *types), placeholder))
-        result = ir.Logic(place, ir.Bool(), ir.LogicOp.OR, tuple(calls))
-        self._compiler.functions[placeholder.name] = placeholder.replaced(body=(ir.Return(place, result),))

@@ -19,6 +19,7 @@ from ....models.language.protocol import explicit_parameters, model_globals
 from ... import ir
 from ...frontend.compile import lower_protocol
 from ...frontend.scope import CompilationAborted
+from ...frontend.timers.lowering import define_outlasts, lower_timers
 from ...runtime.pool import run_forked
 
 SEARCH_SHARE = 0.9
@@ -133,7 +134,8 @@ class _IncrementalCompiler:
     """A program to which expressions are added one at a time, without compiling the model again."""
 
     def __init__(self, cls: type[Protocol], names: dict[str, Any]) -> None:
-        self.program, self._functions = lower_protocol(cls)
+        program, self._functions = lower_protocol(cls)
+        self.program = lower_timers(program, self._functions)
         self._names = names
         self._numbers = itertools.count()
 
@@ -151,4 +153,6 @@ class _IncrementalCompiler:
         self._functions.check_aliases(self.program.assigns_items)
         if errors:
             raise errors[0]
+        if self.program.timing:
+            define_outlasts(self.program, self._functions, self.program.timing)
         return ir.Property(place, expression, function.name, None, False)

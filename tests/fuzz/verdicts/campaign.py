@@ -24,6 +24,8 @@ from .modes import MODES
 from .oracle.system import ERROR
 from .quorums import generator as quorums
 from .quorums.system import InboxCase
+from .timers import generator as timers
+from .timers.case import TimedCase
 from .variants import TWINS, VARIANTS
 
 CPU_SECONDS_PER_MODEL, CPU_SECONDS_WITH_TWINS = 10, 60
@@ -32,6 +34,7 @@ FAMILIES = {
     "claims": (claims.generate, Case, {}),
     "disks": (disks.generate, SplitCase, {}),
     "quorums": (quorums.generate, InboxCase, {}),
+    "timers": (timers.generate, TimedCase, {}),
 }
 """For each kind of model: its generator, its oracle, and the variants that apply to it."""
 

@@ -2,7 +2,8 @@
 
 import ast
 import re
-from dataclasses import dataclass
+import sys
+from dataclasses import dataclass, field
 from functools import cache
 from types import GenericAlias, SimpleNamespace
 from typing import NamedTuple
@@ -132,6 +133,25 @@ class Byzantine:
     times = 0
 
 
+@dataclass
+class Clocks:
+    drift: int | str
+    faulty: int | str = 0
+
+    @property
+    def times(self):
+        return self.faulty
+
+
+@dataclass(frozen=True)
+class Timer:
+    """`age` is None until the step that starts it ends. `line` tells apart the timers of one step."""
+
+    duration: int
+    age: object = None
+    line: int = field(default_factory=lambda: sys._getframe(2).f_lineno)
+
+
 class Protocol:
     """The oracle sets `_sent`, `_under_way` and `_domain`."""
 
@@ -209,6 +229,8 @@ _NAMES = {
         kind: lambda value, kind=kind: Declared(kind, value)
         for kind in ("durable", "volatile", "ghost", "shared", "parameter", "derived", "cluster", "every")
     },
+    "Clocks": Clocks,
+    "Timer": Timer,
     "record": dataclass(frozen=True),
     "rank": lambda ref: ref.index,
     "is_down": lambda process: process._is_down,

@@ -50,7 +50,7 @@ def search(system):
         if all(each(system.view(initial)) for each in marked(model, "assume")):
             visit(initial)
     for state in truth.states:  # grows while it is read
-        if len(views) > MAX_STATES or steps > MAX_STEPS:
+        if len(views) > MAX_STATES * system.effort or steps > MAX_STEPS * system.effort:
             return truth
         for step in system.steps(state):
             steps += 1

@@ -72,6 +72,9 @@ def attempt(function, *arguments):
 class System:
     """A model at given parameters. During recovery there are no faults, histories or limits on the network."""
 
+    effort = 1
+    """The factor on the limits of a search."""
+
     def __init__(self, module, changes, is_recovering=False):
         self.module, self.model, self.is_recovering = module, module.Model, is_recovering
         numbers, self.sizes = default_parameters(self.model)

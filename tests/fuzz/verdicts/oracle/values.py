@@ -7,7 +7,7 @@ from itertools import combinations, product
 from types import NoneType, UnionType
 from typing import Annotated, Any, Literal, Union, get_args, get_origin
 
-from .language import AtMost, Declared, Map, Ref, Symbol
+from .language import AtMost, Declared, Map, Ref, Symbol, Timer
 
 
 class Pruned(Exception):
@@ -114,6 +114,8 @@ class Domains:
         elif origin in (list, set, frozenset, tuple):
             for item in value:
                 self.check(item, parts[0])
+        elif hint is Timer:
+            assert value.duration > 0
         elif is_dataclass(hint) and type(value) is hint:
             for name, part in self.hints(hint).items():
                 self.check(getattr(value, name), part)

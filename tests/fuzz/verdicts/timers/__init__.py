@@ -1,0 +1,1 @@
+"""Models with timers, against an integer clock and against a solver for real numbers."""
