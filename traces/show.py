@@ -12,6 +12,7 @@ from typing import Any
 from ..models.language import Cluster, Map, Process, Protocol, Ref, Sent, Symbol
 from ..models.language.parameters import format_parameter_value
 from ..models.language.records import is_named_tuple, record_fields
+from ..models.language.timers import RunningTimer
 
 
 def show(value: Any) -> str:
@@ -19,7 +20,7 @@ def show(value: Any) -> str:
     match value:
         case Enum():
             return printable(value.name)
-        case Ref() | Symbol() | bool() | int() | None | str():
+        case Ref() | Symbol() | bool() | int() | None | str() | RunningTimer():
             return repr(value)
         case Sent():
             return f"{show(value.message)} from {show(value.sender)} to {show(value.to)}"

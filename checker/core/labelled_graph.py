@@ -132,11 +132,9 @@ class LabelledGraph(Edges):
             level = range(self._expand(level), level.stop)
         if not statistics.depth and not self._findings.found:
             raise no_initial_state(self.system)
-        if self.specification.expiries:
-            self._label_expiries()
 
-    def _label_expiries(self) -> None:
-        """Give the expiries of different timers in one field different labels."""
+    def label_expiries(self) -> None:
+        """Give the expiries of different timers in one field different labels, once the graph is built."""
         expiries = {label for label, step in self.steps.items() if step.title in self.specification.expiries}
         labels: dict[Step, int] = {}
         for node in range(len(self)):

@@ -25,6 +25,9 @@ FAMILIES = ("byzantine", "paxos", "raft", "registers", "viewstamped", "zab", "cl
 EXTENSION_PREFIXES = ("raft.", "zab.")
 """Families whose members extend one protocol and are listed with its name as a prefix."""
 
+LATER_NAMES = ("lease_lock", "timed_lease")
+"""The names that `module:Class` may have used for a module of the user before they were bundled."""
+
 MUTANT_PREFIX = "mutant:"
 """The prefix of mutant names."""
 

@@ -148,7 +148,10 @@ def options_for(name: str) -> list[str]:
 
 def is_bundled(name: str) -> bool:
     """Return whether `name` refers to a bundled model."""
-    return name.startswith(bundled.MUTANT_PREFIX) or bundled.canonical(name.partition(":")[0]) in bundled.names()
+    module, _, class_name = name.partition(":")
+    if class_name and bundled.canonical(module) in bundled.LATER_NAMES and can_import(module):
+        return False
+    return name.startswith(bundled.MUTANT_PREFIX) or bundled.canonical(module) in bundled.names()
 
 
 def _load_protocol(name: str) -> type[Protocol]:
@@ -164,7 +167,7 @@ def _import_named(name: str, kind: ClassKind[Any]) -> tuple[ModuleType, str, str
     if where.endswith(".py") or "/" in where:
         return import_file(Path(where)), where, class_name
     known = bundled.names().get(bundled.canonical(where))
-    if known is not None:
+    if known is not None and is_bundled(name):
         return importlib.import_module(known), where, class_name
     if not class_name or not can_import(where):
         raise _unknown_model_error(name) if kind is PROTOCOL else _missing_file_error(name)

@@ -162,6 +162,8 @@ class _TemporalSearch:
         try:
             with suppress(StopSearch):
                 self._graph.build(replace(limits, memory=limits.memory or memory_used() + available_memory()))
+                if self._specification.expiries:
+                    self._graph.label_expiries()
                 if self._statistics.depth:
                     follows = self._follows_up_to is None or len(self._graph) <= self._follows_up_to
                     engine = self.memory, self._kernels

@@ -10,7 +10,7 @@ from .mutant import mutant, source
 
 
 @source("hashicorp/raft, issue 108")
-@mutant("raft-lease-from-reply", TimedLeaseRaft, "lease_excludes_others", 10, servers=3, messages=4)
+@mutant("raft-lease-from-reply", TimedLeaseRaft, "lease_excludes_others", 12, servers=3, messages=3)
 class LeaseFromReply(TimedLeaseServer):
     """The lease counts from the acknowledgement, which can arrive long after the follower's promise began."""
 
@@ -19,7 +19,7 @@ class LeaseFromReply(TimedLeaseServer):
 
 
 @source("tikv/tikv, issue 15035")
-@mutant("raft-restart-forgets-promise", TimedLeaseRaft, "lease_excludes_others", 10, servers=3, messages=4, crashes=1)
+@mutant("raft-restart-forgets-promise", TimedLeaseRaft, "lease_excludes_others", 12, servers=3, messages=3, crashes=1)
 class RestartForgetsPromise(TimedLeaseServer):
     """A restarted follower votes at once, although a lease depends on it."""
 
@@ -28,7 +28,7 @@ class RestartForgetsPromise(TimedLeaseServer):
 
 
 @source("tikv/raft-rs, issue 234")
-@mutant("raft-lease-resumes-after-transfer", TimedLeaseRaft, "lease_excludes_others", 12, servers=3, messages=4)
+@mutant("raft-lease-resumes-after-transfer", TimedLeaseRaft, "lease_excludes_others", 16, servers=3, messages=2)
 class ResumesAfterTransfer(SuccessorServer, TimedLeaseServer):
     """Reads resume once a transfer is aborted, although TimeoutNow can still arrive and bypass the promises."""
 
@@ -37,7 +37,7 @@ class ResumesAfterTransfer(SuccessorServer, TimedLeaseServer):
 
 
 @source("tikv/tikv, issue 964")
-@mutant("raft-clock-stands-still", TimedLeaseRaft, "lease_excludes_others", 11, servers=3, messages=4)
+@mutant("raft-clock-stands-still", TimedLeaseRaft, "lease_excludes_others", 13, servers=3, messages=3)
 class ClockStandsStill(TimedLeaseRaft):
     """The clock of one server stands still or jumps, so the lease outlasts a promise."""
 

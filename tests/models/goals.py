@@ -12,6 +12,7 @@ from quorate.models.byzantine.tendermint import Tendermint
 from quorate.models.epaxos import EPaxos
 from quorate.models.kafka import Kafka
 from quorate.models.language import Protocol, rank, require
+from quorate.models.lease_lock import LeaseLock
 from quorate.models.paxos import Paxos
 from quorate.models.paxos._state_machine import Command
 from quorate.models.paxos.fast_paxos import FastPaxos
@@ -36,6 +37,7 @@ from quorate.models.raft.snapshots import SnapshotRaft
 from quorate.models.raft.state_machine import MachineRaft
 from quorate.models.raft.steady import SteadyRaft
 from quorate.models.raft.steady_transfer import SteadyTransferRaft
+from quorate.models.raft.timed_lease import TimedLeaseRaft
 from quorate.models.raft.transfer import TransferRaft, TransferServer
 from quorate.models.registers.abd import ABD
 from quorate.models.registers.chain import Chain
@@ -329,6 +331,18 @@ def raft_commits_after_crash(p: FsyncRaft) -> bool:
 def kafka_acknowledges(p: Kafka) -> bool:
     """Goal: a record is acknowledged after a follower has fetched it."""
     return not p.has_acknowledged()
+
+
+@goal(LeaseLock, 5, crashes=0)
+def lease_lock_is_held(p: LeaseLock) -> bool:
+    """Goal: a majority grants the lock in time."""
+    return not p.is_held()
+
+
+@goal(TimedLeaseRaft, 11, terms=1)
+def raft_timed_lease_read(p: TimedLeaseRaft) -> bool:
+    """Goal: a read is answered under a lease with a duration."""
+    return all(len(server.answered) == 0 for server in p.servers)
 
 
 @goal(ReadIndexRaft, 10, servers=3, terms=1, messages=3)

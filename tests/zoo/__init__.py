@@ -10,6 +10,7 @@ from . import (
     quorums,
     selection,
     symmetry,
+    timers,
     unions,
     values,
 )
@@ -26,6 +27,7 @@ __all__ = [
     "quorums",
     "selection",
     "symmetry",
+    "timers",
     "unions",
     "values",
 ]

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from ...models.language import ModelError
+from ...models.semantics.timers.timing import declared_only
 from ..data import TraceData
 from ..document import is_extended
 from ..format import encode_parameters
@@ -51,7 +52,7 @@ def _encode_header(trace: TraceData) -> dict[str, Any]:
         "length": trace.length,
         **({} if trace.loop is None else {"loop": trace.loop}),
         **({"faulty": trace.steps[0]["faulty"]} if "faulty" in trace.steps[0] else {}),
-        "processes": state["processes"] if state else {},
+        "processes": _process_fields(state),
     }
 
 
@@ -76,8 +77,12 @@ def _encode_steps(trace: TraceData) -> Iterator[dict[str, Any]]:
             **{name: value for name, value in extended.items() if value},
             "sent": [_encode_message(trace, at, flight) for at, flight in numbered.items() if flight.sent == number],
             "lost": lost,
-            "state": step["state"]["processes"].get(step["process"]) if step["state"] else None,
+            "state": _process_fields(step["state"]).get(step["process"]),
         }
+
+
+def _process_fields(state: dict[str, Any] | None) -> dict[str, Any]:
+    return {name: declared_only(fields) for name, fields in state["processes"].items()} if state else {}
 
 
 def _encode_message(trace: TraceData, number: int, flight: TrackedMessage) -> dict[str, Any]:

@@ -9,6 +9,7 @@ from operator import and_
 from random import Random
 
 from ....models.semantics import Envelope, State, Step, System
+from ....models.semantics.timers.timing import PREFIX
 from ....traces import Trace
 from ....traces.show import show
 from ... import ir
@@ -68,7 +69,7 @@ def _relevant_facts(system: System, state: State, step: Step, violated: str) -> 
             matters = reads_messages or (owner, value) == ("in flight", step.envelope)
         else:
             matters = name in everywhere or (name in own and (step.process is None or owner == repr(step.process)))
-        if matters:
+        if matters and not name.startswith(PREFIX):
             yield owner, name, value
 
 

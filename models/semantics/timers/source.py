@@ -36,6 +36,7 @@ from .timing import (
     STOPPED,
     WHOLE,
     Durations,
+    Time,
     TimerField,
     Timing,
 )
@@ -52,8 +53,9 @@ def generated_code(timing: Timing, cluster: str = "") -> Mapping[str, FunctionTy
     file = f"<timers-{hashlib.sha256(text.encode()).hexdigest()[:12]}>"
     tree = parse_python(text, file)
     register_source(file, text, tree)
-    scope: dict[str, Any] = {each.__name__: each for each in (Process, Protocol, Ref, RunningTimer, is_down, require)}
-    scope |= {"__name__": "timing", "Key": timing.key_type()}
+    used = Process, Protocol, Ref, RunningTimer, is_down, require
+    scope: dict[str, Any] = {each.__name__: each for each in used}
+    scope |= {"__name__": "timing", "Key": timing.key_type(), "Time": Time}
     exec(compile(tree, file, "exec", dont_inherit=True), scope)
     return scope
 
@@ -138,18 +140,19 @@ class _Writer:
             yield f"        if tag{n} > 0:"
             yield f"            self.{field.tag}, self.{field.code} = {STOPPED} if {may_have_margin} else 0, 0"
             yield f"    elif slot{n} != {field.slot}:"
-            yield "        tag, duration = 0, 0"
+            yield "        tag, code = 0, -1"
             for source, other in self._sources(field):
-                yield f"        if slot{n} == {other.slot}: tag, duration = tag{source}, duration{source}"
+                yield f"        if slot{n} == {other.slot}:"
+                yield f"            tag, code = tag{source}, encode_{n}(self, duration{source})"
             yield f"        if slot{n} >= {MAX_TIMERS}:"
-            yield f"            code = self.{STARTED}[slot{n} - {MAX_TIMERS}]"
-            yield "            duration = 0 if code < 0 else decode_any(self, code)"
+            yield f"            new{n} = self.{STARTED}[slot{n} - {MAX_TIMERS}]"
+            yield f"            if new{n} >= 0: code = encode_{n}(self, decode_any(self, new{n}))"
             # Each field has tags of its own, and takes the lowest that no timer had before the step.
             for tag in reversed(range(field.slot + 1, len(own) * (len(own) + 1) + 1, len(own))):
                 yield f"            if {' and '.join(f'tag{each} != {tag}' for each, _ in own)}: tag = {tag}"
             for earlier, other in own[: field.slot]:
                 yield f"            if slot{n} == slot{earlier}: tag = self.{other.tag}"
-            yield f"        self.{field.tag}, self.{field.code} = tag, encode_{n}(self, duration)"
+            yield f"        self.{field.tag}, self.{field.code} = tag, code"
             yield f"        self.{field.name} = RunningTimer({field.slot})"
         yield f"    self.{STARTED} = ()"
 
@@ -165,8 +168,8 @@ class _Writer:
             yield from self._failure()
         if self._timing.is_exact:
             yield ZONE_FUNCTIONS
-            yield "def running(s: Protocol) -> dict[Key, tuple[int, int, int]]:"
-            yield "    found: dict[Key, tuple[int, int, int]] = {}"
+            yield "def running(s: Protocol) -> dict[Key, tuple[int, Time, Time]]:"
+            yield "    found: dict[Key, tuple[int, Time, Time]] = {}"
             for n, field in self._fields:
                 entry = f"(p.id, {field.slot}): (tag_{n}(s, p), 100 * duration_{n}(p), rate(p) * duration_{n}(p))"
                 yield f"    found = found | {{{entry} for p in s.{field.cluster} if tag_{n}(s, p) > 0}}"
@@ -179,19 +182,20 @@ class _Writer:
 
     def _lead(self, n: int, field: TimerField) -> Iterator[str]:
         """Generate the largest margin of a timer, which is negative if it has none."""
-        yield f"def lead_{n}(s: Protocol, p: Process) -> int:"
-        yield "    lead = -1"
+        leads = []
         for m, other in self._fields:
-            yield f"    for q{m} in s.{other.cluster}:"
-            yield f"        most = rate(p) * duration_{m}(q{m})"
-            yield f"        if 100 * duration_{n}(p) >= most:"
-            yield f"            code = s.{self._timing.margins(field, other)}.get((p.id, q{m}.id), -1)"
-            yield f"            lead = max(lead, 100 * duration_{n}(p) - most if code == {WHOLE} else code * most)"
-        yield "    return lead"
+            yield f"def lead_{n}_{m}(s: Protocol, p: Process, q: Process) -> int:"
+            yield f"    least, most = 100 * duration_{n}(p), rate(p) * duration_{m}(q)"
+            yield "    if least < most: return -1"
+            yield f"    code = s.{self._timing.margins(field, other)}.get((p.id, q.id), -1)"
+            yield f"    return least - most if code == {WHOLE} else code * most"
+            leads.append(f"max((lead_{n}_{m}(s, p, q) for q in s.{other.cluster}), default=-1)")
+        yield f"def lead_{n}(s: Protocol, p: Process) -> int: return max(-1, {', '.join(leads)})"
 
     def _margin(self, n: int, field: TimerField, m: int, other: TimerField) -> Iterator[str]:
         """Generate the code of a margin after a step, or -1, and `outlasts`."""
-        yield f"def margin_{n}_{m}(s: Protocol, before: Protocol, p: Process, q: Process) -> int:"
+        leads = ", ".join(f"lead{i}: int" for i, _ in self._sources(field))
+        yield f"def margin_{n}_{m}(s: Protocol, before: Protocol, p: Process, q: Process, {leads}) -> int:"
         yield f"    least, most = 100 * duration_{n}(p), rate(p) * duration_{m}(q)"
         yield "    if least < most or most < 1: return -1"
         yield f"    a, b = tag_{n}(s, p), tag_{m}(s, q)"
@@ -203,7 +207,7 @@ class _Writer:
         yield "    code = -1"
         for i, first in self._sources(field):
             yield f"    if a == tag_{i}(before, old_p):"
-            yield f"        if is_b_new: code = max(code, min(lead_{i}(before, old_p) // most, {WHOLE}) - 1)"
+            yield f"        if is_b_new: code = max(code, min(lead{i} // most, {WHOLE}) - 1)"
             for j, second in self._sources(other):
                 kept = f"before.{self._timing.margins(first, second)}.get((p.id, q.id), -1)"
                 yield f"        if b == tag_{j}(before, old_q): code = max(code, {kept})"
@@ -218,13 +222,17 @@ class _Writer:
         for n, field in self._fields:
             old, each = f"before.{field.cluster}[p.id]", f"for p in self.{field.cluster}"
             same.append(f"all(tag_{n}(self, p) == tag_{n}(before, {old}) {each})")
-            early.append(f"any(p.{field.tag} == 0 < tag_{n}(before, {old}) and lead_{n}(before, {old}) >= 0 {each})")
+            early.append(f"any(p.{field.tag} == 0 < tag_{n}(before, {old}) and leads{n}[p.id] >= 0 {each})")
         yield f"def {HISTORY}(self, before: Protocol) -> None:"
         yield f"    if {' and '.join(same)}: return"
+        for n, field in self._fields:  # once, because the native engine inlines every call
+            entries = f"p.id: lead_{n}(before, p) for p in before.{field.cluster}"
+            yield f"    leads{n}: dict[Ref[Process], Time] = {{{entries}}}"
         yield f"    self.{EARLY} = {' or '.join(early)}"
         for (n, field), (m, other) in product(self._fields, repeat=2):
             pairs = f"for p in self.{field.cluster} for q in self.{other.cluster}"
-            codes = f"for code in (margin_{n}_{m}(self, before, p, q),) if code >= 0"
+            leads = ", ".join(f"leads{i}[p.id]" for i, _ in self._sources(field))
+            codes = f"for code in (margin_{n}_{m}(self, before, p, q, {leads}),) if code >= 0"
             yield f"    self.{self._timing.margins(field, other)} = {{(p.id, q.id): code {pairs} {codes}}}"
         if self._timing.is_exact:
             yield ZONE_UPDATE

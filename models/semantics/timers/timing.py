@@ -23,6 +23,9 @@ HISTORY, ASSUMPTION = f"{PREFIX}history", f"{PREFIX}assumption"
 STARTED, FAILED, EARLY = f"{PREFIX}started", f"{PREFIX}failed", f"{PREFIX}early"
 TAG, ZONE, EXACT = f"{PREFIX}tag_", f"{PREFIX}zone", f"{PREFIX}exact"
 
+Time = Annotated[int, Range(-(2**58), 2**58)]
+"""A time in hundredths. A plain `int` in a collection would have 32 bits in machine code."""
+
 STOPPED = -1
 """The tag of a field whose timer was stopped, if that could be mistaken for an early expiry."""
 
@@ -135,7 +138,7 @@ class Timing(NamedTuple):
             yield Ghost(FAILED, frozenset[Ref[Process]], frozenset())
         if self.is_exact:
             keys = GenericAlias(tuple, (self.key_type(), self.key_type()))
-            yield Ghost(ZONE, GenericAlias(dict, (keys, Annotated[int, Range(-(2**58), 2**58)])), {})
+            yield Ghost(ZONE, GenericAlias(dict, (keys, Time)), {})
 
     def key_type(self) -> Any:
         """Return the type that identifies a timer field of any process."""

@@ -12,11 +12,11 @@ def plus(a: int, b: int) -> int:
     return a + b - max(a % 2, b % 2)
 def gap(s: Protocol, i: Key, j: Key) -> int:
     return 1 if i == j else s.{ZONE}[i, j]
-def entry(before: Protocol, i: Key | None, j: Key | None, upper: dict[Key, int], lower: dict[Key, int]) -> int:
+def entry(before: Protocol, i: Key | None, j: Key | None, upper: dict[Key, Time], lower: dict[Key, Time]) -> int:
     if i is None: return 1 if j is None else lower[j]
     if j is None: return upper[i]
     return min(gap(before, i, j), plus(upper[i], lower[j]))
-def origin(key: Key, tag: int, old: dict[Key, tuple[int, int, int]]) -> Key | None:
+def origin(key: Key, tag: int, old: dict[Key, tuple[int, Time, Time]]) -> Key | None:
     slot = max((k[1] for k in old if k[0] == key[0] and old[k][0] == tag), default=-1)
     return None if slot < 0 else (key[0], slot)
 """
@@ -26,8 +26,8 @@ ZONE_UPDATE = f"""
     was = {{i: origin(i, new[i][0], old) for i in new}}
     now = 0 if any(was[i] is None for i in new) else 1
     ended = frozenset(i for i in old if untagged(self, i))
-    upper: dict[Key, int] = {{i: min(plus(gap(before, i, k), 2 * old[k][2] + now) for k in old) for i in old}}
-    lower: dict[Key, int] = {{
+    upper: dict[Key, Time] = {{i: min(plus(gap(before, i, k), 2 * old[k][2] + now) for k in old) for i in old}}
+    lower: dict[Key, Time] = {{
         j: min(
             plus(before.{ZONE}[j, j], now),
             min((plus(1 - 2 * old[k][1], gap(before, k, j)) for k in ended), default=1),

@@ -106,7 +106,7 @@ class Client(Process):
         return self.valid is not None and self.is_quorum(self.granted)
 
 
-class Lock(Protocol):
+class LeaseLock(Protocol):
     """A lock with leases on a majority of servers."""
 
     servers: Cluster[Server] = cluster(3)

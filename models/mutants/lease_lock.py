@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from ..language import Clocks, Crash, Faults, action, parameter, require, volatile
-from ..lock import Client, Lock, Server
+from ..lease_lock import Client, LeaseLock, Server
 from .mutant import mutant, source
 
 KLEPPMANN = 'Kleppmann, "How to do distributed locking", 2016'
 
 
 @source("SPSCommerce/redlock-py, pull request 3")
-@mutant("lock-adds-drift-allowance", Lock, "mutual_exclusion", 11, crashes=0)
+@mutant("lease-lock-adds-drift-allowance", LeaseLock, "mutual_exclusion", 11, crashes=0)
 class AddsDriftAllowance(Client):
     """A client adds the allowance for drift to its lease, instead of subtracting it."""
 
@@ -21,7 +21,7 @@ class AddsDriftAllowance(Client):
 
 
 @source(KLEPPMANN)
-@mutant("lock-restarts-at-once", Lock, "mutual_exclusion", 11, crashes=1)
+@mutant("lease-lock-restarts-at-once", LeaseLock, "mutual_exclusion", 11, crashes=1)
 class RestartsAtOnce(Server):
     """A restarted server grants the lock again while the key that it forgot is valid."""
 
@@ -30,15 +30,15 @@ class RestartsAtOnce(Server):
 
 
 @source(KLEPPMANN)
-@mutant("lock-clock-jumps", Lock, "mutual_exclusion", 12, crashes=0)
-class ClockJumps(Lock):
+@mutant("lease-lock-clock-jumps", LeaseLock, "mutual_exclusion", 12, crashes=0)
+class ClockJumps(LeaseLock):
     """The clock of one process jumps or stands still, so a key expires before its lease."""
 
     faults: Faults = (Crash(times="crashes", of=Server), Clocks(drift="drift", faulty=1))
 
 
 @source(KLEPPMANN)
-@mutant("lock-pauses-after-check", Lock, "mutual_exclusion", 14, crashes=0)
+@mutant("lease-lock-pauses-after-check", LeaseLock, "mutual_exclusion", 14, crashes=0)
 class PausesAfterCheck(Client):
     """A client checks its lease, pauses, and writes after it has expired."""
 

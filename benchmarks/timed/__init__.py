@@ -1,0 +1,1 @@
+"""Small protocols with timers, and their published bugs."""

@@ -1,0 +1,85 @@
+"""Short, seeded comparisons of timed models with a solver and with an integer clock."""
+
+from collections import Counter
+
+import pytest
+from hypothesis import given, strategies
+
+from quorate.models.semantics.timers import source
+
+from ....examples import examples
+from ..comparison import compare
+from ..test_verdicts import assert_mostly_decided
+from .case import TimedCase
+from .generator import generate, generate_steps
+from .solver import compare_runs
+
+RESTARTS = """\
+from __future__ import annotations
+from quorate.models.language import *
+
+class Node(Process):
+    has_begun: bool = durable(False)
+    long: Timer | None = durable(None)
+    short: Timer | None = durable(None)
+
+    @action
+    def begin(self) -> None:
+        require(not self.has_begun)
+        self.has_begun, self.long, self.short = True, Timer(3), Timer(2)
+
+    @action
+    def again(self) -> None:
+        require(self.short is not None)
+        self.short = Timer(2)
+
+class Model(Protocol):
+    nodes: Cluster[Node] = cluster(1)
+    faults = (Clocks(0),)
+
+    @invariant
+    def avoided(self) -> bool:
+        return all(n.short is None or n.long is not None for n in self.nodes)
+"""
+
+
+def test_steps_match_the_solver(tmp_path):
+    counts = Counter()
+
+    @examples(40)
+    @given(strategies.integers(0, 2**32))
+    def run(seed):
+        counts.update(compare_runs(TimedCase(generate_steps(seed), tmp_path), seed, runs=4))
+
+    run()
+    assert counts[True, True] > 500
+    assert counts[False, False] > 20
+
+
+def test_verdicts_match_the_integer_clock(tmp_path):
+    counts = Counter()
+    for seed in range(1, 9):
+        modes = ["exactly", "unbounded", ("native-unbounded", "prove", "native", "symmetry")[seed % 4]]
+        comparison = compare(generate(seed), seed, modes, tmp_path, TimedCase)
+        assert not comparison.failures, seed
+        counts += comparison.counts
+    assert_mostly_decided(counts, "exactly", 0.7)
+    assert counts["exactly: holds"] > 0
+    assert counts["exactly: violated"] > 0
+
+
+def test_both_oracles_notice_a_missed_restart(monkeypatch, request, tmp_path):
+    assert not compare(RESTARTS, 0, ["exactly"], tmp_path, TimedCase).failures
+    compare_runs(TimedCase(RESTARTS, tmp_path), 0, runs=4)
+    write = source._Writer._margin
+
+    def keeps_margins(*arguments):
+        return (line.replace("if b == tag_", "if 0 < tag_") for line in write(*arguments))
+
+    monkeypatch.setattr(source._Writer, "_margin", keeps_margins)
+    source.generated_code.cache_clear()
+    request.addfinalizer(source.generated_code.cache_clear)
+    (failure,) = compare(RESTARTS, 0, ["exactly"], tmp_path, TimedCase).failures
+    assert failure.what == "wrong pass, misses a violation"
+    with pytest.raises(AssertionError):
+        compare_runs(TimedCase(RESTARTS, tmp_path), 0, runs=4)

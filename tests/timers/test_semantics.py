@@ -1,0 +1,204 @@
+"""Small timed models on which a wrong rule would give a wrong verdict."""
+
+from textwrap import dedent, indent
+
+import pytest
+
+from quorate.checker import bmc, check, check_for, prove, replay, simulate
+from quorate.checker.core import ModelFailed
+
+from ..native.lowering import load
+
+MODEL = """\
+from __future__ import annotations
+from typing import Annotated
+from quorate.models.language import *
+
+class Node(Process):
+    stage: Annotated[int, Range(0, 9)] = durable(0)
+    long: Timer | None = durable(None)
+    short: Timer | None = durable(None)
+{process}
+
+class Model(Protocol):
+    nodes: Cluster[Node] = cluster(1)
+    faults = ({faults},)
+{protocol}
+"""
+LONG_ENDS_FIRST = "n.stage == {} and n.long is None and n.short is not None"
+TWO_WAITS = "self.long = Timer({})", "self.short = Timer(5)", "require(self.short is None); self.short = Timer(5)"
+OUTLIVES_BOTH = "n.stage == 3 and n.short is None and n.long is not None"
+ENGINES = pytest.mark.parametrize("engine", ["reference", "native"])
+
+
+@pytest.fixture
+def build(tmp_path):
+    """Return a function for a model whose node takes some steps in order, and must never meet a condition."""
+
+    def model(*steps, never="", faults="Clocks(0)", process="", protocol=""):
+        process, protocol = dedent(process), dedent(protocol)
+        for n, body in enumerate(steps):
+            process += f"\n@action\ndef step{n}(self) -> None:\n    require(self.stage == {n}); {body}; self.stage += 1"
+        if never:
+            protocol += f"\n@invariant\ndef avoided(self) -> bool:\n    return not any({never} for n in self.nodes)"
+        source = MODEL.format(process=indent(process, "    "), protocol=indent(protocol, "    "), faults=faults)
+        return load(tmp_path, source).Model()
+
+    return model
+
+
+def verdict(model, engine="reference", **options):
+    return check(model, exactly=True, engine=engine, **options).verdict
+
+
+def two_waits(build, duration, *more, **options):
+    return build(*(each.format(duration) for each in TWO_WAITS), *more, **options)
+
+
+@pytest.mark.parametrize(
+    ("steps", "expected"),
+    [
+        (["self.short = Timer(5)", "self.long = Timer(5)"], "holds"),
+        (["self.short = Timer(5); self.long = Timer(5)"], "violated"),
+        (["self.short = Timer(5); self.long = self.short"], "holds"),
+        (["self.short = self.long = Timer(5)"], "holds"),
+        (["self.short = Timer(4); self.long = Timer(5)"], "holds"),
+        (["self.short = Timer(4); self.long = Timer(5)", "present(self.short); self.short = Timer(4)"], "violated"),
+        (["self.short = Timer(4); self.long = Timer(8)", "present(self.short); self.short = Timer(4)"], "holds"),
+        (["self.short = Timer(4); self.long = Timer(8)", "self.long = None"], "violated"),
+        (["self.short = Timer(4); self.long = Timer(8)", "present(self.short); self.long = Timer(1)"], "violated"),
+        (["self.short = Timer(4); self.long = Timer(8)", "self.long, self.short = self.short, self.long"], "violated"),
+    ],
+)
+def test_ties_restarts_and_stops(steps, expected, build):
+    steps = [each.replace("present(self.short)", "require(self.short is not None)") for each in steps]
+    assert verdict(build(*steps, never=LONG_ENDS_FIRST.format(len(steps)))) == expected
+
+
+@ENGINES
+@pytest.mark.parametrize("duration", ["2 * self.tries", "min(self.tries * 2, 100)", "(2, 4, 6, 8)[self.tries - 1]"])
+def test_backoff_is_safe_until_it_exceeds_the_other_timer(duration, engine, build):
+    process = f"""
+        tries: Annotated[int, Range(0, "tries")] = durable(0)
+        @action
+        def retry(self) -> None:
+            self.tries += 1
+            self.short, self.long = Timer({duration}), Timer(5)
+    """
+    model = build(never=LONG_ENDS_FIRST.format(0), process=process, protocol="tries: int = 2")
+    assert [verdict(model.with_parameters(tries=n), engine) for n in (2, 3)] == ["holds", "violated"]
+    if engine == "native":
+        assert check_for(model).violation.takes == {"tries": 3}
+
+
+def test_automatic_bounds_raise_the_cluster_but_no_duration(build):
+    options = {
+        "process": 'wait: int = parameter("wait")',
+        "protocol": "wait: int = 4\nnodes: Cluster[Node] = cluster(2)",
+    }
+    step = "self.short, self.long = Timer(self.wait), Timer(5)"
+    assert check_for(build(step, never=LONG_ENDS_FIRST.format(1), **options)).coverage.fixed == ("wait",)
+    crowded = build(step, never="sum(other.short is not None for other in self.nodes) > 2", **options)
+    assert check_for(crowded).violation.takes == {"nodes": 3}
+
+
+@ENGINES
+@pytest.mark.parametrize("duration", ["0", "self.stage", "self.stage - 1", "10_000_000_000_000"])
+def test_invalid_duration_is_an_error(duration, engine, build):
+    with pytest.raises(ModelFailed) as raised:
+        verdict(build(f"self.long = Timer({duration})", never="n.stage > 1"), engine)
+    assert (raised.value.code, raised.value.place.line) == ("timer-duration", 12)
+
+
+@ENGINES
+def test_class_in_two_clusters(engine, build):
+    protocol = """
+        others: Cluster[Node] = cluster(1)
+        @invariant
+        def ordered(self) -> bool:
+            return all(outlasts(n.long, n.short) for n in self.others if n.short is not None)
+    """
+    step = "self.short, self.long = Timer(4), Timer(5)"
+    assert verdict(build(step, protocol=protocol), engine) == "holds"
+    assert verdict(build(step, protocol=protocol, faults="Clocks(30)"), engine) == "violated"
+
+
+def test_counterexample_without_times_is_no_violation(build):
+    model = two_waits(build, 9, never=OUTLIVES_BOTH)
+    for result in (check(model), check(model, engine="reference"), bmc(model, 6), simulate(model, walks=200)):
+        assert (result.verdict, result.violations, result.properties["avoided"]) == ("inconclusive", (), "inconclusive")
+        assert result.unconfirmed.is_impossible
+        assert "one timer for the sum" in result.reason
+    proof = prove(model, infer=False, jobs=1)
+    assert (proof.outcome.value, proof.violation) == ("not proved", None)
+
+
+def test_error_without_times_is_inconclusive(build):
+    fails = "require(self.short is None and self.long is not None); self.stage = 10"
+    assert verdict(two_waits(build, 9, fails, never="n.stage > 9")) == "inconclusive"
+    with pytest.raises(ModelFailed):
+        verdict(two_waits(build, 11, fails, never="n.stage > 9"))
+
+
+@pytest.mark.parametrize("search", [check, check_for])
+def test_search_goes_on_to_a_longer_counterexample_with_times(search, build):
+    model = two_waits(build, 9, "pass", "pass", "pass", never=f"({OUTLIVES_BOTH}) or n.stage == 6")
+    trace = search(model).violation.trace
+    assert (trace.steps[-1]["action"], type(trace.system.protocol)) == ("step5", type(model))
+    assert len(trace.times) == trace.length + 1
+    assert replay(trace.export("json"), type(model)).outcome == "reproduced"
+
+
+def test_replay_without_times_is_fixed(build):
+    trace = check(two_waits(build, 11, never=OUTLIVES_BOTH), engine="reference").violation.trace
+    replayed = replay(trace.export("json"), type(two_waits(build, 9, never=OUTLIVES_BOTH)))
+    assert (replayed.outcome, "no real times" in replayed.reason) == ("fixed", True)
+
+
+RENEWS = """
+    @action
+    def renew(self) -> None:
+        require(self.long is not None)
+        self.long = Timer(5)
+"""
+
+
+@ENGINES
+@pytest.mark.parametrize(
+    ("options", "expected"),
+    [({}, "holds"), ({"process": RENEWS}, "violated"), ({"faults": "Clocks(0, faulty=1)"}, "violated")],
+    ids=["left alone", "renewed forever", "faulty clock"],
+)
+def test_only_a_timer_that_is_left_alone_must_expire(options, expected, engine, build):
+    protocol = """
+        fairness = (WeakFairness("nodes"), StrongFairness("nodes.expire_long"))
+        @eventually
+        def ends(self) -> bool:
+            return all(n.stage == 1 and n.long is None for n in self.nodes)
+    """
+    assert (
+        verdict(build("self.short, self.long = Timer(1), Timer(5)", protocol=protocol, **options), engine) == expected
+    )
+
+
+def test_recovery_says_that_it_ignores_durations(build):
+    protocol = """
+        @recovery_goal()
+        def is_idle(self) -> bool:
+            return all(n.long is None for n in self.nodes)
+    """
+    result = check(build("self.short, self.long = Timer(1), Timer(5)", protocol=protocol), recovery=True)
+    assert result.verdict == "holds"
+    assert any("ignores durations" in each for each in result.warnings)
+
+
+def test_lemma_about_deadlines_is_inferred(build):
+    proof = prove(build("self.short, self.long = Timer(4), Timer(5)", never=LONG_ENDS_FIRST.format(1)), jobs=1)
+    assert proof
+    assert "outlasts(" in proof.inferred
+
+
+def test_model_keeps_its_own_names(build):
+    process = "@action\ndef expire_long(self) -> None:\n    require(self.stage == 1)\n    self.stage = 2"
+    result = check(build("self.long = Timer(5)", never="n.stage == 2 and n.long is None", process=process))
+    assert [each["action"] for each in result.violation.trace.steps[2:]] == ["expire_long", "expire_long_"]
