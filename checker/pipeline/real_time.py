@@ -8,13 +8,15 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import replace
+from functools import partial
 
 from ...models.language import Protocol
 from ...models.language.protocol import as_instance_of, with_extension
-from ...models.semantics import System
+from ...models.semantics import Outcome, State, System
 from ...models.semantics.timers.timing import ExactTime
-from ...traces import Trace
+from ...traces import Moment, Trace
 from ...traces.times import NO_TIMES
+from ...traces.verify import retake
 from ..core import (
     Doubt,
     LimitExceeded,
@@ -116,9 +118,16 @@ def _as_undecided(protocol: Protocol, request: CheckRequest, trace: Trace) -> Re
 
 
 def _without_zones(trace: Trace, model: type[Protocol]) -> Trace:
-    """Return a run with exact time as a run of the model itself, whose states lack the last ghost field."""
-    states = (each.state and each.state._replace(shared=each.state.shared[:-1]) for each in trace.moments)
-    moments = tuple(replace(each, state=state) for each, state in zip(trace.moments, states, strict=True))
-    return verify_and_explain(
-        replace(trace, system=System(as_instance_of(model, trace.system.protocol)), moments=moments)
-    )
+    """Take the steps of a run with exact time on the model itself."""
+    system, moments, state = System(as_instance_of(model, trace.system.protocol)), [], None
+    for moment in trace.moments:
+        if moment.state is not None:  # Otherwise it is the last step, and fails.
+            tried = retake(system, state, moment.step, partial(_is_like, moment.state))
+            assert isinstance(tried, Outcome)
+            moment, state = Moment.of(moment.step, tried), tried.state
+        moments.append(moment)
+    return verify_and_explain(replace(trace, system=system, moments=tuple(moments)))
+
+
+def _is_like(exact: State, state: State) -> bool:
+    return (state.network, state.faults) == (exact.network, exact.faults)

@@ -202,3 +202,16 @@ def test_model_keeps_its_own_names(build):
     process = "@action\ndef expire_long(self) -> None:\n    require(self.stage == 1)\n    self.stage = 2"
     result = check(build("self.long = Timer(5)", never="n.stage == 2 and n.long is None", process=process))
     assert [each["action"] for each in result.violation.trace.steps[2:]] == ["expire_long", "expire_long_"]
+
+
+def test_exact_counterexample_may_stop_a_timer(build):
+    stops = "self.short, self.long = Timer(1), Timer(9)", "self.short = None", "pass"
+    model = two_waits(build, 9, *stops, never=f"({OUTLIVES_BOTH}) or n.stage == 6", faults="Clocks(1)")
+    assert check(model, engine="reference").violation.trace.steps[-1]["action"] == "step5"
+
+
+def test_tables_agree_after_a_crash_without_a_restart(build):
+    options = {"process": "lost: Timer | None = volatile(None)", "protocol": "network = MessageSet()"}
+    steps = "self.short, self.long, self.lost = Timer(1), Timer(2), Timer(3)", "pass"
+    model = build(*steps, never=LONG_ENDS_FIRST.format(2), faults="Clocks(0), Crash(stays_down=True)", **options)
+    assert verdict(model, "native", any_messages=True) == "holds"

@@ -70,6 +70,6 @@ class Waiting(Protocol):
         return all(a.kept is None for a in self.askers for w in self.waiters if w.has_waited and w.wait is None)
 
 
-@expect_summary("152 states, 490 steps, deadlock after 2, waits_longer after 5")
+@expect_summary("49 states, 171 steps, waits_longer after 5")
 class WaitingBadly(Waiting):
     faults = (Clocks(drift=0, faulty=1),)

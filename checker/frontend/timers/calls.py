@@ -14,7 +14,9 @@ from ..scope import LocalScope
 def _placeholder(scope: LocalScope, name: str, owner: ir.Expr | None, result: ir.Expr, *given: ir.Expr) -> ir.Call:
     place = result.place
     parameters = tuple(ir.Variable(place, f"given{n}", ir.plain(each.type)) for n, each in enumerate(given))
-    function = ir.Function(place, name, owner and owner.type, parameters, result.type, (ir.Return(place, result),))
+    function = ir.Function(
+        place, name, owner.type if owner else None, parameters, result.type, (ir.Return(place, result),)
+    )
     return ir.Call(place, result.type, (scope.compiler.add_generated(function).name,), owner, given)
 
 

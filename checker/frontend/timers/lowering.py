@@ -7,6 +7,7 @@ from dataclasses import replace
 from itertools import product
 from types import MappingProxyType
 
+from ....models.language import Crash
 from ....models.language.fields import StorageClass
 from ....models.semantics.timers.source import generated_code
 from ....models.semantics.timers.timing import ASSUMPTION, HISTORY, RESTART, SETTLE, START, STARTED, Ghost, Timing
@@ -63,7 +64,8 @@ def _call(callee: ir.Function, caller: ir.Function) -> ir.Call:
     """Return a call that passes on the caller's receiver and, if the callee takes any, its arguments."""
     place = caller.place
     given = tuple(ir.Local(place, each.type, each.name) for each in caller.parameters[: len(callee.parameters)])
-    return ir.Call(place, callee.returns, (callee.name,), callee.owner and ir.Self(place, callee.owner), given)
+    receiver = ir.Self(place, callee.owner) if callee.owner else None
+    return ir.Call(place, callee.returns, (callee.name,), receiver, given)
 
 
 class _Lowering:
@@ -110,14 +112,19 @@ class _Lowering:
             body = tuple(ir.Perform(step.place, _call(each, step)) for each in (step, settle))
             return self._compiler.add_generated(step.replaced(name=f"timed${name}", body=body)).name
 
+        # A crash without a restart settles nothing, and the analysis of local states tries steps even after one.
+        may_stay_down = any(isinstance(each, Crash) and each.stays_down for each in self._program.faults)
+
         def wrap(name: str) -> str:
             written = fields_written(self._program, functions[name])
-            return name if written.isdisjoint([STARTED, *(each.name for each in timers)]) else settled(name)
+            if may_stay_down or written.intersection([STARTED, *(each.name for each in timers)]):
+                return settled(name)
+            return name
 
         expiries = [self.compile(each.expiry, process.type, cluster).name for each in timers]
         return process.replaced(
             fields=(*process.fields[:own], *ghosts, *process.fields[own:]),
-            actions=(*map(wrap, process.actions), *expiries),
+            actions=(*map(wrap, process.actions), *(map(settled, expiries) if may_stay_down else expiries)),
             handlers=tuple(each.replaced(function=wrap(each.function)) for each in process.handlers),
             restart=settled(process.restart or self.compile(RESTART, process.type, cluster).name),
             epilogue=settle.name,

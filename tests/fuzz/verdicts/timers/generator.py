@@ -1,5 +1,6 @@
 """Generate a short exchange between two classes, whose steps start, copy, stop and test timers."""
 
+from itertools import count
 from random import Random
 from textwrap import indent
 
@@ -72,9 +73,9 @@ def generate_steps(seed):
 
 
 def _situations(system):
-    """Return the conditions on stages and running timers that a search reaches, in order of discovery."""
-    found = {}
-    for state in search(system).states:
+    """Return the conditions on stages and running timers in order of discovery, or none if the model is too large."""
+    found, truth = {}, search(system)
+    for state in truth.states if truth.exhaustive else ():
         tests = []
         for variable, names, values in zip("ab", system.storage, state.fields, strict=False):
             fields = dict(zip(names, values, strict=True))
@@ -86,11 +87,15 @@ def _situations(system):
 
 
 def generate(seed):
-    """Return a model that forbids a situation which either durations rule out, or the integer clock reaches late."""
-    source, random = generate_steps(seed), Random(seed)
-    plain = SplitCase.load_plain(source)
-    timed = _situations(TickSystem(plain, {}))
-    excluded = [each for each in _situations(FreeSystem(plain, {})) if each not in timed]
-    situation = random.choice(excluded if excluded and random.random() < 0.6 else timed[-3:])
+    """Return a model that forbids a situation which durations rule out or, for an odd seed, which comes late."""
+    for attempt in count(seed, 2**32):
+        source = generate_steps(attempt)
+        plain = SplitCase.load_plain(source)
+        free = _situations(FreeSystem(plain, {}))
+        timed = _situations(TickSystem(plain, {})) if free else []
+        choices = timed[-3:] if seed % 2 else [each for each in free if each not in timed]
+        if timed and choices:
+            break
+    situation = Random(seed).choice(choices)
     body = f"return not any({situation} for a in self.lefts for b in self.rights)"
     return source + indent(_block("@invariant\ndef avoided(self) -> bool:", [body]), "    ") + "\n"

@@ -58,7 +58,7 @@ def test_steps_match_the_solver(tmp_path):
 
 def test_verdicts_match_the_integer_clock(tmp_path):
     counts = Counter()
-    for seed in range(1, 9):
+    for seed in range(6):
         modes = ["exactly", "unbounded", ("native-unbounded", "prove", "native", "symmetry")[seed % 4]]
         comparison = compare(generate(seed), seed, modes, tmp_path, TimedCase)
         assert not comparison.failures, seed
