@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import sys
+from abc import ABC
 from collections.abc import Callable
 from typing import Annotated
 
@@ -15,7 +16,7 @@ MAX_TIMERS = 8
 """The number of timer fields that a process may have."""
 
 
-class Timer:
+class Timer(ABC):
     """A running timer, in a process field such as `lease: Timer | None = volatile(None)`.
 
     `self.lease = Timer(10)` starts it or starts it again, `self.lease = self.asked` shares the deadline of another, and
@@ -34,6 +35,7 @@ class Timer:
         return f"Timer({self._duration})"
 
 
+@Timer.register
 @record
 class RunningTimer:
     """A timer as a state stores it. Ghost fields have its duration and identity.

@@ -6,6 +6,7 @@ import pytest
 
 from quorate.checker import bmc, check, check_for, prove, replay, simulate
 from quorate.checker.core import ModelFailed
+from quorate.models.language import ModelError
 
 from ..native.lowering import load
 
@@ -215,3 +216,17 @@ def test_tables_agree_after_a_crash_without_a_restart(build):
     steps = "self.short, self.long, self.lost = Timer(1), Timer(2), Timer(3)", "pass"
     model = build(*steps, never=LONG_ENDS_FIRST.format(2), faults="Clocks(0), Crash(stays_down=True)", **options)
     assert verdict(model, "native", any_messages=True) == "holds"
+
+
+@ENGINES
+def test_isinstance_tests_whether_a_timer_runs(engine, build):
+    steps = "self.long = Timer(1); require(isinstance(self.long, Timer))", "require(isinstance(self.long, Timer))"
+    assert verdict(build(*steps, never="n.stage == 2 and isinstance(n.long, Timer)"), engine) == "violated"
+
+
+@pytest.mark.parametrize("scope", [{"any": ["nodes"]}, {"unbounded": ["wait"]}])
+def test_proof_for_any_size_or_duration_is_rejected_at_its_declaration(scope, build):
+    options = {"process": 'wait: int = parameter("wait")', "protocol": "wait: int = 4"}
+    with pytest.raises(ModelError, match="cannot cover all values") as raised:
+        prove(build("self.long = Timer(self.wait)", never="n.stage > 1", **options), **scope)
+    assert raised.value.place.file.endswith(".py")

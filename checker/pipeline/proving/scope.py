@@ -8,6 +8,7 @@ from itertools import chain, combinations, islice
 from ....models.language import Bag, Byzantine, Fifo, Protocol
 from ....models.language.arithmetic import evaluate_bound, names_in
 from ....models.language.domains import Bound
+from ....models.language.errors import ModelError, place_of_attribute
 from ....models.language.faults import Fault, byzantine_parameters
 from ....models.language.parameters import Derived, dependent_parameters
 from ....models.language.proofs import declared_proof
@@ -34,6 +35,7 @@ class Scopes:
 
     def __init__(self, model: ProofModel, request: ProofRequest) -> None:
         cls, self._written = type(model.protocol), tuple(dict.fromkeys(request.unbounded))
+        _require_bounded_timers(model, request)
         # No protocol tolerates any number of Byzantine processes.
         kept = explicit_parameters(model.protocol).union(byzantine_parameters(cls)).difference(self._written)
 
@@ -63,6 +65,22 @@ class Scopes:
         subsets = islice(chain.from_iterable(combinations(self._others, size) for size in sizes), MAX_SUBSETS)
         partial = [(*self._written, *subset, *self._faults) for subset in subsets]
         return list(dict.fromkeys([self.widest, *partial, *self.fallbacks]))
+
+
+def _require_bounded_timers(model: ProofModel, request: ProofRequest) -> None:
+    """Reject a request for all values of a duration, or for any number of processes with timers."""
+    timing, cls = model.program.timing, type(model.protocol)
+    if timing is None:
+        return
+    fixed = {*timing.bindings().values(), *(each.cluster for each in timing.fields)}
+    for name in sorted(fixed.intersection((*request.unbounded, *request.any))):
+        raise ModelError(
+            "no-symbolic-meaning",
+            f"a proof cannot cover all values of {name}",
+            place=place_of_attribute(cls, name),
+            because="it compares the deadlines of each pair of timers",
+            instead=f"prove each value that you need, with -p {name}=N",
+        )
 
 
 def _fault_budgets(model: ProofModel) -> list[str]:

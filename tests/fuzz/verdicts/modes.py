@@ -15,6 +15,7 @@ from quorate.checker.engines.native import running
 from quorate.checker.engines.native.engine import NativeWalker
 from quorate.checker.frontend import compile_model
 from quorate.checker.pipeline import execute
+from quorate.checker.pipeline.real_time import without_impossible
 from quorate.checker.strategies import shrinking
 from quorate.checker.strategies.exhaustive import explore, run_on_engine
 from quorate.checker.strategies.problem import build_problem
@@ -98,7 +99,7 @@ def walks(case, bounds):
     with patch.object(running, "MAX_WALK_SLOTS", 3):
         walker = partial(NativeWalker, walks=WalkOptions(512, 60))
         result = run_on_engine("native", problem, options, None, walker, walks=True).result()
-    for violation in result.violations:
+    for violation in without_impossible(result).violations:
         case.confirm_violation(violation, bounds)
     return "missed" if case.truth(bounds).findings and not result.violations else result.verdict.value
 
@@ -117,7 +118,7 @@ def any_crashes(case, bounds, engine="reference"):
         result = run(limited=False) if engine == "native" and result.exhaustive else result
     except NotReducible:
         return "bounded"
-    case.confirm(result)
+    case.confirm(without_impossible(result))
     free = [name for name, value in result.parameters.items() if type(value) is not int]
     if result.verdict is Verdict.HOLDS:
         case.confirm_pass(case.raised(bounds, free, 2))
@@ -131,7 +132,7 @@ def ceiling(case, bounds):
     options = Options(limits, threads=1, ceiling=Ceiling(program, [each.parameters for each in protocols]))
     results = [explore("native", build_problem(program, each, None), options) for each in protocols]
     for result in results:
-        case.confirm(result)
+        case.confirm(without_impossible(result))
         case.confirm_count(result)
     return results[-1].verdict.value
 

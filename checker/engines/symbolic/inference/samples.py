@@ -55,7 +55,8 @@ class Sampler:
     def view(self, state: State) -> View:
         """Return a lasting view of a state. Equal processes are one object, so that they share evaluations."""
         view = self.system.filled_view(state)
-        keys = ((ref, fields, state.faults) for ref, fields in zip(self.system.refs, state.processes, strict=True))
+        context = state.faults, state.shared if self.system.shape.timing else ()  # `outlasts` reads shared fields
+        keys = ((ref, fields, context) for ref, fields in zip(self.system.refs, state.processes, strict=True))
         processes = list(map(self._processes.setdefault, keys, view.processes))
         for name in self.system.shape.classes:
             setattr(view.protocol, name, Cluster([each for each in processes if each.id.cluster == name]))
