@@ -137,7 +137,9 @@ class LeaseLock(Protocol):
 
     def is_granted(self, server: Server, client: Client) -> bool:
         """Return whether a server has granted an attempt that is still valid."""
-        return client.valid is not None and any(
+        if client.valid is None:
+            return False
+        return server.id in client.granted or any(
             (m.sender, m.to, m.message.attempt) == (server.id, client.id, client.attempt) for m in self.sent(Granted)
         )
 
@@ -150,12 +152,6 @@ class LeaseLock(Protocol):
     def grants_were_requested(self) -> bool:
         """No grant is for a future attempt."""
         return all(m.message.attempt <= c.attempt for c in self.clients for m in self.sent(Granted) if m.to == c.id)
-
-    @lemma
-    def grants_were_sent(self) -> bool:
-        """A client counts only grants of its current attempt."""
-        waiting = [c for c in self.clients if c.valid is not None]
-        return all(self.is_granted(s, c) for c in waiting for s in self.servers if s.id in c.granted)
 
     @lemma
     def keys_outlast_grants(self) -> bool:

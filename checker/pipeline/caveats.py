@@ -7,6 +7,8 @@ from collections.abc import Iterable, Iterator
 from ...models.language import Fifo
 from ..core import Result, Verdict
 from ..ir import Program
+from ..ir.callgraph import direct_callees, fields_read, fields_written
+from ..ir.cuts import with_cut_steps
 from ..ir.roles import ParameterRole, classify_parameters
 from ..strategies.bounds import Bounds
 from .commands import exceeds_capacity
@@ -24,12 +26,27 @@ def list_caveats(plan: Plan, program: Program, result: Result, safety: Result) -
         return
     yield from _implied_bounds(plan, program, result)
     yield from _network_fallback(plan, program, safety)
+    yield from _instant_restarts(program)
     probability = max(result.usage.collisions, safety.usage.collisions)
     if probability > COLLISION_THRESHOLD:
         yield (
             f"a fingerprint collision may have hidden states (probability {min(1.0, probability):.1e}); run again with "
             f"--hash-seed {plan.request.hash_seed + 1}, which uses independent fingerprints"
         )
+
+
+def _instant_restarts(program: Program) -> Iterator[str]:
+    """Warn if a restart uses timers after an interrupted step. Any other crash can be put off until its restart."""
+    if program.timing is None:
+        return
+    timers = {each.name for each in program.timing.fields}
+    interrupted = {each.process for each in with_cut_steps(program)[1] if each.restarts}
+    for process in program.processes:
+        if process.type in interrupted and process.restart and process.epilogue:
+            (own,) = set(direct_callees(*program.functions[process.restart].body)) - {process.epilogue}
+            restart = program.functions[own]
+            if timers & (fields_read(program, restart) | fields_written(program, restart)):
+                yield f"{own} uses timers, and runs at once after a crash at a sync point; downtime there is not checked"
 
 
 def _implied_bounds(plan: Plan, program: Program, result: Result) -> Iterator[str]:

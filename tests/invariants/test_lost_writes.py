@@ -8,7 +8,7 @@ import pytest
 
 from quorate.checker import check
 from quorate.checker.loading.bundled import everything
-from quorate.models.language import Crash, Faults, LostDisk, Process, Ref, RestoredDisk, volatile
+from quorate.models.language import Clocks, Crash, Faults, LostDisk, Process, Ref, RestoredDisk, volatile
 from quorate.models.raft import Raft, Server
 from quorate.models.semantics import Kind, Outcome, PropertyEvaluator, System
 from quorate.models.semantics.properties import properties
@@ -23,7 +23,7 @@ FAULTS = {"lost": LostDisk(when="may_fail"), "restored": RestoredDisk()}
 
 def with_fault(model, fault):
     class Faulty(model):
-        faults: Faults = (fault,)
+        faults: Faults = (fault, *(each for each in model.faults if isinstance(each, Clocks)))
 
         def may_fail(self, process: Process) -> bool:
             return True

@@ -54,7 +54,8 @@ class DifferentialHarness:
         queues = state.network if isinstance(self.program.network, Fifo) else ()
         parameters = self.system.protocol.parameters
         faulty = self.system.faulty(state)
-        return EvaluatorState(self.program, parameters, shared, processes, sent, under_way, queues, faulty)
+        down = frozenset(ref for ref in self.shape.refs if self.system.is_down(state, ref))
+        return EvaluatorState(self.program, parameters, shared, processes, sent, under_way, queues, faulty, down)
 
     def choices(self, ref: Ref[Any] | None) -> Iterator[Step]:
         """Yield every action of a process or the protocol with all arguments, enabled or not."""
@@ -66,8 +67,11 @@ class DifferentialHarness:
         """Evaluate a step and the history methods. Return None if the step is disabled."""
         before = self.world(state)
         cls = type(self.system.protocol) if step.process is None else self.shape.classes[step.process.cluster]
+        function = f"{cls.__name__}.{step.name}"
+        if f"timed${function}" in self.program.functions:
+            function = f"timed${function}"
         try:
-            effects = run(before, f"{cls.__name__}.{step.name}", step.process, step.arguments)
+            effects = run(before, function, step.process, step.arguments)
         except Disabled:
             return None
         sent = frozenset((step.process, to, m) for to, m in effects.sends)

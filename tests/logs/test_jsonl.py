@@ -21,6 +21,7 @@ from quorate.traces import TraceError
 from quorate.traces.values import encode, get_record_fields
 
 from .generation import random_walk, safe_prefix, walk_events
+from .test_walks import MODELS
 from .toys import FIRST, SPEAKER, Talk, Tell
 
 SCHEMA = Path(quorate.logs.__file__).parent / "schema" / "log-1.json"
@@ -75,7 +76,7 @@ def test_size_can_replace_a_sequence() -> None:
     assert event.fields == {"log": Size(4000)}
 
 
-@pytest.mark.parametrize("name", [each.name for each in bundled.everything() if each.model._clusters])
+@pytest.mark.parametrize("name", [each.name for each in MODELS])
 def test_random_walk_round_trips(name: str) -> None:
     found = next(each for each in bundled.everything() if each.name == name)
     system = System(found.model(**found.parameters))

@@ -7,6 +7,7 @@ import pytest
 from quorate.checker import bmc, check, check_for, prove, replay, simulate
 from quorate.checker.core import ModelFailed
 from quorate.models.language import ModelError
+from quorate.traces import read
 
 from ..native.lowering import load
 
@@ -146,6 +147,7 @@ def test_search_goes_on_to_a_longer_counterexample_with_times(search, build):
     model = two_waits(build, 9, "pass", "pass", "pass", never=f"({OUTLIVES_BOTH}) or n.stage == 6")
     trace = search(model).violation.trace
     assert (trace.steps[-1]["action"], type(trace.system.protocol)) == ("step5", type(model))
+    assert read(trace.export("json"), trace.system).moments == trace.moments
     assert len(trace.times) == trace.length + 1
     assert replay(trace.export("json"), type(model)).outcome == "reproduced"
 
@@ -230,3 +232,10 @@ def test_proof_for_any_size_or_duration_is_rejected_at_its_declaration(scope, bu
     with pytest.raises(ModelError, match="cannot cover all values") as raised:
         prove(build("self.long = Timer(self.wait)", never="n.stage > 1", **options), **scope)
     assert raised.value.place.file.endswith(".py")
+
+
+@pytest.mark.parametrize(("body", "warns"), [("self.short = Timer(1)", True), ("self.stage = 0", False)])
+def test_restart_within_a_step_is_reported_if_it_uses_timers(body, warns, build):
+    options = {"process": f"@restart\ndef recover(self) -> None:\n    {body}", "faults": "Clocks(0), Crash()"}
+    result = check(build("self.long = Timer(5); sync(self)", never="n.stage > 1", **options), engine="reference")
+    assert any("downtime" in each for each in result.warnings) == warns

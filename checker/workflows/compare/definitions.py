@@ -13,6 +13,7 @@ from typing import Literal, NamedTuple
 from ....models.language import Process, Protocol
 from ....models.language.enums import enum_members
 from ....models.language.recovery import goal_functions, recovery_goals
+from ....models.semantics.timers.timing import ASSUMPTION
 from ... import ir
 from ...ir.callgraph import reachable_functions
 from ...ir.frozen import Frozen
@@ -61,8 +62,10 @@ class Definitions:
         kinds = {
             "property": (*program.invariants, *program.step_invariants),
             "lemma": program.lemmas,
-            "assumption": program.assumptions,
+            "assumption": tuple(each for each in program.assumptions if each.name != ASSUMPTION),
         }
+        if program.timing:
+            yield ("assumption", program.timing.describe(self._parameters)), _Definition(())
         for kind, properties in kinds.items():
             for each in properties:
                 names = (each.function, each.witness) if each.witness else (each.function,)

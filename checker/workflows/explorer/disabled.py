@@ -68,7 +68,8 @@ def _group_by_reason(found: Iterable[DisabledEntry]) -> list[dict[str, Any]]:
         new = {"what": [], "who": list(filter(None, who)), "why": list(why), "places": []}
         group = groups.setdefault((tuple(who), why), new)
         group["what"].append(what)
-        group["places"] += [place] * bool(place)
+        if place and not place.startswith("<"):  # Generated code has no file to look at.
+            group["places"].append(place)
     return list(groups.values())
 
 

@@ -10,7 +10,7 @@ from typing import Any
 
 from quorate.checker import ir
 from quorate.checker.ir.features import heard_class
-from quorate.models.language import Map, ModelError, Place, Sent, is_down, rank
+from quorate.models.language import Map, ModelError, Place, Sent, rank
 from quorate.models.language.records import is_signed
 
 from .frame import EvaluatorFrame, EvaluatorState, ProcessInState, fields_of
@@ -280,7 +280,7 @@ EXPRESSIONS: MappingProxyType[type[ir.Expr], Callable[[EvaluatorFrame, Any], Any
         ir.Widen: lambda f, e: f.value(e.value),
         ir.Recast: lambda f, e: f.value(e.value),
         ir.IsInstance: lambda f, e: type(f.value(e.value)) in e.classes,
-        ir.IsDown: lambda f, e: is_down(f.value(e.process)),
+        ir.IsDown: lambda f, e: f.value(e.process).ref in f.world.down,
         ir.IsFaulty: lambda f, e: f.value(e.process).ref in f.world.faulty,
         ir.Heard: lambda f, e: _senders(f, e, f.value(e.message).__eq__),
         ir.HeardWhere: lambda f, e: _senders(f, e, lambda message: _matches(f, e, message)),

@@ -23,6 +23,7 @@ class EvaluatorState(Instance):
     under_way: frozenset[Any] = frozenset()
     queues: tuple[tuple[Any, ...], ...] = ()
     faulty: frozenset[Ref[Any]] = frozenset()
+    down: frozenset[Ref[Any]] = frozenset()
 
     def changing(self, owner: Ref[Any] | None) -> EvaluatorState:
         """Return a copy in which the owner's fields can be assigned without affecting this state."""
