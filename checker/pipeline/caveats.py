@@ -46,7 +46,7 @@ def _instant_restarts(program: Program) -> Iterator[str]:
             (own,) = set(direct_callees(*program.functions[process.restart].body)) - {process.epilogue}
             restart = program.functions[own]
             if timers & (fields_read(program, restart) | fields_written(program, restart)):
-                yield f"{own} uses timers, and runs at once after a crash at a sync point; downtime there is not checked"
+                yield f"{own} uses timers, and runs at once after a crash at a sync point; downtime is not checked"
 
 
 def _implied_bounds(plan: Plan, program: Program, result: Result) -> Iterator[str]:
