@@ -15,7 +15,9 @@ from quorate.checker.engines.symbolic.inference.samples import Sampler
 from quorate.checker.engines.symbolic.inference.templates import Template
 from quorate.checker.engines.symbolic.inference.terms import SELF, Clause, Namespace, atom
 from quorate.checker.engines.symbolic.inference.wording import break_lines, describe, lemma_name
+from quorate.checker.ir.timers import declared
 from quorate.models.language.protocol import model_globals
+from quorate.models.semantics.timers.timing import PREFIX
 
 from ..programs import compile_once
 from ..zoo import ZOO
@@ -38,7 +40,8 @@ def test_every_field_has_atoms_that_can_be_evaluated_and_written(name):
         (method,) = ast.parse(f'def {lemma_name(clause)}():\n """{describe(clause)}"""\n return ({body})').body
         assert ast.unparse(method.body[1].value) == ast.unparse(ast.parse(clause.text))
     fields = (*program.shared, *(field for process in program.processes for field in process.fields))
-    assert [(each.name, ir.describe(each.type)) for each in fields if each.name not in read] == []
+    assert [(each.name, ir.describe(each.type)) for each in declared(fields) if each.name not in read] == []
+    assert not any(name.startswith(PREFIX) for name in read)  # A lemma cannot name the ghost fields of timers.
 
 
 def test_an_atom_that_cannot_be_evaluated_is_an_internal_error():
