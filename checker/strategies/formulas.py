@@ -135,10 +135,8 @@ class FormulaChecker:
         return self._integers(self._bounds.uses.limiting_steps())
 
     def _integers(self, names: Iterable[str]) -> frozenset[str]:
-        roles, names = (
-            self._bounds.roles,
-            set(names) - byzantine_thresholds(self._program) - time_constants(self._program),
-        )
+        roles = self._bounds.roles
+        names = set(names) - byzantine_thresholds(self._program) - time_constants(self._program)
         return frozenset(name for name in names if roles.get(name, ParameterRole.CLUSTER) is not ParameterRole.CLUSTER)
 
     def _bounds_among(self, names: frozenset[str]) -> frozenset[str]:

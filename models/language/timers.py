@@ -35,7 +35,7 @@ class Timer(ABC):
         return f"Timer({self._duration})"
 
 
-@Timer.register
+@Timer.register  # so that `isinstance(self.lease, Timer)` means the same in every engine
 @record
 class RunningTimer:
     """A timer as a state stores it. Ghost fields have its duration and identity.
