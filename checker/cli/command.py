@@ -7,6 +7,7 @@ import shlex
 import sys
 from collections.abc import Container, Iterator, Sequence
 from contextlib import contextmanager
+from itertools import permutations
 from typing import Any
 
 import click
@@ -21,6 +22,9 @@ _RAW_ARGUMENTS = "quorate.typed"
 
 MAX_UNGROUPED = 12
 """Subcommands with at most this many options list them in a single section."""
+
+_SYNONYMS = [("threads", "jobs"), ("all", "keep-going"), ("curves", "plot")]
+"""A subcommand that has one option of a pair accepts the other name too."""
 
 _SECTIONS = {
     "Model": "--model --node --with --without --from",
@@ -43,6 +47,9 @@ class Subcommand(click.Command):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.params += [_color_option(), _traceback_option()]
+        flags = {flag for param in self.params for flag in param.opts}
+        names = {alias: name for pair in _SYNONYMS for alias, name in permutations(pair) if f"--{name}" in flags}
+        self.context_settings["token_normalize_func"] = lambda token: names.get(token, token)
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         with _escaped_usage_errors():

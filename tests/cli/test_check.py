@@ -114,6 +114,21 @@ def test_help_lists_every_option_once_in_small_sections(quorate, command):
     assert sections[-1] == ["--traceback", "--help"]
 
 
+@pytest.mark.parametrize(
+    ("name", "arguments", "expected"),
+    [
+        ("check", "all --jobs=3 --keep-going", {"model": "all", "threads": 3, "keep_going": True}),
+        ("check", "jobs --plot plot", {"model": "jobs", "curves": Path("plot")}),
+        ("prove", "raft --threads 3", {"jobs": 3}),
+        ("ci", "--all", {"keep_going": True}),
+        ("cost", "raft --curves a.svg", {"plot": Path("a.svg")}),
+    ],
+)
+def test_options_have_synonyms(name, arguments, expected):
+    command = import_module(f"quorate.checker.cli.{name}").command
+    assert expected.items() <= command.make_context(name, arguments.split()).params.items()
+
+
 def test_passing_report(quorate, snapshot):
     result = quorate("check", "counter.py", "--exactly", "--progress", "off", "-v")
     assert (result.exit_code, result.stderr) == (0, "")
