@@ -72,18 +72,23 @@ def generate_steps(seed):
     return "\n\n".join([HEADER, *messages, *classes, _block("class Model(Protocol):", settings)]) + "\n"
 
 
+def situation_of(system, state):
+    """Return the conditions on the stages and running timers of `a` and `b`, the first process of each cluster."""
+    tests = []
+    for variable, names, values in zip("ab", system.storage, state.fields, strict=False):
+        fields = dict(zip(names, values, strict=True))
+        tests.append(f"{variable}.stage == {fields['stage']}")
+        for name in (each for each in ("first", "second") if each in fields):
+            tests.append(f"{variable}.{name} is {'not ' * bool(fields[name])}None")
+    return tests
+
+
 def _situations(system):
-    """Return the conditions on stages and running timers in order of discovery, or none if the model is too large."""
-    found, truth = {}, search(system)
-    for state in truth.states if truth.exhaustive else ():
-        tests = []
-        for variable, names, values in zip("ab", system.storage, state.fields, strict=False):
-            fields = dict(zip(names, values, strict=True))
-            tests.append(f"{variable}.stage == {fields['stage']}")
-            for name in (each for each in ("first", "second") if each in fields):
-                tests.append(f"{variable}.{name} is {'not ' * bool(fields[name])}None")
-        found[" and ".join(tests)] = None
-    return list(found)
+    """Return the situations in order of discovery, or none if the model is too large."""
+    truth = search(system)
+    if not truth.exhaustive:
+        return []
+    return list(dict.fromkeys(" and ".join(situation_of(system, state)) for state in truth.states))
 
 
 def generate(seed):

@@ -50,6 +50,10 @@ class FreeSystem(SplitSystem):
 
     _steps = free_steps
 
+    def _process_step(self, state, number, method, arguments):
+        step = super()._process_step(state, number, method, arguments)
+        return step._replace(marks={**step.marks, "process": number})
+
     def _crashes(self, state, index, fault):
         if not isinstance(fault, Clocks):
             yield from super()._crashes(state, index, fault)
@@ -85,11 +89,11 @@ class TickSystem(FreeSystem):
                 yield step
             elif self.starts_timer(step.result):
                 if left > 1:
-                    yield step._replace(result=self._tick(step.result))
+                    yield step._replace(marks={**step.marks, "tick": {}}, result=self._tick(step.result))
             elif not self.is_early(state, step, TICKS):
                 yield step
         if left >= 1:
-            yield Step({}, self._tick(state))
+            yield Step({"tick": {}}, self._tick(state))
 
     def _tick(self, state):
         def tick(number, timer):

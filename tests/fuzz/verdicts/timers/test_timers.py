@@ -5,6 +5,7 @@ from collections import Counter
 import pytest
 from hypothesis import given, strategies
 
+from quorate.models.semantics.temporal import TemporalSpecification
 from quorate.models.semantics.timers import source
 
 from ....examples import examples
@@ -12,6 +13,7 @@ from ..comparison import compare
 from ..test_verdicts import assert_mostly_decided
 from .case import TimedCase
 from .generator import generate, generate_steps
+from .progress import compare_progress
 from .solver import compare_runs
 
 RESTARTS = """\
@@ -66,6 +68,19 @@ def test_verdicts_match_the_integer_clock(tmp_path):
     assert_mostly_decided(counts, "exactly", 0.7)
     assert counts["exactly: holds"] > 0
     assert counts["exactly: violated"] > 0
+
+
+def test_progress_matches_the_integer_clock(tmp_path):
+    counts = Counter()
+    for seed in (1, 2, 3, 4, 9):
+        counts += compare_progress(generate_steps(seed), seed, tmp_path, "native" if seed == 2 else "reference")
+    assert set(counts) == {(kind, each, True) for kind in ("temporal", "recovery") for each in ("holds", "violated")}
+
+
+def test_integer_clock_notices_a_forced_expiry(monkeypatch, tmp_path):
+    monkeypatch.setattr(TemporalSpecification, "with_timer", lambda self, state, step: step)
+    with pytest.raises(AssertionError, match="temporal_"):
+        compare_progress(generate_steps(23), 23, tmp_path)
 
 
 def test_both_oracles_notice_a_missed_restart(monkeypatch, request, tmp_path):
