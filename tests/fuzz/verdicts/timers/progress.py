@@ -12,6 +12,7 @@ from quorate.checker import check
 
 from ....native.lowering import load
 from ..disks.system import SplitCase
+from ..oracle.recovery import recovers
 from ..oracle.search import search
 from ..oracle.system import State
 from .generator import situation_of
@@ -21,15 +22,10 @@ FAIRNESS = '    fairness = (WeakFairness("lefts"), WeakFairness("rights"))\n'
 
 
 def _graph(system, states):
-    """Return the graph of the steps from the states and their successors."""
-    graph, pending = networkx.MultiDiGraph(), list(states)
-    graph.add_nodes_from(states)
-    while pending:
-        state = pending.pop()
+    graph = networkx.MultiDiGraph()
+    for state in states:
         for step in system.steps(state):
             if isinstance(step.result, State):
-                if step.result not in graph:
-                    pending.append(step.result)
                 graph.add_edge(state, step.result, step=step)
     return graph
 
@@ -54,42 +50,30 @@ def _can_stay(system, graph, is_fair):
     return False
 
 
-def _is_stuck(plain, states, is_left):
-    """Return whether one of the states cannot reach the goal, although timers may expire in any order."""
-    system = FreeSystem(plain, {}, is_recovering=True)
-    graph = _graph(system, states)
-    goals = [state for state in graph if is_left(state)]
-    recovered = {state for layer in networkx.bfs_layers(graph.reverse(copy=False), goals) for state in layer}
-    return not recovered.issuperset(states)
-
-
-def compare_progress(source, seed, folder, engine="reference"):
+def compare_progress(steps, seed, folder, engine="reference"):
     """Assert that no property passes wrongly. Return their number by kind, verdict and whether the oracle agrees."""
-    random, counts, plain = Random(seed), Counter(), SplitCase.load_plain(source)
+    random, counts, plain = Random(seed), Counter(), SplitCase.load_plain(steps)
     system = TickSystem(plain, {})
     truth = search(system)
     if not truth.exhaustive:
         return counts
     graph, is_fair, broken = _graph(system, truth.states), bool(seed % 2), {}
-    if is_fair:
-        source += FAIRNESS
-    for number in range(6):
+    source = steps + FAIRNESS if is_fair else steps
+    for name in ("recovery", *(f"temporal_{number}" for number in range(5))):
         tests = random.sample(situation_of(system, random.choice(truth.states)), random.randint(1, 3))
         goal = f"not any({' and '.join(tests)} for a in self.lefts for b in self.rights)"
-        predicate = eval(f"lambda self: {goal}")
-
-        def is_left(state, predicate=predicate):
-            return predicate(system.view(state))
-
-        within = [state for state in graph if not is_left(state)]
-        # A goal sees a process that is down in its initial state, which the oracle's view does not.
-        if number == 0 and "stays_down" not in source:
-            name, decorator = "recovery", "recovery_goal(reliable=True)"
-            broken[name] = _is_stuck(plain, within, is_left)
+        method = f"    def {name}(self) -> bool:\n        return {goal}\n"
+        if name == "recovery":
+            method = "    @recovery_goal(reliable=True)\n" + method
+            marked = SplitCase.load_plain(steps + method).Model.recovery
+            recovering = FreeSystem(plain, {}, is_recovering=True)
+            broken[name] = recovers(recovering, truth.states, marked, is_generous=True) is False
         else:
-            name, decorator = f"temporal_{number}", "always_eventually"
+            predicate = getattr(SplitCase.load_plain(steps + method).Model, name)
+            within = [state for state in graph if not predicate(system.view(state))]
             broken[name] = _can_stay(system, graph.subgraph(within), is_fair)
-        source += f"    @{decorator}\n    def {name}(self) -> bool:\n        return {goal}\n"
+            method = "    @always_eventually\n" + method
+        source += method
     model = load(folder, source).Model
     for name, is_broken in broken.items():
         verdict = check(model(), properties=[name], exactly=True, engine=engine).verdict.value
