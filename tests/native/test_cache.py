@@ -17,8 +17,6 @@ from quorate.checker.engines.native.dialect import cache as caches
 from quorate.checker.engines.native.dialect.cache import Cache, default_folder, key_of
 from quorate.checker.runtime import cache as storage
 
-posix = pytest.mark.skipif(sys.platform == "win32", reason="owners and modes are those of POSIX")
-
 
 def only_file(folder: Path) -> Path:
     (file,) = folder.iterdir()
@@ -72,7 +70,6 @@ def test_renamed_entry_is_ignored(tmp_path: Path) -> None:
     assert cache.get("other") is None
 
 
-@posix
 @pytest.mark.parametrize("mode", [0o666, 0o660, 0o622])
 def test_entry_writable_by_others_is_ignored(tmp_path: Path, mode: int) -> None:
     cache = Cache(tmp_path)
@@ -81,7 +78,6 @@ def test_entry_writable_by_others_is_ignored(tmp_path: Path, mode: int) -> None:
     assert cache.get("k") is None
 
 
-@posix
 def test_entry_owned_by_another_user_is_ignored(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     cache = Cache(tmp_path)
     cache.put("k", b"code")
@@ -90,7 +86,6 @@ def test_entry_owned_by_another_user_is_ignored(tmp_path: Path, monkeypatch: pyt
     assert cache.get("k") is None
 
 
-@posix
 def test_symlink_is_not_followed(tmp_path: Path) -> None:
     cache = Cache(tmp_path / "a")
     cache.put("k", b"code")
@@ -99,7 +94,6 @@ def test_symlink_is_not_followed(tmp_path: Path) -> None:
     assert Cache(tmp_path / "b").get("k") is None
 
 
-@posix
 def test_entries_are_private(tmp_path: Path) -> None:
     Cache(tmp_path / "c").put("k", b"code")
     assert stat.S_IMODE((tmp_path / "c").stat().st_mode) == 0o700
@@ -249,7 +243,6 @@ def test_an_edit_of_the_checker_changes_its_digest_and_is_noticed_while_it_runs(
     assert not storage.sources_are_current()
 
 
-@posix
 @pytest.mark.parametrize(
     ("system", "variables", "expected"),
     [
