@@ -209,6 +209,11 @@ def field_digest(s: Words, field: Word) -> Word:
     raise NotImplementedError
 
 
+def stale_digests(changed: Word) -> Word:
+    """Return a mask of the fields whose digests may depend on the `changed` ones."""
+    raise NotImplementedError
+
+
 def drops_message(a: Words, b: Words) -> Word:
     """Return whether a bag that has room to spare in the first state holds fewer messages in the second."""
     raise NotImplementedError

@@ -18,6 +18,7 @@ from ...engines.native.running import SLOTS
 from ...ir import Program
 from ...ir.roles import ParameterRole, history_only_bounds
 from ..bounds import Bounds
+from .series import least_bounds
 
 ROUNDS = 15
 """The highest round. It is the most that fits four bits."""
@@ -79,8 +80,13 @@ def combined_bounds(program: Program, bounds: Bounds, base: Parameters, *, is_va
     ranges |= dict.fromkeys(filter(None, (bounds.rounds, *bounds.budgets)), COMBINED_ROUNDS)
     if is_varied:
         base = bounds.raise_to(base, {name: 2 for name in bounds.order if bounds.roles[name] is ParameterRole.SYMBOLS})
-    parameters = _raise_all(program, bounds, base, ranges, int(is_varied), COMBINED_MESSAGES)
-    return DeepBounds(parameters, min(1.0, USUAL_WORDS / (_count_words(program, bounds, parameters) or 1)))
+    return _for_values(program, bounds, base, ranges, int(is_varied))
+
+
+def handover_bounds(program: Program, bounds: Bounds, faults: int) -> DeepBounds:
+    """Return the least bounds at which two leaders each add an item, with one more of each other range."""
+    ranges = {name: max(1, bounds.given[name]) + 1 for name in bounds.other_ranges}
+    return _for_values(program, bounds, least_bounds(bounds, 2, length=2), ranges, faults)
 
 
 def far_bounds(program: Program, bounds: Bounds, base: Parameters, by: int) -> Parameters:
@@ -92,6 +98,13 @@ def far_bounds(program: Program, bounds: Bounds, base: Parameters, by: int) -> P
 
     fitting = (each for each in map(at_length, (by, *LENGTHS)) if _count_words(program, bounds, each))
     return next(fitting, None) or at_length(by)
+
+
+def _for_values(
+    program: Program, bounds: Bounds, base: Parameters, ranges: Mapping[str, int], faults: int
+) -> DeepBounds:
+    parameters = _raise_all(program, bounds, base, ranges, faults, COMBINED_MESSAGES)
+    return DeepBounds(parameters, min(1.0, USUAL_WORDS / (_count_words(program, bounds, parameters) or 1)))
 
 
 def _ranges(bounds: Bounds) -> list[str]:

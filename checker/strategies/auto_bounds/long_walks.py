@@ -21,14 +21,14 @@ from ....traces.branches import Arm
 from ....traces.show import format_bounds, format_source_path
 from ...core import Doubt, Parameters
 from ...core.focus import Focus
-from ...core.runs import Outcome, Walks, reached_by
+from ...core.runs import Outcome, Search, Walks, is_within, reached_by
 from ...ir.roles import ParameterRole
 from ..bounds import Bounds
 from ..changes import Change
 from ..query import SearchQuery
 from ..scheduler import Series
 from .combinations import LARGE_CLUSTER
-from .high_bounds import DeepBounds, combined_bounds, deep_bounds, far_bounds
+from .high_bounds import DeepBounds, combined_bounds, deep_bounds, far_bounds, handover_bounds
 from .raising import keep_declared
 
 LONG_WALKS = 32_768
@@ -36,6 +36,9 @@ LONG_WALKS = 32_768
 
 HARM_RUNS = 15
 """The runs on a large cluster that are added once a rule has broken. About one in eight finds a late reply's harm."""
+
+HANDOVER_FAULTS = 4 * (1, 0, 1)
+"""The faults in each run that hands over a lease. A run often misses a stale read, and a longer one hardly helps."""
 
 LONG_STEPS = 250
 """The length of a walk: enough for several elections on five servers."""
@@ -106,7 +109,8 @@ class LongWalks:
         yield self._together([*combined, *runs])
 
     def pursue(self, earlier: Sequence[Outcome]) -> Series:
-        """Look for the harm of a rule that any `earlier` run broke, and for the changed code that none reached."""
+        """Look for what the `earlier` runs left open: a handover, the harm of a broken rule, and changed code."""
+        earlier = [*earlier, *(yield self._together(self._handovers(earlier)))]
         reached, large, usual = reached_by(earlier), self._with_voters(LARGE_CLUSTER), self._with_voters(3)
         if large != usual and (self._lead or any(name in reached for name in self._guides)):
             run = replace(self._deep(large, LONG_WALKS, self._phased(reached)), purpose="harm of a broken rule")
@@ -184,6 +188,19 @@ class LongWalks:
         for name in bounds.clusters:
             larger = bounds.resize(larger, [name], max(larger[name] + 2, min(self._change.largest_number + 2, 7)))
         return larger
+
+    def _handovers(self, earlier: Sequence[Outcome]) -> Iterator[Walks]:
+        """Yield walks in place of the searches for a second leader, if timers gave those too many states."""
+        program = self._query.program
+        if program.timing is None:
+            return
+        too_large = [each.run for each in earlier if isinstance(each.run, Search) and not each.is_exhaustive]
+        focus = replace(self._phased(reached_by(earlier)), seeks_values=True)
+        for faults in HANDOVER_FAULTS:
+            parameters, share = handover_bounds(program, self._bounds, faults)
+            if any(is_within(each.parameters, parameters) for each in too_large):
+                run = self._run(parameters, math.ceil(share * LONG_WALKS), LONG_STEPS, focus)
+                yield replace(run, purpose="handover")
 
     def _from_lead(self, focus: Focus) -> Iterator[Walks]:
         if self._lead is not None and self._lead.moments[-1].state is not None:

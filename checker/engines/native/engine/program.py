@@ -73,7 +73,7 @@ _STUBS = {
     each.__name__: f"def {each.__name__}{inspect.signature(each)}:\n    return 0\n".replace("'", "")
     for each in (
         *(canon, contract.rename_message_set, contract.spare, contract.still, contract.ready, contract.receive),
-        *(contract.fixed_move, contract.open_moves, contract.attempt, contract.field_digest),
+        *(contract.fixed_move, contract.open_moves, contract.attempt, contract.field_digest, contract.stale_digests),
         *(contract.changed_sections, contract.changed_fields, contract.drops_message, contract.rewrites),
     )
 }

@@ -30,26 +30,40 @@ def field_digest(s: Words, field: Word) -> Word:
             h = 0
     return lshr(total, 24) + 1
 
+
+def stale_digests(changed: Word) -> Word:
+    return -1 if changed & {timers} else changed
+
 """
 
 
 def digest_kernel(context: Context, packing: Packing, fields: Sequence[tuple[str, str]]) -> str:
-    """Generate `field_digest`, as `contract` declares it. A field is a cluster, or "" if shared, and a name."""
+    """Generate `field_digest` and `stale_digests`. A field is a cluster, or "" if shared, and a name."""
+    timing = context.program.timing
+    timers = [(each.cluster, each.name) for each in timing.fields] if timing else []
     rows: list[tuple[int, ...]] = []
     starts = [0]
     for number in range(min(len(fields), FIELD_BITS)):
         for field in fields[number::FIELD_BITS]:
-            rows += _rows(packing, field)
+            rows += _rows(packing, field, timers)
         starts.append(len(rows))
     table = context.table([*(cell for row in rows for cell in row), 0])
-    return _KERNEL.format(count=len(starts) - 1, starts=context.table(starts), rows=table, spread=0x2545F4914F6CDD1D)
+    mask = sum({1 << fields.index(each) % FIELD_BITS for each in timers})
+    return _KERNEL.format(
+        count=len(starts) - 1, starts=context.table(starts), rows=table, timers=mask, spread=0x2545F4914F6CDD1D
+    )
 
 
-def _rows(packing: Packing, field: tuple[str, str]) -> Iterator[tuple[int, ...]]:
+def _rows(packing: Packing, field: tuple[str, str], timers: Sequence[tuple[str, str]]) -> Iterator[tuple[int, ...]]:
+    """Yield the rows of a field. Each value includes which timers of its process run, to show who holds a lease."""
     owner, name = field
-    _, rep = packing.layout.records[owner].fields[name]
+    own = packing.layout.records[owner].fields
+    offset, rep = own[name]
+    salts = list(enumerate(_salts(rep, 1)))
+    flags = (own[timer][0] - offset for cluster, timer in timers if cluster == owner)
+    salts += ((cell, salt) for salt, cell in enumerate(flags, rep.cells + 1))
     for first in list(field_cells(packing.layout, [field]))[:: rep.cells or 1]:
-        places = ((packing.places[cell], salt) for cell, salt in enumerate(_salts(rep, 1), first))
+        places = ((packing.places[first + cell], salt) for cell, salt in salts)
         used = [(place, salt) for place, salt in places if place.bits and salt]
         for number, (place, salt) in enumerate(used, 1):
             yield place.word, place.shift, place.mask, salt, int(number == len(used))

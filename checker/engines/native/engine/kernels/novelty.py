@@ -7,7 +7,7 @@ runs that have the same kinds of step, such as two ways to overwrite a log.
 
 from __future__ import annotations
 
-from ...contract import changed_fields, field_digest
+from ...contract import changed_fields, field_digest, stale_digests
 from ...dialect.intrinsics import Word, Words, at, ctz, kernel
 from ..control import WORDS
 from ..walk_layout import DIGEST_COUNT, DIGESTS, HITS_AT, SHORTEST, VALUE_FEATURES
@@ -32,7 +32,7 @@ def count_values(archive: Words, table: Word, before: Words, length: Word) -> Wo
     """
     after = at(before, WORDS)
     changed = changed_fields(before, after)
-    stale = changed if archive[DIGEST_COUNT] else -1
+    stale = stale_digests(changed) if archive[DIGEST_COUNT] else -1
     while stale != 0:
         field = ctz(stale)
         archive[DIGESTS + field] = field_digest(after, field)
