@@ -168,7 +168,10 @@ class _Shrinker:
 
     def _consider(self, found: Trace | None) -> bool:
         """Adopt `found` if it is a valid counterexample, and return whether it was."""
-        is_better = found is not None and self._keeps_prefix(found) and not found.is_impossible
+        is_better = found is not None and self._keeps_prefix(found)
+        # A walk may have several detours that no real times fit, and they go one at a time.
+        if found is not None and found.is_impossible and not self._best.is_impossible:
+            is_better = False
         if found is not None and is_better:
             # another cluster size changes the majority, which may allow a shorter trace
             if found.length < self._best.length or found.system.refs != self._best.system.refs:
