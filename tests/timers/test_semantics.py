@@ -6,8 +6,10 @@ import pytest
 
 from quorate.checker import bmc, check, check_for, prove, replay, simulate
 from quorate.checker.core import ModelFailed
+from quorate.checker.strategies import shrinking
 from quorate.models.language import ModelError
 from quorate.traces import read
+from quorate.traces.partial_replay import PartialReplayer
 
 from ..native.lowering import load
 
@@ -140,6 +142,28 @@ def test_error_without_times_is_inconclusive(build):
     assert verdict(two_waits(build, 9, fails, never="n.stage > 9")) == "inconclusive"
     with pytest.raises(ModelFailed):
         verdict(two_waits(build, 11, fails, never="n.stage > 9"))
+
+
+DETOURS = """
+waits: Annotated[int, Range(0, 4)] = durable(0)
+
+@action
+def wait(self) -> None:
+    require(self.short is None and self.long is not None and self.waits < 2 * min(self.stage, 2))
+    self.short, self.waits = Timer(5), self.waits + 1
+"""
+
+
+def test_shrinking_removes_several_detours_without_times(build, monkeypatch):
+    monkeypatch.setattr(shrinking._Shrinker, "_search", lambda self: False)  # as in a model that is too large for it
+    restart = "require(self.short is None); self.long = Timer(9)"
+    model = build(restart, restart, restart, never="n.stage == 3", process=DETOURS)
+    direct = check(model, engine="reference").violation.trace
+    start, first, second, last = (each.step for each in direct.moments)
+    detour = [first._replace(name=name) for name in 2 * ("wait", "expire_short")]
+    walked = PartialReplayer(direct.system, direct).take(direct, [start, first, *detour, second, *detour, last])
+    assert (walked.length, walked.is_impossible) == (11, True)
+    assert shrinking.shrink(walked).trace.moments == direct.moments
 
 
 @pytest.mark.parametrize("search", [check, check_for])

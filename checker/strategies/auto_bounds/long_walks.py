@@ -1,7 +1,7 @@
 """Long walks at high bounds, where a model gives reason to look further.
 
-They combine rounds, lengths and faults, try a protocol on five servers, follow a broken design rule to its harm, take
-the steps that a candidate change adds, and keep each parameter that steps compute with at its declared value.
+They combine rounds, lengths and faults, try a protocol on five servers, hand over a lease, follow a broken design rule
+to its harm, take the steps that a candidate change adds, and keep each parameter that steps compute with as declared.
 """
 
 from __future__ import annotations

@@ -62,6 +62,8 @@ def test_verdicts_match_the_integer_clock(tmp_path):
     counts = Counter()
     for seed in range(6):
         modes = ["exactly", "unbounded", ("native-unbounded", "prove", "native", "symmetry")[seed % 4]]
+        if seed < 2:
+            modes.append("native-walks")
         comparison = compare(generate(seed), seed, modes, tmp_path, TimedCase)
         assert not comparison.failures, seed
         counts += comparison.counts

@@ -1,0 +1,63 @@
+"""Walks find a stale read, without a design rule, where timers give the search for it too many states."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+
+from quorate.checker.core.focus import Focus
+from quorate.checker.core.runs import Outcome, Search
+from quorate.checker.strategies import shrinking
+from quorate.checker.strategies.auto_bounds.driver import AutomaticCheck
+from quorate.checker.strategies.auto_bounds.long_walks import LONG_STEPS, LONG_WALKS, LongWalks
+from quorate.checker.strategies.scheduler import Scheduler, Work, is_violation
+from quorate.models.mutants.raft_timed_lease import RestartForgetsPromise, ResumesAfterTransfer
+from quorate.models.raft.lease import LeaseRaft
+from quorate.models.raft.timed_lease import TimedLeaseRaft, TimedLeaseServer
+
+from ..pipeline.test_long_walks import walk
+from ..strategies.plans import bounds_of, query_of, runs_of
+
+
+def after_giving_up(model, terms=2):
+    search = Search(model(servers=3, terms=terms, entries=2, requests=2).parameters, "")
+    return LongWalks(query_of(model()), bounds_of(model()), 0).pursue([Outcome(search)])
+
+
+def test_a_handover_has_a_second_heartbeat_with_and_without_faults():
+    runs = runs_of(after_giving_up(TimedLeaseRaft), Outcome)
+    names = "servers", "terms", "entries", "reads", "crashes"
+    assert {tuple(run.parameters[name] for name in names) for run in runs} == {(3, 2, 2, 2, 0), (3, 2, 2, 2, 1)}
+    assert len({run.seed for run in runs}) == len(runs)
+    assert all(run.is_required for run in runs)
+
+
+@pytest.mark.parametrize(("model", "terms"), [(LeaseRaft, 2), (TimedLeaseRaft, 3)])
+def test_other_checks_take_no_such_walks(model, terms):
+    assert runs_of(after_giving_up(model, terms), Outcome) == []
+
+
+@pytest.mark.parametrize("changed", [RestartForgetsPromise, ResumesAfterTransfer])
+def test_they_find_the_stale_read_of_a_published_bug(changed, monkeypatch):
+    model = TimedLeaseRaft.with_process(changed)
+    check = AutomaticCheck(replace(query_of(model()), properties=("read_current",)), bounds_of(model()), 0)
+    log = Scheduler(0).finish(Work(after_giving_up(model), check.perform, is_violation))
+    [last] = filter(is_violation, log.outcomes)
+    assert (last.run.purpose, last.run.focus.guides, last.result.violation.name) == ("handover", (), "read_current")
+    monkeypatch.setattr(shrinking._Shrinker, "_search", lambda self: False)  # deleting steps must suffice
+    assert not shrinking.shrink(last.result.violation, lowest=last.run.parameters).trace.is_impossible
+
+
+class KeepsFirstPromise(TimedLeaseServer):
+    def recognise_leader(self) -> None:
+        earlier = self.promise
+        super().recognise_leader()
+        if earlier is not None:
+            self.promise = earlier
+
+
+def test_values_are_told_apart_by_the_timers_of_their_process():
+    protocol = TimedLeaseRaft.with_process(KeepsFirstPromise)(servers=3, entries=2, requests=2, messages=9, crashes=1)
+    result = walk(protocol, ["read_current"], Focus(phased=True, seeks_values=True), LONG_WALKS, LONG_STEPS)
+    assert result.violation.name == "read_current"
