@@ -17,32 +17,40 @@ from quorate.models.raft.lease import LeaseRaft
 from quorate.models.raft.timed_lease import TimedLeaseRaft, TimedLeaseServer
 
 from ..pipeline.test_long_walks import walk
-from ..strategies.plans import bounds_of, query_of, runs_of
+from ..strategies.plans import bounds_of, ended, query_of, runs_of
 
 
-def after_giving_up(model, terms=2):
-    search = Search(model(servers=3, terms=terms, entries=2, requests=2).parameters, "")
-    return LongWalks(query_of(model()), bounds_of(model()), 0).pursue([Outcome(search)])
+def handovers(model, *earlier):
+    return LongWalks(query_of(model()), bounds_of(model()), 0).pursue(earlier)
 
 
 def test_a_handover_has_a_second_heartbeat_with_and_without_faults():
-    runs = runs_of(after_giving_up(TimedLeaseRaft), Outcome)
+    runs = runs_of(handovers(TimedLeaseRaft), Outcome)
     names = "servers", "terms", "entries", "reads", "crashes"
     assert {tuple(run.parameters[name] for name in names) for run in runs} == {(3, 2, 2, 2, 0), (3, 2, 2, 2, 1)}
     assert len({run.seed for run in runs}) == len(runs)
     assert all(run.is_required for run in runs)
 
 
-@pytest.mark.parametrize(("model", "terms"), [(LeaseRaft, 2), (TimedLeaseRaft, 3)])
-def test_other_checks_take_no_such_walks(model, terms):
-    assert runs_of(after_giving_up(model, terms), Outcome) == []
+def test_a_model_without_timers_takes_no_such_walks():
+    assert runs_of(handovers(LeaseRaft), Outcome) == []
+
+
+@pytest.mark.parametrize(
+    ("exhaustive", "any_messages", "crashes"), [(True, True, {1}), (False, True, {0, 1}), (True, False, {0, 1})]
+)
+def test_only_a_search_that_covers_them_replaces_them(exhaustive, any_messages, crashes):
+    parameters = TimedLeaseRaft(servers=3, entries=2, requests=2, batch=2, reads=2).parameters
+    earlier = ended(Search(parameters, "", any_messages=any_messages), exhaustive=exhaustive)
+    vars(earlier.result).update(actions={}, reached=(), any_messages=any_messages)
+    assert {run.parameters["crashes"] for run in runs_of(handovers(TimedLeaseRaft, earlier), Outcome)} == crashes
 
 
 @pytest.mark.parametrize("changed", [RestartForgetsPromise, ResumesAfterTransfer])
 def test_they_find_the_stale_read_of_a_published_bug(changed, monkeypatch):
     model = TimedLeaseRaft.with_process(changed)
     check = AutomaticCheck(replace(query_of(model()), properties=("read_current",)), bounds_of(model()), 0)
-    log = Scheduler(0).finish(Work(after_giving_up(model), check.perform, is_violation))
+    log = Scheduler(0).finish(Work(handovers(model), check.perform, is_violation))
     [last] = filter(is_violation, log.outcomes)
     assert (last.run.purpose, last.run.focus.guides, last.result.violation.name) == ("handover", (), "read_current")
     monkeypatch.setattr(shrinking._Shrinker, "_search", lambda self: False)  # deleting steps must suffice

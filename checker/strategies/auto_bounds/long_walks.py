@@ -190,15 +190,16 @@ class LongWalks:
         return larger
 
     def _handovers(self, earlier: Sequence[Outcome]) -> Iterator[Walks]:
-        """Yield walks in place of the searches for a second leader, if timers gave those too many states."""
-        program = self._query.program
-        if program.timing is None:
+        """Yield walks with a second leader at bounds that no search covered, since timers multiply the states."""
+        program, bounds = self._query.program, self._bounds
+        if program.timing is None or not self.combined_bounds:
             return
-        too_large = [each.run for each in earlier if isinstance(each.run, Search) and not each.is_exhaustive]
+        searches = [each.run for each in earlier if isinstance(each.run, Search) and each.is_exhaustive]
         focus = replace(self._phased(reached_by(earlier)), seeks_values=True)
         for faults in HANDOVER_FAULTS:
-            parameters, share = handover_bounds(program, self._bounds, faults)
-            if any(is_within(each.parameters, parameters) for each in too_large):
+            parameters, share = handover_bounds(program, bounds, faults)
+            unbounded = {**parameters, **dict.fromkeys(bounds.on_messages, 0)}
+            if not any(is_within(unbounded if each.any_messages else parameters, each.parameters) for each in searches):
                 run = self._run(parameters, math.ceil(share * LONG_WALKS), LONG_STEPS, focus)
                 yield replace(run, purpose="handover")
 
