@@ -6,6 +6,7 @@ from dataclasses import replace
 
 import pytest
 
+from quorate.checker.core import ANY
 from quorate.checker.core.focus import Focus
 from quorate.checker.core.runs import Outcome, Search
 from quorate.checker.strategies import shrinking
@@ -37,12 +38,15 @@ def test_a_model_without_timers_takes_no_such_walks():
 
 
 @pytest.mark.parametrize(
-    ("exhaustive", "any_messages", "crashes"), [(True, True, {1}), (False, True, {0, 1}), (True, False, {0, 1})]
+    ("servers", "exhaustive", "any_messages", "crashes"),
+    [(3, True, True, {1}), (3, False, True, {0, 1}), (3, True, False, {0, 1}), (4, True, True, {0, 1})],
 )
-def test_only_a_search_that_covers_them_replaces_them(exhaustive, any_messages, crashes):
-    parameters = TimedLeaseRaft(servers=3, entries=2, requests=2, batch=2, reads=2).parameters
+def test_only_a_search_that_covers_them_replaces_them(servers, exhaustive, any_messages, crashes):
+    parameters = TimedLeaseRaft(servers=servers, entries=2, requests=2, batch=2, reads=2).parameters
     earlier = ended(Search(parameters, "", any_messages=any_messages), exhaustive=exhaustive)
-    vars(earlier.result).update(actions={}, reached=(), any_messages=any_messages)
+    if any_messages:
+        parameters = {**parameters, "messages": ANY, "duplicates": ANY}
+    vars(earlier.result).update(actions={}, reached=(), parameters=parameters)
     assert {run.parameters["crashes"] for run in runs_of(handovers(TimedLeaseRaft, earlier), Outcome)} == crashes
 
 

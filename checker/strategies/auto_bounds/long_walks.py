@@ -21,7 +21,7 @@ from ....traces.branches import Arm
 from ....traces.show import format_bounds, format_source_path
 from ...core import Doubt, Parameters
 from ...core.focus import Focus
-from ...core.runs import Outcome, Search, Walks, is_within, reached_by
+from ...core.runs import Outcome, Walks, covers, reached_by
 from ...ir.roles import ParameterRole
 from ..bounds import Bounds
 from ..changes import Change
@@ -194,12 +194,13 @@ class LongWalks:
         program, bounds = self._query.program, self._bounds
         if program.timing is None or not self.combined_bounds:
             return
-        searches = [each.run for each in earlier if isinstance(each.run, Search) and each.is_exhaustive]
+        searched = [each.result.parameters for each in earlier if each.result is not None and each.is_exhaustive]
+        only_pruning = bounds.scope().only_pruning
         focus = replace(self._phased(reached_by(earlier)), seeks_values=True)
+        by_faults = {faults: handover_bounds(program, bounds, faults) for faults in set(HANDOVER_FAULTS)}
         for faults in HANDOVER_FAULTS:
-            parameters, share = handover_bounds(program, bounds, faults)
-            unbounded = {**parameters, **dict.fromkeys(bounds.on_messages, 0)}
-            if not any(is_within(unbounded if each.any_messages else parameters, each.parameters) for each in searches):
+            parameters, share = by_faults[faults]
+            if not any(covers(each, parameters, only_pruning) for each in searched):
                 run = self._run(parameters, math.ceil(share * LONG_WALKS), LONG_STEPS, focus)
                 yield replace(run, purpose="handover")
 
