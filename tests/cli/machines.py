@@ -12,7 +12,7 @@ from contextlib import contextmanager
 from typing import Any
 from unittest.mock import patch
 
-from quorate.checker.engines.distributed.cluster.connection import DEFAULTS, without_cloud_detection
+from quorate.checker.engines.distributed.cluster.connection import DEFAULTS, SINGLE_MACHINE, without_cloud_detection
 
 NODE = {"num_cpus": 1, "object_store_memory": 2**28}
 
@@ -34,7 +34,7 @@ class Machines:
 @contextmanager
 def machines() -> Iterator[Machines]:
     """Start the cluster, and export its token to subprocesses while it runs."""
-    settings = DEFAULTS | {"RAY_AUTH_TOKEN": secrets.token_hex(16)}
+    settings = DEFAULTS | SINGLE_MACHINE | {"RAY_AUTH_TOKEN": secrets.token_hex(16)}
     settings["GRPC_ENABLE_FORK_SUPPORT"] = "0"  # The ray:// server forks while gRPC is active.
     pipes: dict[str, Any] = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True}
     with patch.dict(os.environ, settings), subprocess.Popen([sys.executable, "-P", __file__], **pipes) as process:
@@ -44,7 +44,7 @@ def machines() -> Iterator[Machines]:
 def serve() -> None:
     from ray.cluster_utils import Cluster
 
-    with socket.create_server(("", 0)) as free:
+    with socket.create_server(("127.0.0.1", 0)) as free:
         port = free.getsockname()[1]
     head = NODE | {"num_cpus": 0, "include_dashboard": False, "ray_client_server_port": port}
     cluster: Any = Cluster(initialize_head=True, head_node_args=head)

@@ -12,7 +12,7 @@ import time
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
-from quorate.checker.engines.distributed.cluster.connection import DEFAULTS
+from quorate.checker.engines.distributed.cluster.connection import DEFAULTS, SINGLE_MACHINE
 
 ADDRESSES = {"head": "10.9.0.1", "second": "10.9.0.2", "third": "10.9.0.3"}
 HEAD = f"{ADDRESSES['head']}:6379"
@@ -22,6 +22,7 @@ SANDBOX = ["unshare", "--map-root-user", "--net", "--mount", "--pid", "--fork", 
 NETWORK = """
 mount -t tmpfs none /run
 mount --bind hosts /etc/hosts
+mount --bind resolv.conf /etc/resolv.conf
 ip link add switch type bridge
 ip link set switch up
 """
@@ -41,6 +42,17 @@ hostname {name}
 """
 STAY = "echo $$\nexec cat"  # until the test closes the pipe, or is killed
 
+# Even with --node-ip-address, Ray's processes look up the route to a public address. SINGLE_MACHINE prevents that, but
+# `ray start` then joins no cluster. So that command alone runs without the setting, and is told the answer.
+RAY = """
+from ray._private import ray_constants, services
+from ray.scripts.scripts import main
+
+ray_constants.ENABLE_RAY_CLUSTER = True
+services.node_ip_address_from_perspective = lambda towards=None: "{address}"
+main()
+"""
+
 
 def is_available():
     """Return whether this user can create such a network."""
@@ -54,11 +66,12 @@ class Hosts:
     def __init__(self, folder, stack):
         self._folder, self._stack, self._pids = folder, stack, {}
         (folder / "hosts").write_text("127.0.0.1 localhost\n" + "".join(f"{a} {n}\n" for n, a in ADDRESSES.items()))
+        (folder / "resolv.conf").write_text("nameserver 127.0.0.1\n")  # the machine's name server is outside
         # Without this file, Ray asks for cloud metadata even if usage statistics are off.
         (folder / "ray_bootstrap_config.yaml").write_text("{}\n")
         inherited = {name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")}
         own = {"HOME": str(folder), "TMPDIR": "/run/local", "RAY_AUTH_TOKEN": secrets.token_hex(16)}
-        self._environment = inherited | DEFAULTS | own
+        self._environment = inherited | DEFAULTS | SINGLE_MACHINE | own
         links = "".join(LINK.format(name=name, address=address) for name, address in ADDRESSES.items())
         sandbox = self._start([*SANDBOX, "sh", "-ec", NETWORK + links + STAY])
         assert sandbox.stdout.readline(), "the network could not be created"
@@ -100,18 +113,8 @@ class Hosts:
             role = ["--head", "--include-dashboard=false"] if name == "head" else [f"--address={HEAD}"]
             size = ["--num-cpus=1", "--num-gpus=0", f"--object-store-memory={2**28}"]
             options = [*role, *size, f"--node-ip-address={address}", "--disable-usage-stats"]
-            self.output(
-                name,
-                "sh",
-                "-c",
-                'exec "$@" >>ray.log 2>&1',
-                "sh",
-                sys.executable,
-                "-m",
-                "ray.scripts.scripts",
-                "start",
-                *options,
-            )
+            start = [sys.executable, "-c", RAY.format(address=address), "start", *options]
+            self.output(name, "sh", "-c", 'exec "$@" >>ray.log 2>&1', "sh", *start)
 
 
 @contextmanager

@@ -6,6 +6,7 @@ import logging
 import os
 import secrets
 import socket
+import sys
 from collections.abc import Iterator
 from contextlib import contextmanager, nullcontext, suppress
 from importlib.util import find_spec
@@ -19,8 +20,13 @@ from .....models.language import ModelError
 DEFAULTS = {"RAY_AUTH_MODE": "token", "RAY_USAGE_STATS_ENABLED": "0", "RAY_worker_niceness": "0"}
 """Environment defaults.
 
-Ray listens on all interfaces and runs any code it receives, so it needs a token. At their default niceness its workers
-would be starved by ours.
+Ray runs any code it receives, so it needs a token. At their default niceness its workers would be starved by ours.
+"""
+
+SINGLE_MACHINE = {"RAY_ENABLE_WINDOWS_OR_OSX_CLUSTER": "0"}
+"""The setting that makes the loopback Ray's own address, also on Linux.
+
+Otherwise Ray listens on all interfaces, and finds its address by looking up the route to a public one.
 """
 
 _FORMS = "the head's HOST:PORT, ray://HOST:PORT, auto for a cluster running here, or local to start one"
@@ -47,6 +53,8 @@ def ray_connection(address: str, sources: Path | None = None) -> Iterator[None]:
     require_reachable(address)
     for name, value in DEFAULTS.items():
         os.environ.setdefault(name, value)
+    if address == "local":
+        _stay_on_loopback()
     _silence()
     import ray
 
@@ -56,6 +64,14 @@ def ray_connection(address: str, sources: Path | None = None) -> Iterator[None]:
             yield
         finally:
             ray.shutdown()
+
+
+def _stay_on_loopback() -> None:
+    os.environ.update(SINGLE_MACHINE)
+    # Ray reads the setting when it is imported, which the user's program may have done.
+    constants = sys.modules.get("ray._private.ray_constants")
+    if constants is not None:
+        vars(constants)["ENABLE_RAY_CLUSTER"] = False
 
 
 @contextmanager
@@ -130,7 +146,10 @@ def _connect(address: str, sources: Path | None, tries: int = 3) -> None:
         if isinstance(error, ConnectionAbortedError) and tries > 1:
             ray.shutdown()  # ray:// starts a server process per client, which occasionally fails
             return _connect(address, sources, tries - 1)
-        instead = "check that it runs the same Python and Ray versions, and that its token is in ~/.ray/auth_token"
+        if address == "local":
+            instead = "try again when the machine is less busy, and read Ray's logs in the temporary folder"
+        else:
+            instead = "check that it runs the same Python and Ray versions, and that its token is in ~/.ray/auth_token"
         raise _no_cluster(address, first_line(error), instead) from error
 
 
