@@ -14,10 +14,12 @@ import click
 from click.core import ParameterSource
 
 from ..reporting.console import escape_commands, escape_unencodable, has_lost_output, wants_colour
+from ..runtime.cache import caching_on_disk
 from ..runtime.exit_status import ExitStatus
 from .signals import interruptible
 
 _TRACEBACK = "quorate.traceback"
+_NO_CACHE = "quorate.no_cache"
 _RAW_ARGUMENTS = "quorate.typed"
 
 MAX_UNGROUPED = 12
@@ -32,7 +34,7 @@ _SECTIONS = {
     "Bounds": "--parameter --size --exactly --time --depth --unbounded --any",
     "Properties": "--property --waive --waive-rules --never --deadlock --recovery --no-recovery --all --invariant"
     " --lemma --no-lemmas --houdini --infer --no-properties --every-state",
-    "Search": "--walks --steps --k --symmetry --engine --threads --jobs --seed --hash-seed --no-cache",
+    "Search": "--walks --steps --k --symmetry --engine --threads --jobs --seed --hash-seed",
     "Limits (inconclusive when reached)": "--time-limit --memory-limit --state-limit --max-states --max-depth",
     "Large state spaces": "--checkpoint --resume --disk --cluster --shards",
     "Output": "--trace --keep --save-lemmas --traces --format --output --report --curves"
@@ -46,7 +48,7 @@ class Subcommand(click.Command):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.params += [_color_option(), _traceback_option()]
+        self.params += [_no_cache_option(), _color_option(), _traceback_option()]
         flags = {flag for param in self.params for flag in param.opts}
         names = {alias: name for pair in _SYNONYMS for alias, name in permutations(pair) if f"--{name}" in flags}
         self.context_settings["token_normalize_func"] = lambda token: names.get(token, token)
@@ -61,7 +63,7 @@ class Subcommand(click.Command):
 
     def invoke(self, ctx: click.Context) -> None:
         escape_unencodable()
-        with interruptible(), _escaped_usage_errors():
+        with interruptible(), _escaped_usage_errors(), caching_on_disk(not ctx.meta.get(_NO_CACHE)):
             try:
                 super().invoke(ctx)
             except click.exceptions.Exit as verdict:
@@ -107,6 +109,20 @@ def _original_arguments(context: click.Context, param: click.Parameter) -> Itera
             yield param.opts[0]
         if not (isinstance(param, click.Option) and param.is_flag):
             yield str(value)
+
+
+def _no_cache_option() -> click.Option:
+    return click.Option(
+        ["--no-cache"],
+        is_flag=True,
+        callback=_set_no_cache,
+        expose_value=False,
+        help="Disable the on-disk cache of compiled models.",
+    )
+
+
+def _set_no_cache(ctx: click.Context, option: click.Parameter, value: bool) -> None:
+    ctx.meta[_NO_CACHE] = value
 
 
 def _color_option() -> click.Option:

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any, TypeVar, cast
 
 import click
 
+from ..runtime.cache import is_caching_on_disk
 from .quantities import as_bytes, as_seconds
 from .reporting import parse_report_targets
 
@@ -118,7 +119,7 @@ def request(function: F) -> F:
         spec = replace(spec, begin=read_trace_prefix(begin), node=node)
         values = {field.name: given.pop(field.name) for field in fields(CheckRequest) if field.name in given}
         since = click.get_current_context().obj or time.monotonic()
-        built = CheckRequest(properties=properties or None, since=since, **values)
+        built = CheckRequest(properties=properties or None, since=since, no_cache=not is_caching_on_disk(), **values)
         return function(spec, built.for_model(spec), **given)
 
     return cast(F, node(command))
@@ -211,9 +212,8 @@ begin = click.option(
     help="Start from the end of a saved trace, or from the given step, using the trace's parameters.",
 )
 
-native = compose(
-    click.option("--threads", type=click.IntRange(1, 1024), metavar="N", help="Native threads. Default: all cores."),
-    click.option("--no-cache", is_flag=True, help="Disable the on-disk cache of compiled models."),
+threads = click.option(
+    "--threads", type=click.IntRange(1, 1024), metavar="N", help="Native threads. Default: all cores."
 )
 
 engine = compose(
@@ -224,7 +224,7 @@ engine = compose(
         show_default=True,
         help="native compiles the model, reference runs it in Python, and auto prefers native.",
     ),
-    native,
+    threads,
 )
 
 _FOLDER: dict[str, Any] = {"metavar": "FOLDER", "type": click.Path(path_type=Path, readable=False)}

@@ -49,7 +49,7 @@ class ShrinkOutcome:
 @click.option(
     "--time-limit", callback=as_seconds, metavar="TIME", help="Stop with the best trace so far: 90 (s), 5m, 2h."
 )
-@options.native
+@options.threads
 @options.text_or_json
 @click.option(
     "--output",
@@ -65,7 +65,6 @@ def command(
     parameters: dict[str, str],
     time_limit: float | None,
     threads: int | None,
-    no_cache: bool,
     style: str,
     output: Path | None,
 ) -> None:
@@ -77,7 +76,7 @@ def command(
     require_writable(output)
     limits = command_limits(None, None, time_limit, None)
     with enforce_limits(limits):
-        result = _shrink_file(trace, ModelResolver(model, candidates, parameters, node), limits, threads, not no_cache)
+        result = _shrink_file(trace, ModelResolver(model, candidates, parameters, node), limits, threads)
     print_stdout(_as_json(result) if style == "json" else fit_terminal(_as_text(result)))
     shrunk_traces = [(s.name, s.trace) for s in (result.shrunk,) if s]
     for line in trace_files.save_counterexamples(shrunk_traces, output) if output else ():
@@ -88,7 +87,7 @@ def command(
     raise click.exceptions.Exit(ExitStatus.VIOLATED if shrunk_traces else ExitStatus.HOLDS)
 
 
-def _shrink_file(file: Path, models: ModelResolver, limits: Limits, threads: int | None, cached: bool) -> ShrinkOutcome:
+def _shrink_file(file: Path, models: ModelResolver, limits: Limits, threads: int | None) -> ShrinkOutcome:
     recording = read_saved_trace(file)
     loaded = models.model(recording)
     replayed = models.replay(recording, loaded)
@@ -96,9 +95,7 @@ def _shrink_file(file: Path, models: ModelResolver, limits: Limits, threads: int
         return ShrinkOutcome(file, replayed)
     with in_progress("auto", loaded.name) as progress:
         trace = replace(replayed.trace, model=loaded.name)
-        return ShrinkOutcome(
-            file, replayed, shrink(trace, limits=limits, threads=threads, cached=cached, progress=progress)
-        )
+        return ShrinkOutcome(file, replayed, shrink(trace, limits=limits, threads=threads, progress=progress))
 
 
 def _as_text(result: ShrinkOutcome) -> str:

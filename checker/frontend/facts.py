@@ -7,15 +7,31 @@ from ...models.language.external import is_external
 from ...models.language.timers import RunningTimer
 from ...models.semantics.facts import ModelFacts
 from ..ir.facts import find_facts
-from .compile import check_step_rules, lower_protocol, translate
+from .translations import translation_of
 
 
 def translate_for_facts(model: type[Protocol]) -> ModelFacts:
+    """Return the facts of a protocol class, from the cache of translations if it compiles."""
+    if is_external(model):
+        return _partial_facts(model, None)
+    try:
+        program, facts = translation_of(model)
+    except ModelError as error:
+        return _partial_facts(model, error)
+    if program.uncompiled:
+        return _partial_facts(model, facts)
+    return facts
+
+
+def _partial_facts(model: type[Protocol], compiled: ModelFacts | ModelError | None) -> ModelFacts:
     """Return the facts of the functions that can be translated, with only the checks of `heard` and `sync`.
 
     The others may do anything. Sync points, forgeries and item assignments are therefore assumed everywhere, and
-    `heard`, `sent` and `has_lost_writes` raise an error unless they are known to be used.
+    `heard`, `sent` and `has_lost_writes` raise an error unless they are known to be used. `compiled` is the outcome of
+    the whole translation, which an external model lacks.
     """
+    from .compile import check_step_rules, lower_protocol  # most of the front end, which a cached model does not need
+
     unknown = ModelFacts(syncing=frozenset(() if is_external(model) else model._clusters), assigns_items=True)
     try:
         program, compiler = lower_protocol(model)
@@ -27,11 +43,10 @@ def translate_for_facts(model: type[Protocol]) -> ModelFacts:
     if not compiler.errors and not has_timers:
         return facts
     # Guards are checked, and timers lowered, only if they are compiled.
-    if (facts.hears or has_timers) and not is_external(model):
-        try:
-            return find_facts(translate(model))
-        except ModelError as error:
-            facts = facts._replace(refusal=facts.refusal or error)
+    if facts.hears or has_timers:
+        if isinstance(compiled, ModelFacts):
+            return compiled
+        facts = facts._replace(refusal=facts.refusal or compiled)
     if not compiler.errors:
         return facts
     syncing = frozenset(model._clusters) if compiler.notes.syncing else unknown.syncing

@@ -7,9 +7,8 @@ import io
 import operator
 import pickle
 import sys
-from collections.abc import Iterator, Sequence
-from contextlib import contextmanager, suppress
-from contextvars import ContextVar
+from collections.abc import Sequence
+from contextlib import suppress
 from types import FunctionType, MappingProxyType
 from typing import Any
 
@@ -36,7 +35,6 @@ _SOURCES = (
 
 _LIBRARY = __name__.partition(".")[0]
 
-_uses_disk = ContextVar("uses_disk", default=False)
 _recent: dict[str, tuple[Sequence[object], ir.Program, ModelFacts]] = {}
 """The latest translations by key, each with the objects that it may refer to."""
 
@@ -51,23 +49,14 @@ def compile_model(model: Protocol | type[Protocol]) -> ir.Program:
     """
     reject_external(model)
     cls = model if isinstance(model, type) else type(model)
-    program, facts = _translation_of(cls)
+    program, facts = translation_of(cls)
     set_facts(cls, facts)
     return program
 
 
-@contextmanager
-def caching_on_disk(is_on: bool) -> Iterator[None]:
-    """Let `compile_model` read and write the on-disk cache within this block, or prevent it."""
-    token = _uses_disk.set(is_on)
-    try:
-        yield
-    finally:
-        _uses_disk.reset(token)
-
-
 @once_per_check
-def _translation_of(cls: type[Protocol]) -> tuple[ir.Program, ModelFacts]:
+def translation_of(cls: type[Protocol]) -> tuple[ir.Program, ModelFacts]:
+    """Return the program and the facts of a protocol class that is not external. Raises: as `compile_model`."""
     inputs = fingerprint_of(cls)
     return _reuse_or_translate(cls, inputs) if inputs else _translate(cls)
 
@@ -80,7 +69,7 @@ def _reuse_or_translate(cls: type[Protocol], inputs: Fingerprint) -> tuple[ir.Pr
     if known and all(map(operator.is_, known[0], inputs.objects)):
         program, facts = known[1:]
     else:
-        cache = Cache(default_folder() if _uses_disk.get() and sources_are_current() else None)
+        cache = Cache(default_folder() if sources_are_current() else None)
         if stored := cache.get(f"{key}-ir"):
             program, facts = _Reader(stored, inputs.objects).load()
         else:

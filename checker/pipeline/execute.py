@@ -18,7 +18,8 @@ from ...traces import Trace
 from ..core import Limits, ModelFailed, Options, Progress, Result, Statistics, TracePrefix
 from ..core.dead_candidates import require_progress
 from ..core.runs import Outcome, Run, Search
-from ..frontend import caching_on_disk, compile_model
+from ..frontend import compile_model
+from ..runtime.cache import caching_on_disk
 from ..runtime.deadline import Deadline
 from ..strategies.auto_bounds.driver import AutomaticCheck, count_workers, search_with_automatic_bounds
 from ..strategies.auto_bounds.long_walks import LongWalks

@@ -26,6 +26,8 @@ _DIGEST = 32
 _ROOT = str(Path(__file__).parents[2])
 _IMPORTED_AT = time.time()
 _hashed: list[str] = []
+_disabling: list[None] = []
+"""An item for each block that has turned the cache off. A context variable would not reach the block's threads."""
 
 
 class Cache:
@@ -162,8 +164,28 @@ def _unpack(key: str, data: bytes) -> bytes | None:
     return content if known == key.encode() else None
 
 
+@contextlib.contextmanager
+def caching_on_disk(is_allowed: bool) -> Iterator[None]:
+    """Turn the on-disk cache off within this block, unless it is allowed. An inner block cannot turn it on again."""
+    if is_allowed:
+        yield
+        return
+    _disabling.append(None)
+    try:
+        yield
+    finally:
+        _disabling.pop()
+
+
+def is_caching_on_disk() -> bool:
+    """Return whether the on-disk cache may be used."""
+    return not _disabling
+
+
 def default_folder() -> Path | None:
-    """Return $QUORATE_CACHE_DIR or the platform's cache folder."""
+    """Return $QUORATE_CACHE_DIR or the platform's cache folder, or None if the cache is off."""
+    if not is_caching_on_disk():
+        return None
     chosen = os.environ.get("QUORATE_CACHE_DIR")
     if chosen:
         return Path(chosen)

@@ -30,6 +30,7 @@ from ..core import (
 from ..frontend import compile_model
 from ..ir.roles import ParameterRole
 from ..nodes.lifetime import asking_until, closing_nodes
+from ..runtime.cache import caching_on_disk
 from .bounds import Bounds
 from .shortest_trace import find_shortest_native, find_shortest_reference
 
@@ -61,8 +62,8 @@ def shrink(
     """
     violation = found if isinstance(found, Violation) else _to_violation(found)
     options = Options((limits or Limits()).begun(), progress=progress, threads=threads, cached=cached)
-    shrinker = _Shrinker(violation, lowest, tuple(without), options, TracePrefix.of(begin))
-    with closing_nodes():
+    with caching_on_disk(cached), closing_nodes():
+        shrinker = _Shrinker(violation, lowest, tuple(without), options, TracePrefix.of(begin))
         with asking_until(options.limits.deadline):
             run_until_stopped(shrinker.run)
         with suppress(LimitExceeded, KeyboardInterrupt):

@@ -8,8 +8,8 @@ from unittest.mock import patch
 import pytest
 
 from quorate.checker import Verdict, check
-from quorate.checker.frontend import caching_on_disk, compile_model, translations
 from quorate.checker.frontend import compile as frontend
+from quorate.checker.frontend import compile_model, translations
 from quorate.checker.frontend.fingerprint import fingerprint_of
 from quorate.checker.ir.printer import show
 from quorate.checker.ir.provenance import model_key
@@ -148,18 +148,13 @@ def translated():
         yield spy
 
 
-def compile_cached(model):
-    with caching_on_disk(True):
-        return compile_model(model)
-
-
 @pytest.mark.parametrize("parts", CACHED.values(), ids=CACHED)
 def test_a_changed_input_is_translated_again(project, translated, parts):
-    first = show(compile_cached(project.load(2, **parts).Model))
-    assert show(compile_cached(project.load(2, **parts).Model)) == first
+    first = show(compile_model(project.load(2, **parts).Model))
+    assert show(compile_model(project.load(2, **parts).Model)) == first
     assert translated.call_count == 1
     changed = project.load(3, **parts).Model
-    assert compile_cached(changed) == frontend.translate(changed)
+    assert compile_model(changed) == frontend.translate(changed)
     assert translated.call_count == 3
     assert len(project.entries) == 2
 
@@ -173,7 +168,7 @@ def test_a_changed_input_changes_the_verdict(project, case):
 
 @pytest.mark.parametrize("parts", UNCACHED.values(), ids=UNCACHED)
 def test_a_model_that_reads_outside_input_is_not_cached(project, parts):
-    program = compile_cached(project.load(**parts).Model)
+    program = compile_model(project.load(**parts).Model)
     assert program.processes[0].fields[0].type.hi == 2
     assert model_key(program) is None
     assert not project.entries
@@ -223,11 +218,11 @@ def test_a_patch_of_a_bundled_protocol_changes_its_fingerprint(monkeypatch):
 
 def test_a_file_edited_after_its_import_is_still_refused(project):
     module = project.load()
-    compile_cached(module.Model)
+    compile_model(module.Model)
     file = Path(module.__file__)
     file.write_text(file.read_text().replace("<= 2", "<= 3"))
     with pytest.raises(ModelError) as error:
-        compile_cached(module.Model)
+        compile_model(module.Model)
     assert error.value.code == "no-source"
 
 
@@ -265,9 +260,9 @@ def test_the_disk_is_used_only_by_a_check_that_allows_it(project, translated):
 
 @pytest.mark.parametrize("damage", [lambda file: file.chmod(0o666), lambda file: file.write_bytes(b"?")])
 def test_an_untrusted_entry_is_ignored(project, translated, damage):
-    compile_cached(project.load().Model)
+    compile_model(project.load().Model)
     damage(*project.entries)
-    compile_cached(project.load().Model)
+    compile_model(project.load().Model)
     assert translated.call_count == 2
 
 
@@ -275,9 +270,9 @@ def test_an_untrusted_entry_is_ignored(project, translated, damage):
     ("owner", "name", "value"), [(translations, "source_digest", str.encode), (sys, "version", "4")]
 )
 def test_another_checker_or_python_translates_again(project, translated, owner, name, value):
-    compile_cached(project.load().Model)
+    compile_model(project.load().Model)
     with patch.object(owner, name, value):
-        compile_cached(project.load().Model)
+        compile_model(project.load().Model)
     assert translated.call_count == 2
 
 
@@ -292,9 +287,9 @@ def test_only_another_network_keeps_a_key(project):
 def test_a_bundled_protocol_is_stored_exactly(project, translated, name):
     protocol = load(name).model
     translations._recent.clear()
-    first = compile_cached(protocol)
+    first = compile_model(protocol)
     translations._recent.clear()
-    second = compile_cached(protocol)
+    second = compile_model(protocol)
     assert translated.call_count == 1
     assert second is not first
     assert second == first

@@ -10,8 +10,8 @@ from unittest.mock import patch
 import pytest
 
 from quorate.checker import Limits, ModelFailed, check
-from quorate.checker.frontend import caching_on_disk, compile_model
 from quorate.checker.frontend import compile as frontend
+from quorate.checker.frontend import compile_model
 from quorate.models.language import ModelError, Protocol, Range
 
 from ..native import lowering
@@ -41,8 +41,7 @@ def _one_module_and_an_empty_cache(tmp_path, monkeypatch):
 
 def outcome(translate, model):
     try:
-        with caching_on_disk(True):
-            return translate(model)
+        return translate(model)
     except ModelError as error:
         return error.code
 

@@ -13,6 +13,7 @@ from ....models.language import ModelError, Protocol
 from ...core import Limits, ModelFailed, Options, verify_and_explain
 from ...core.runs import Outcome, Run
 from ...frontend import compile_model
+from ...runtime.cache import caching_on_disk
 from ..bounds import Bounds
 from ..perform import perform
 from ..query import SearchQuery
@@ -72,7 +73,8 @@ class _RemoteQuery:
 
     def __call__(self, run: Run, end: float) -> Outcome:
         try:
-            return perform(self._query, run, end)
+            with caching_on_disk(self._cached):
+                return perform(self._query, run, end)
         except ModelFailed as error:
             return Outcome(run, detail=error)
 

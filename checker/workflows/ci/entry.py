@@ -73,7 +73,8 @@ class ConfiguredCheck:
         arguments += ["--size", asked.size] if asked.size else []
         arguments += ["--from", self.start] if self.start else []
         if self.proof:
-            return shlex.join([*arguments, *to_arguments(CheckRequest(), asked.parameters), *self.proof.arguments()])
+            shared = to_arguments(CheckRequest(no_cache=self.request.no_cache), asked.parameters)
+            return shlex.join([*arguments, *shared, *self.proof.arguments()])
         return shlex.join([*arguments, *to_arguments(self.request, asked.parameters)])
 
     def protocol(self) -> Protocol:

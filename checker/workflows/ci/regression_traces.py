@@ -17,6 +17,7 @@ from ...loading.model_errors import convert_model_errors
 from ...loading.trace_matching import trace_matches_model
 from ...pipeline.rules import waived_rules
 from ...reporting.formats import CaseResult, ReportCase
+from ...runtime.cache import caching_on_disk
 from ..saved_traces import ModelResolver, TracePath, UnrelatedTrace, find_trace_files, read_saved_trace
 from .configuration import Configuration
 from .entry import ConfiguredCheck
@@ -80,7 +81,7 @@ def _replay_folder(entry: ConfiguredCheck, models: ModelResolver) -> Iterator[Re
 def _replay_file(file: TracePath, models: ModelResolver, entry: ConfiguredCheck) -> CaseResult | None:
     """Return the result of replaying a trace, or None if it belongs to another model or to a waived rule."""
     try:
-        with convert_model_errors():
+        with convert_model_errors(), caching_on_disk(not entry.request.no_cache):
             recording = read_saved_trace(file.path)
             loaded, is_other = models.model_among(recording)
             waived = waived_rules(entry.protocol(), entry.request) if entry.request.waive_rules else entry.request.waive

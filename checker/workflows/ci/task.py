@@ -22,6 +22,7 @@ from ...pipeline.execute import run_check
 from ...pipeline.proving.request import ProofRequest
 from ...reporting import coverage_text
 from ...reporting.formats import CaseResult, ReportCase
+from ...runtime.cache import caching_on_disk, is_caching_on_disk
 from ...runtime.serialisation import serialise
 from .entry import ConfiguredCheck
 
@@ -69,7 +70,7 @@ class CheckTask(NamedTuple):
         """Run the check and return its pickled outcome. The parent must load the model's modules to unpickle it."""
         started = time.monotonic()
         try:
-            with convert_model_errors():
+            with convert_model_errors(), caching_on_disk(not self.entry.request.no_cache):
                 outcome: CaseResult = self._prove(self.entry.proof, share) if self.entry.proof else self._result(share)
         except ModelError as error:
             outcome = self.entry.locate(error)
@@ -98,7 +99,7 @@ class CheckTask(NamedTuple):
         if request.resume and request.checkpoint:  # one configuration serves the first run and the later ones
             with suppress(OSError):  # the search reports an unusable folder
                 os.makedirs(request.checkpoint, exist_ok=True)
-        result = run_check(self.protocol, replace(request, expected=entry.known))
+        result = run_check(self.protocol, replace(request, expected=entry.known, no_cache=not is_caching_on_disk()))
         return result.named(str(entry.asked))
 
     def _validate_expectation(self) -> None:

@@ -164,5 +164,17 @@ FIELDS = {field if field == "properties" else option.removeprefix("--"): field f
 PROOF_KEYS = ("unbounded", "any")
 """The keys that need `prove`."""
 
-SHARED_KEYS = ("name", "model", "with", "size", "parameters", "seed", "time-limit", "threads", "traces", "prove")
+SHARED_KEYS = (
+    "name",
+    "model",
+    "with",
+    "size",
+    "parameters",
+    "seed",
+    "time-limit",
+    "threads",
+    "no-cache",
+    "traces",
+    "prove",
+)
 """The keys that apply to both searches and proofs."""
