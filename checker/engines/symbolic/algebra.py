@@ -13,13 +13,12 @@ from typing import Any
 import z3
 
 from ....models.language import ModelError, Ref
-from . import order
+from . import order, terms
 from . import values as v
 from .logic import (
     Formula,
     all_of,
     any_of,
-    apply_relation,
     as_term,
     conj,
     disj,
@@ -93,7 +92,9 @@ def _choose_cases(test: Formula, then: v.Cases, other: v.Cases) -> v.Cases:
 
 def _choose_term(test: Formula, then: Value, other: Value) -> Value:
     one, two = v.to_terms(then, other)
-    return one if one.eq(two) else type(one)(z3.Z3_mk_ite(one.ctx_ref(), as_term(test).ast, one.ast, two.ast), one.ctx)
+    if one.ast.value == two.ast.value:
+        return one
+    return terms.make_conditional(as_term(test), one, two)
 
 
 def _choose_maybe(test: Formula, then: v.SymOptional, other: v.SymOptional) -> v.SymOptional:
@@ -256,7 +257,7 @@ def _are_of_different_groups(one: Value, other: Value) -> bool:
     """Return whether two scalars are identities, of which only one is in a certain group of any size."""
     if isinstance(one, v.Cases) or isinstance(other, v.Cases):
         return isinstance(next(iter((one if isinstance(one, v.Cases) else other).of)), Ref)
-    return not (v.is_number(one) or v.is_number(other) or one.sort().eq(other.sort()))
+    return not (v.is_number(one) or v.is_number(other) or terms.sort_of_term(one) is terms.sort_of_term(other))
 
 
 def _equal_maybe(one: v.SymOptional, other: v.SymOptional) -> Formula:
@@ -277,7 +278,7 @@ def _equal_sequence(one: v.SymSequence, other: v.SymSequence) -> Formula:
 
 def _equal_array(left: Value, right: Value) -> Formula:
     one, other = as_array(left), as_array(right)
-    index = z3.FreshInt("index")
+    index = terms.make_fresh(terms.INTEGER, "index")
     within = conj(neg(int_less(index, v.constant(0))), int_less(index, one.length))
     return conj(
         equal(one.length, other.length), forall([index], implies(within, equal(one.at(index), other.at(index))))
@@ -337,7 +338,7 @@ def int_less(one: Value, other: Value) -> Formula:
         pairs = product(one.of.items(), other.of.items())
         return any_of(conj(g, h) for (a, g), (b, h) in pairs if a < b)
     left, right = v.to_terms(one, other)
-    return order.less(left, right) if order.is_ordered(left) else apply_relation(z3.Z3_mk_lt, left, right)
+    return order.less(left, right) if order.is_ordered(left) else terms.make_relation(terms.LESS, left, right)
 
 
 def as_array(value: Value) -> v.SymArray:

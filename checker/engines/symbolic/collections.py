@@ -8,8 +8,6 @@ from functools import partial
 from types import MappingProxyType
 from typing import Any
 
-import z3
-
 from ....models.language import MessageSet
 from ... import ir
 from ...ir import types as t
@@ -40,6 +38,7 @@ from .logic import Formula, all_of, any_of, conj, disj, exists, neg
 from .quorums import as_majority
 from .scalars import apply_arithmetic, less, placeholder, plus
 from .skeletons import enumerate_domain
+from .terms import INTEGER, make_fresh
 from .unions import inject_variant
 from .values import Value
 from .widening import widen_value
@@ -51,12 +50,12 @@ def iterate_items(f: SymbolicFrame, value: Value, type_: t.Type) -> Iterator[v.G
         case v.SymSequence():
             yield from (v.GuardedItem(present, item) for present, item in sequence_items(value))
         case v.SymArray(length, at):
-            index = z3.FreshInt("index")
+            index = make_fresh(INTEGER, "index")
             yield v.GuardedItem(conj(neg(int_less(index, v.constant(0))), int_less(index, length)), at(index), (index,))
         case v.SymGroup():
             yield from groups.processes(value, apart=f.effects.in_history)
         case v.SymRange(lo, hi):
-            number = z3.FreshConst(f.number_sort((lo, hi)), "number")
+            number = make_fresh(f.number_sort((lo, hi)), "number")
             yield v.GuardedItem(conj(neg(int_less(number, lo)), int_less(number, hi)), number, (number,))
         case v.SymTuple(items):
             yield from (v.GuardedItem(True, item) for item in items)

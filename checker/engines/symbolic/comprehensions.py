@@ -19,10 +19,11 @@ from . import values as v
 from .algebra import choose, contains, equal
 from .collections import append_if, collect_set, from_items, iterate_items
 from .frame import SymbolicFrame, unsupported_error
-from .logic import Formula, all_of, any_of, as_term, conj, disj, exists, forall, implies, neg, substitute
+from .logic import Formula, all_of, any_of, as_term, conj, disj, exists, forall, implies, neg
 from .maps import build_map
 from .scalars import apply_arithmetic, less, placeholder, plus, require_countable
 from .skeletons import key_set
+from .terms import substitute
 from .values import Value
 
 

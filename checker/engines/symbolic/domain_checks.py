@@ -16,6 +16,7 @@ from .context import EncodingContext
 from .lifting import lift, lifter, make_bit_set
 from .logic import Formula, any_of, conj, disj, exists, neg
 from .skeletons import key_set
+from .terms import INTEGER, make_fresh
 from .values import Value
 
 
@@ -62,7 +63,7 @@ def check_domain(context: EncodingContext, type_: t.Type, value: Value) -> Domai
         case t.MapT(), _:
             return _total(context, type_, as_total(value))
         case t.SeqT(item=item), v.SymArray() | v.SymRange():
-            whole, index = as_array(value), z3.FreshInt("index")
+            whole, index = as_array(value), make_fresh(INTEGER, "index")
             each = v.GuardedItem(conj(index >= 0, int_less(index, whole.length)), whole.at(index), (index,))
             size = _number(context, t.Int(None, type_.most), whole.length)
             return _combine_in_order(value, [size, _any_item(context, item, each)])

@@ -20,15 +20,16 @@ from .context import EncodingContext
 from .deadline import check_deadline
 from .domain_checks import check_domain
 from .lifting import lifter, make_bit_set
-from .logic import Formula, any_of, apply_function, as_term, conj, forall, implies, neg, substitute
+from .logic import Formula, any_of, as_term, conj, forall, implies, neg
 from .skeletons import Hole, fill_holes, has_skeletons, holes, in_range, key_set, match_skeleton, skeletons, sort_of
+from .terms import BOOLEAN, INTEGER, make_application, make_fresh, sort_of_term, substitute
 from .unions import join_variants
 from .values import Value
 
 _IDENTIFIER = z3.DeclareSort("member identifier")
 
-_FUNCTIONS: dict[tuple[Any, ...], tuple[z3.FuncDeclRef, type[z3.ExprRef]]] = {}
-"""The declared functions and the classes of their results, by name and the addresses of their sorts."""
+_FUNCTIONS: dict[tuple[Any, ...], z3.FuncDeclRef] = {}
+"""The declared functions, by name and the addresses of their sorts."""
 
 
 @dataclass
@@ -47,7 +48,7 @@ class VariableFactory:
 
     def flag(self, label: str, at: Sequence[z3.ExprRef]) -> Formula:
         """Return a new arbitrary predicate of some bound variables."""
-        return _variable(self.context.unique_name(label), z3.BoolSort(), at)
+        return _variable(self.context.unique_name(label), BOOLEAN, at)
 
     def members(self, item: t.Type, label: str) -> v.Set:
         """Return a new arbitrary set."""
@@ -77,13 +78,13 @@ class VariableFactory:
         check_deadline()
         match type_:
             case t.Bool():
-                return _variable(name, z3.BoolSort(), at)
+                return _variable(name, BOOLEAN, at)
             case t.Int() | t.SymbolT() | t.RefT() if self.context.is_unbounded(type_):
                 return self._unbounded_scalar(type_, name, at)
             case t.OptionalT(item=item) if not self.context.is_inhabited(item):
                 return v.SymOptional(False, None)
             case t.OptionalT(item=item):
-                return v.SymOptional(_variable(name, z3.BoolSort(), at), self._value(item, f"{name}.item", at))
+                return v.SymOptional(_variable(name, BOOLEAN, at), self._value(item, f"{name}.item", at))
             case t.TupleT(items=items) | t.RecordT(items=items):
                 return v.SymTuple(tuple(self._value(item, f"{name}.{i}", at) for i, item in enumerate(items)))
             case t.UnionT():
@@ -124,19 +125,19 @@ class VariableFactory:
         if len(choices) <= 1:
             return v.Cases(dict.fromkeys(choices, True))
         half = len(choices) // 2
-        first = _variable(name, z3.BoolSort(), at)
+        first = _variable(name, BOOLEAN, at)
         low, high = self._cases(choices[:half], f"{name}.low", at), self._cases(choices[half:], f"{name}.high", at)
         return v.cases((*v.guard_cases(low, first), *v.guard_cases(high, neg(first))))
 
     def _sequence(self, type_: t.SeqT, name: str, at: Sequence[z3.ExprRef]) -> v.SymSequence | v.SymArray:
         most = self.context.bound(type_.most)
         if most is None:
-            length = _variable(f"{name}.length", z3.IntSort(), at)
+            length = _variable(f"{name}.length", INTEGER, at)
             if self.notes:
                 self._constrain(length >= 0, at)
                 self.context.ranges.record(length, 0)
-            item = self._function(type_.item, f"{name}.item", at, z3.FreshInt("index"))
-            return v.SymArray(length, lambda i: item(v.to_term(i, z3.IntSort())))
+            item = self._function(type_.item, f"{name}.item", at, make_fresh(INTEGER, "index"))
+            return v.SymArray(length, lambda i: item(v.to_term(i, INTEGER)))
         length = self._cases(range(most + 1), f"{name}.length", at)
         return v.SymSequence(length, tuple(self._value(type_.item, f"{name}.{i}", at) for i in range(most)))
 
@@ -145,7 +146,7 @@ class VariableFactory:
             return make_bit_set(self.context, item, ())
         if not self.context.is_unbounded(item):
             known = enumerate(self.context.values(item))
-            pairs = ((concrete, _variable(f"{name}.{number}", z3.BoolSort(), at)) for number, concrete in known)
+            pairs = ((concrete, _variable(f"{name}.{number}", BOOLEAN, at)) for number, concrete in known)
             return make_bit_set(self.context, item, pairs)
         if has_skeletons(self.context, item):
             return _relation(self.context, item, name, at)
@@ -153,11 +154,11 @@ class VariableFactory:
 
     def _identified(self, item: t.Type, name: str, at: Sequence[z3.ExprRef]) -> v.SymPredicateSet:
         """Return a set whose members are functions of an identifier, which suits members that contain collections."""
-        member = self._function(item, f"{name}.item", at, z3.FreshConst(_IDENTIFIER, "member"))
+        member = self._function(item, f"{name}.item", at, make_fresh(_IDENTIFIER, "member"))
 
         def elements() -> Iterator[v.GuardedItem]:
-            which = z3.FreshConst(_IDENTIFIER, "member")
-            yield v.GuardedItem(_variable(name, z3.BoolSort(), (*at, which)), member(which), (which,))
+            which = make_fresh(_IDENTIFIER, "member")
+            yield v.GuardedItem(_variable(name, BOOLEAN, (*at, which)), member(which), (which,))
 
         return v.SymPredicateSet(lambda x: occurs_in(elements(), x), elements)
 
@@ -168,7 +169,7 @@ class VariableFactory:
             return v.SymTable(entries, lifter(self.context, key))
         functions = []
         for number, skeleton in enumerate(skeletons(self.context, key)):
-            places = [z3.FreshConst(sort_of(self.context, hole.type), "key") for hole in holes(skeleton)]
+            places = [make_fresh(sort_of(self.context, hole.type), "key") for hole in holes(skeleton)]
             functions.append((skeleton, self._function(value, f"{name}.{number}", at, *places)))
 
         def candidates(wanted: Value) -> Iterator[tuple[Value, Formula]]:
@@ -193,12 +194,11 @@ def _variable(name: str, sort: z3.SortRef, at: Sequence[z3.ExprRef]) -> Any:
     """Return an uninterpreted constant, or an uninterpreted function applied to `at`."""
     if not at:
         return z3.Const(name, sort)
-    key = (name, sort.ast.value, *[z3.Z3_get_sort(sort.ctx_ref(), each.ast).value for each in at])
+    sorts = [*map(sort_of_term, at), sort]
+    key = (name, *[each.ast.value for each in sorts])
     if key not in _FUNCTIONS:
-        made = z3.Function(name, *[each.sort() for each in at], sort)
-        _FUNCTIONS[key] = made, type(made(*at))
-    function, result = _FUNCTIONS[key]
-    return apply_function(function, at, result)
+        _FUNCTIONS[key] = z3.Function(name, *sorts)
+    return make_application(_FUNCTIONS[key], at)
 
 
 def _relation(context: EncodingContext, item: t.Type, name: str, at: Sequence[z3.ExprRef] = ()) -> v.SymPredicateSet:
@@ -207,9 +207,9 @@ def _relation(context: EncodingContext, item: t.Type, name: str, at: Sequence[z3
 
     @cache
     def template(symbol: str, holes: tuple[Hole, ...]) -> tuple[z3.BoolRef, list[z3.ExprRef]]:
-        terms = [z3.FreshConst(sort_of(context, hole.type), "hole") for hole in holes]
+        terms = [make_fresh(sort_of(context, hole.type), "hole") for hole in holes]
         ranges = [in_range(context, hole.type, term) for hole, term in zip(holes, terms, strict=True)]
-        return as_term(conj(*ranges, _variable(symbol, z3.BoolSort(), (*at, *terms)))), terms
+        return as_term(conj(*ranges, _variable(symbol, BOOLEAN, (*at, *terms)))), terms
 
     def member(symbol: str, holes: tuple[Hole, ...], terms: list[Any]) -> Formula:
         return substitute(*template(symbol, holes), terms)
@@ -224,7 +224,7 @@ def _relation(context: EncodingContext, item: t.Type, name: str, at: Sequence[z3
 
     def elements() -> Iterator[v.GuardedItem]:
         for symbol, skeleton, argument_shape in shapes:
-            terms = [z3.FreshConst(sort_of(context, hole.type), "any") for hole in argument_shape]
+            terms = [make_fresh(sort_of(context, hole.type), "any") for hole in argument_shape]
             yield v.GuardedItem(member(symbol, argument_shape, terms), fill_holes(skeleton, iter(terms)), tuple(terms))
 
     return v.SymPredicateSet(contains, elements)

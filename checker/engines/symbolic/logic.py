@@ -2,98 +2,114 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import permutations
-from typing import Any, TypeAlias, TypeVar
+from typing import Any, TypeAlias
 
 import z3
+
+from . import terms
+from .terms import Address, make_relation, operands_at, operator_at, substitute, term_at
 
 Formula: TypeAlias = bool | z3.BoolRef
 """A truth value that may depend on the state."""
 
-T = TypeVar("T", bound=z3.ExprRef)
+MAX_REMEMBERED = 20_000
+"""The number of results that each table below keeps. Most repetitions are close together.
+
+An entry holds the terms whose addresses are in its key. Otherwise Z3 could give such an address to another term.
+"""
 
 _CONTEXT = z3.main_ctx()
 
+_connectives: dict[tuple[int, ...], tuple[object, z3.BoolRef]] = {}
+"""Recent conjunctions and disjunctions by absorbing element and operands, each after those operands."""
 
-def _id(formula: z3.ExprRef) -> int:
-    """Return the address of a term. Z3 shares equal terms, so it identifies the term while that is alive."""
-    address: int = formula.ast.value
+_negations: dict[Address, tuple[z3.BoolRef, Formula]] = {}
+"""Recently negated formulas, each with its negation."""
+
+
+def _id(formula: z3.ExprRef) -> Address:
+    address: Address = formula.ast.value
     return address
 
 
-def operator_of(formula: z3.ExprRef) -> int | None:
-    """Return the `Z3_OP_*` code of a formula, or None for a quantifier. `z3.is_and` and the like are much slower."""
-    context, ast = _CONTEXT.ref(), formula.ast
-    if z3.Z3_get_ast_kind(context, ast) != z3.Z3_APP_AST:
-        return None
-    return int(z3.Z3_get_decl_kind(context, z3.Z3_get_app_decl(context, ast)))
-
-
-def _operands(formula: z3.BoolRef) -> list[z3.BoolRef]:
-    """Return the operands of a Boolean connective."""
-    context, ast = _CONTEXT.ref(), formula.ast
-    count = z3.Z3_get_app_num_args(context, ast)
-    return [z3.BoolRef(z3.Z3_get_app_arg(context, ast, i), _CONTEXT) for i in range(count)]
-
-
-def apply_relation(make: Any, one: z3.ExprRef, other: z3.ExprRef) -> z3.BoolRef:
-    """Apply a binary `Z3_mk_*` relation to terms of the same sort, without the costly coercions of the operators."""
-    return z3.BoolRef(make(_CONTEXT.ref(), one.ast, other.ast), _CONTEXT)
+def _remember(table: dict[Any, Any], key: object, value: object) -> None:
+    if len(table) >= MAX_REMEMBERED:
+        table.clear()
+    table[key] = value
 
 
 def conj(*formulas: Formula) -> Formula:
     """Return the conjunction of the arguments."""
-    return all_of(formulas)
+    return _fold(formulas, False)
 
 
 def all_of(formulas: Iterable[Formula]) -> Formula:
     """Return the conjunction of an iterable."""
-    return _fold(formulas, False, z3.Z3_mk_and)
+    return _fold(formulas, False)
 
 
 def disj(*formulas: Formula) -> Formula:
     """Return the disjunction of the arguments."""
-    return any_of(formulas)
+    return _fold(formulas, True)
 
 
 def any_of(formulas: Iterable[Formula]) -> Formula:
     """Return the disjunction of an iterable."""
-    return _fold(formulas, True, z3.Z3_mk_or)
+    return _fold(formulas, True)
 
 
-def _fold(formulas: Iterable[Formula], absorbing: bool, make: Any) -> Formula:
-    """Fold a connective whose absorbing element is `absorbing`."""
-    kept: dict[int, z3.BoolRef] = {}
+def _fold(formulas: Iterable[Formula], absorbing: bool) -> Formula:
+    """Fold the connective whose absorbing element is `absorbing`."""
+    neutral = not absorbing
+    kept: dict[Address, Any] = {}
+    formula: Any
     for formula in formulas:
         if formula is absorbing:
             return absorbing
-        if not isinstance(formula, bool):
-            kept[_id(formula)] = formula
-    if len(kept) <= 1:
-        return next(iter(kept.values()), not absorbing)
-    return _make_nary(make, list(kept.values()))
+        if formula is not neutral:
+            kept[formula.ast.value] = formula
+    if not kept:
+        return neutral
+    if len(kept) == 1:
+        return kept.popitem()[1]
+    key = (absorbing, *kept)
+    known = _connectives.get(key)
+    if known is None:
+        known = kept, terms.make_connective(terms.OR if absorbing else terms.AND, kept)
+        _remember(_connectives, key, known)
+    return known[1]
 
 
-def _make_nary(make: Any, parts: Sequence[z3.BoolRef]) -> z3.BoolRef:
-    # Z3's C API takes a tenth of the time of `z3.And`.
-    return z3.BoolRef(make(_CONTEXT.ref(), len(parts), _array(parts)), _CONTEXT)
-
-
-def _array(terms: Sequence[z3.ExprRef]) -> Any:
-    return (z3.Ast * len(terms))(*[term.ast for term in terms])
+def _array(parts: Sequence[z3.ExprRef]) -> Any:
+    return (z3.Ast * len(parts))(*[part.ast for part in parts])
 
 
 def neg(formula: Formula) -> Formula:
     """Return the negation."""
-    if isinstance(formula, bool):
+    if formula is True or formula is False:
         return not formula
-    operator = operator_of(formula)
+    address = formula.ast.value
+    known = _negations.get(address)
+    if known is None:
+        known = formula, _negate(address)
+        _remember(_negations, address, known)
+    return known[1]
+
+
+def _negate(formula: Address) -> Formula:
+    operator = operator_at(formula)
     if operator == z3.Z3_OP_NOT:
-        return _operands(formula)[0]
+        return term_at(operands_at(formula)[0])
     if operator == z3.Z3_OP_OR:
-        return all_of(neg(part) for part in _flatten(formula, z3.Z3_OP_OR))
-    return z3.BoolRef(z3.Z3_mk_not(_CONTEXT.ref(), formula.as_ast()), _CONTEXT)
+        return all_of([_negate_part(part) for part in flatten(formula, z3.Z3_OP_OR)])
+    return terms.make_negation(formula)
+
+
+def _negate_part(formula: Address) -> Formula:
+    known = _negations.get(formula)
+    return _negate(formula) if known is None else known[1]
 
 
 def implies(one: Formula, other: Formula) -> Formula:
@@ -109,7 +125,7 @@ def iff(one: Formula, other: Formula) -> Formula:
         return one if other else neg(one)
     if _id(one) == _id(other):
         return True
-    return apply_relation(z3.Z3_mk_eq, one, other)
+    return make_relation(terms.EQUAL, one, other)
 
 
 def ite(test: Formula, then: Formula, other: Formula) -> Formula:
@@ -122,17 +138,17 @@ def ite(test: Formula, then: Formula, other: Formula) -> Formula:
         return implies(test, then) if other else conj(test, then)
     if _id(then) == _id(other):
         return then
-    return z3.BoolRef(z3.Z3_mk_ite(_CONTEXT.ref(), test.as_ast(), then.as_ast(), other.as_ast()), _CONTEXT)
+    return terms.make_conditional(test, then, other)
 
 
 def at_most(formulas: Sequence[z3.BoolRef], most: int) -> z3.BoolRef:
     """Encode that at most `most` of the formulas are true."""
-    return _make_nary(lambda *arguments: z3.Z3_mk_atmost(*arguments, most), formulas)
+    return z3.BoolRef(z3.Z3_mk_atmost(_CONTEXT.ref(), len(formulas), _array(formulas), most), _CONTEXT)
 
 
 def same_term(one: z3.ExprRef, other: z3.ExprRef) -> Formula:
     """Encode the equality of two terms of the same sort."""
-    return _id(one) == _id(other) or apply_relation(z3.Z3_mk_eq, one, other)
+    return _id(one) == _id(other) or make_relation(terms.EQUAL, one, other)
 
 
 def forall(variables: Sequence[z3.ExprRef], body: Formula) -> Formula:
@@ -149,8 +165,9 @@ def exists(variables: Sequence[z3.ExprRef], body: Formula) -> Formula:
     left, solved = list(variables), body
     while left and not isinstance(solved, bool) and (definition := _find_definition(left, solved)) is not None:
         variable, term = definition
-        left = [each for each in left if not each.eq(variable)]
-        solved = all_of(_fold_reflexive(each) for each in conjuncts(substitute(solved, [variable], [term])))
+        left = [each for each in left if _id(each) != _id(variable)]
+        replaced = substitute(solved, [variable], [term])
+        solved = all_of([term_at(part) for part in flatten(_id(replaced), z3.Z3_OP_AND) if not _is_reflexive(part)])
     if isinstance(solved, bool):
         return solved
     return _bind(left, solved) if left else solved
@@ -169,19 +186,6 @@ def _bind(variables: Sequence[z3.ExprRef], body: z3.BoolRef) -> z3.BoolRef:
     return z3.BoolRef(z3.Z3_mk_exists(context, 1, 0, None, count, sorts, names, inside.ast), _CONTEXT)
 
 
-def substitute(term: T, old: Sequence[z3.ExprRef], new: Sequence[z3.ExprRef]) -> T:
-    """Replace terms simultaneously."""
-    assert len(old) == len(new)
-    result: T = type(term)(z3.Z3_substitute(_CONTEXT.ref(), term.ast, len(old), _array(old), _array(new)), _CONTEXT)
-    return result
-
-
-def apply_function(function: z3.FuncDeclRef, arguments: Sequence[z3.ExprRef], result: type[T]) -> T:
-    """Apply a function to terms of the right sorts, without the costly coercions of calling it."""
-    term: T = result(z3.Z3_mk_app(_CONTEXT.ref(), function.ast, len(arguments), _array(arguments)), _CONTEXT)
-    return term
-
-
 def is_true_in(model: z3.ModelRef, formula: Formula) -> bool:
     """Evaluate a formula in a solver model. Unassigned variables are false."""
     if isinstance(formula, bool):
@@ -194,49 +198,56 @@ def is_true_in(model: z3.ModelRef, formula: Formula) -> bool:
 
 def _find_definition(variables: Sequence[z3.ExprRef], body: z3.BoolRef) -> tuple[z3.ExprRef, z3.ExprRef] | None:
     """Find a conjunct `variable == term` and return its two sides."""
-    for part in conjuncts(body):
-        if operator_of(part) == z3.Z3_OP_EQ:
-            for one, other in permutations((part.arg(0), part.arg(1))):
-                for variable, term in _isolate(one, other):
-                    if _id(variable) in map(_id, variables) and not _occurs(variable, term):
+    bound = {_id(each): each for each in variables}
+    for part in flatten(_id(body), z3.Z3_OP_AND):
+        if operator_at(part) == z3.Z3_OP_EQ:
+            for one, other in permutations(operands_at(part)):
+                for variable, term in _isolate(bound, one, other):
+                    if not _occurs(variable, term):
                         return variable, term
     return None
 
 
-def _isolate(one: z3.ExprRef, other: z3.ExprRef) -> Iterator[tuple[z3.ExprRef, z3.ExprRef]]:
-    """Yield `one == other` solved for `one`, and for each of its two addends."""
-    yield one, other
-    if operator_of(one) == z3.Z3_OP_ADD and one.num_args() == 2:
-        yield from ((addend, other - rest) for addend, rest in permutations(one.children()))
+def _isolate(
+    variables: Mapping[Address, z3.ExprRef], one: Address, other: Address
+) -> Iterator[tuple[z3.ExprRef, z3.ExprRef]]:
+    """Yield `one == other` solved for each of the variables that is `one`, or one of its two addends."""
+    if one in variables:
+        yield variables[one], term_at(other)
+    if operator_at(one) == z3.Z3_OP_ADD and len(addends := operands_at(one)) == 2:
+        for addend, rest in permutations(addends):
+            if addend in variables:
+                yield variables[addend], term_at(other) - term_at(rest)
 
 
 def conjuncts(formula: z3.BoolRef) -> Iterator[z3.BoolRef]:
     """Flatten nested conjunctions."""
-    return _flatten(formula, z3.Z3_OP_AND)
+    for part in flatten(_id(formula), z3.Z3_OP_AND):
+        yield term_at(part)
 
 
-def _flatten(formula: z3.BoolRef, operator: int) -> Iterator[z3.BoolRef]:
+def flatten(formula: Address, operator: int) -> Iterator[Address]:
     """Yield the operands of a nested connective, which can be deeper than Python's recursion limit."""
-    pending, seen = [formula], set[int]()
+    pending, seen = [formula], set[Address]()
     while pending:
-        if _id(part := pending.pop()) in seen:
+        part = pending.pop()
+        if part in seen:
             continue
-        seen.add(_id(part))
-        if operator_of(part) == operator:
-            pending += reversed(_operands(part))
+        seen.add(part)
+        if operator_at(part) == operator:
+            pending += reversed(operands_at(part))
         else:
             yield part
 
 
 def _occurs(variable: z3.ExprRef, term: z3.ExprRef) -> bool:
-    return _id(substitute(term, [variable], [z3.FreshConst(variable.sort())])) != _id(term)
+    other = terms.make_fresh(terms.sort_of_term(variable), "other")
+    return _id(substitute(term, [variable], [other])) != _id(term)
 
 
-def _fold_reflexive(formula: z3.BoolRef) -> Formula:
-    """Simplify `t == t` to True."""
-    if operator_of(formula) == z3.Z3_OP_EQ and formula.arg(0).eq(formula.arg(1)):
-        return True
-    return formula
+def _is_reflexive(formula: Address) -> bool:
+    """Return whether a formula has the form `t == t`."""
+    return operator_at(formula) == z3.Z3_OP_EQ and len(set(operands_at(formula))) == 1
 
 
 def as_term(formula: Formula) -> z3.BoolRef:

@@ -13,6 +13,7 @@ from itertools import pairwise
 import z3
 
 from .logic import Formula, conj, disj, forall, implies, neg, same_term
+from .terms import has_sort, make_application
 
 SORT = z3.DeclareSort("ordered number")
 _LESS = z3.Function("<", SORT, SORT, z3.BoolSort())
@@ -21,7 +22,7 @@ _PREFIX = "number "
 
 def is_ordered(term: object) -> bool:
     """Return whether the term has the ordered sort."""
-    return isinstance(term, z3.ExprRef) and term.sort() == SORT
+    return isinstance(term, z3.ExprRef) and has_sort(term, SORT)
 
 
 def literal(number: int) -> z3.ExprRef:
@@ -31,8 +32,7 @@ def literal(number: int) -> z3.ExprRef:
 
 def less(one: z3.ExprRef, other: z3.ExprRef) -> z3.BoolRef:
     """Encode `one < other`."""
-    result: z3.BoolRef = _LESS(one, other)
-    return result
+    return make_application(_LESS, (one, other))
 
 
 def axioms(formulas: Iterable[Formula]) -> list[Formula]:

@@ -12,7 +12,9 @@ from functools import cached_property
 
 import z3
 
-from .logic import Formula, conjuncts, neg, operator_of
+from . import terms
+from .logic import Formula, flatten, neg
+from .terms import Address, operands_at, operator_at
 
 _EFFORT = 20_000
 _COMPARISONS = frozenset({z3.Z3_OP_LT, z3.Z3_OP_LE, z3.Z3_OP_GT, z3.Z3_OP_GE})
@@ -22,11 +24,13 @@ _COMPARISONS = frozenset({z3.Z3_OP_LT, z3.Z3_OP_LE, z3.Z3_OP_GT, z3.Z3_OP_GE})
 class RangeFacts:
     """The lower bounds of uninterpreted integer symbols. Every query that uses a symbol asserts its bound."""
 
-    _lower_bounds: dict[int, tuple[z3.FuncDeclRef, int]] = field(default_factory=dict)
-    _comparisons: dict[int, tuple[Formula, list[z3.BoolRef]]] = field(default_factory=dict)
-    _literals: dict[int, tuple[Formula, list[z3.BoolRef] | None]] = field(default_factory=dict)
-    _terms: dict[int, tuple[z3.ExprRef, list[z3.BoolRef]]] = field(default_factory=dict)
-    _answers: dict[frozenset[int], bool] = field(default_factory=dict)
+    _lower_bounds: dict[Address, tuple[z3.ExprRef, z3.ArithRef]] = field(default_factory=dict)
+    """By symbol: a term that keeps it alive, and its bound."""
+    _formulas: dict[Address, tuple[Formula, dict[Address, None]]] = field(default_factory=dict)
+    """Each formula seen, with its facts. It keeps the terms alive whose addresses are in the other tables."""
+    _literals: dict[Address, list[z3.BoolRef] | None] = field(default_factory=dict)
+    _terms: dict[Address, list[z3.BoolRef]] = field(default_factory=dict)
+    _answers: dict[frozenset[Address], bool] = field(default_factory=dict)
 
     @cached_property
     def _solver(self) -> z3.Solver:
@@ -36,65 +40,71 @@ class RangeFacts:
 
     def record(self, term: z3.ExprRef, lowest: int) -> None:
         """Record the lower bound of a term's symbol, for all arguments."""
-        self._lower_bounds[term.decl().get_id()] = term.decl(), lowest
+        self._lower_bounds[terms.symbol_at(term.ast.value)] = term, z3.IntVal(lowest)
 
     def entails(self, path: Iterable[Formula], condition: Formula) -> bool:
         """Return True only if the path condition implies a comparison."""
         if isinstance(condition, bool):
             return condition
-        known = {fact.ast.value: fact for formula in (*path, neg(condition)) for fact in self._facts(formula)}
+        known: dict[Address, None] = {}
+        for formula in (*path, neg(condition)):
+            if not isinstance(formula, bool):
+                known |= self._facts(formula)
         if condition.ast.value in known:
             return True
         if (key := frozenset(known)) not in self._answers:
             solver = self._solver
             solver.push()
-            for fact in known.values():
-                z3.Z3_solver_assert(solver.ctx.ref(), solver.solver, fact.ast)
+            for fact in known:
+                terms.add_assertion(solver, fact)
             self._answers[key] = solver.check() == z3.unsat
             solver.pop()
         return self._answers[key]
 
-    def _facts(self, formula: Formula) -> list[z3.BoolRef]:
+    def _facts(self, formula: z3.BoolRef) -> dict[Address, None]:
         """Return the comparisons among the conjuncts of a formula, and the bounds of the symbols that they compare."""
-        if isinstance(formula, bool):
-            return []
-        if formula.ast.value not in self._comparisons:
+        address = formula.ast.value
+        if address not in self._formulas:
             comparisons, bounds = [], []
-            for part in conjuncts(formula):
+            facts: dict[Address, None] = {}
+            self._formulas[address] = formula, facts
+            for part in flatten(address, z3.Z3_OP_AND):
                 if (own := self._bounds_in(part)) is not None:
                     comparisons.append(part)
-                    bounds += own
-            # The entry keeps the formula alive, so that its address is not reused.
-            self._comparisons[formula.ast.value] = formula, comparisons + bounds
-        return self._comparisons[formula.ast.value][1]
+                    bounds += [bound.ast.value for bound in own]
+            facts.update(dict.fromkeys(comparisons + bounds))
+        return self._formulas[address][1]
 
-    def _bounds_in(self, literal: z3.BoolRef) -> list[z3.BoolRef] | None:
+    def _bounds_in(self, literal: Address) -> list[z3.BoolRef] | None:
         """Return the bounds of the symbols in a comparison, or None for any other formula."""
-        if literal.ast.value not in self._literals:
-            atom = literal.arg(0) if operator_of(literal) == z3.Z3_OP_NOT else literal
+        if literal not in self._literals:
+            atom = operands_at(literal)[0] if operator_at(literal) == z3.Z3_OP_NOT else literal
             bounds = None
             if _is_comparison(atom):
-                bounds = [bound for side in atom.children() for bound in self._bounds(side)]
-            self._literals[literal.ast.value] = literal, bounds
-        return self._literals[literal.ast.value][1]
+                bounds = [bound for side in operands_at(atom) for bound in self._bounds(side)]
+            self._literals[literal] = bounds
+        return self._literals[literal]
 
-    def _bounds(self, term: z3.ExprRef) -> list[z3.BoolRef]:
-        if term.ast.value not in self._terms:
-            self._terms[term.ast.value] = term, list(self._find_bounds(term))
-        return self._terms[term.ast.value][1]
+    def _bounds(self, term: Address) -> list[z3.BoolRef]:
+        if term not in self._terms:
+            self._terms[term] = list(self._find_bounds(term))
+        return self._terms[term]
 
-    def _find_bounds(self, term: z3.ExprRef) -> Iterator[z3.BoolRef]:
-        pending, seen = [term], set[int]()
+    def _find_bounds(self, term: Address) -> Iterator[z3.BoolRef]:
+        pending, seen = [term], set[Address]()
         while pending:
-            if (part := pending.pop()).ast.value in seen or not isinstance(part, z3.ArithRef):
+            part = pending.pop()
+            if part in seen or not terms.is_number_at(part):
                 continue
-            seen.add(part.ast.value)
-            if operator_of(part) != z3.Z3_OP_UNINTERPRETED:
-                pending += part.children()
-            elif known := self._lower_bounds.get(part.decl().get_id()):
-                yield part >= known[1]
+            seen.add(part)
+            operator = operator_at(part)
+            if operator == z3.Z3_OP_UNINTERPRETED:
+                if known := self._lower_bounds.get(terms.symbol_at(part)):
+                    yield terms.make_relation(terms.AT_LEAST, terms.term_at(part), known[1])
+            elif operator is not None:
+                pending += operands_at(part)
 
 
-def _is_comparison(atom: z3.BoolRef) -> bool:
-    operator = operator_of(atom)
-    return operator in _COMPARISONS or (operator == z3.Z3_OP_EQ and isinstance(atom.arg(0), z3.ArithRef))
+def _is_comparison(atom: Address) -> bool:
+    operator = operator_at(atom)
+    return operator in _COMPARISONS or (operator == z3.Z3_OP_EQ and terms.is_number_at(operands_at(atom)[0]))

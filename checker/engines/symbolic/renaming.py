@@ -9,7 +9,7 @@ import z3
 
 from ....models.language import ModelError
 from . import values as v
-from .logic import substitute
+from .terms import make_fresh, sort_of_term, substitute
 from .values import Value
 
 
@@ -17,7 +17,7 @@ def with_fresh_variables(element: v.GuardedItem) -> v.GuardedItem:
     """Return the same items, described with new bound variables."""
     if not element.variables:
         return element
-    fresh = tuple(z3.FreshConst(variable.sort(), "any") for variable in element.variables)
+    fresh = tuple(make_fresh(sort_of_term(variable), "any") for variable in element.variables)
 
     def rename(value: Value) -> Value:
         return _map_terms(value, lambda term: substitute(term, element.variables, fresh))

@@ -37,6 +37,7 @@ from .logic import Formula, all_of, any_of, conj, disj, exists, forall, implies,
 from .quorums import as_quorum
 from .skeletons import enumerate_domain
 from .symbolic_state import SymbolicState
+from .terms import INTEGER, make_fresh
 from .unions import is_one_of, join_variants, split_variants
 from .values import Value
 from .widening import widen_value
@@ -339,7 +340,7 @@ def _at(sequence: v.SymSequence, index: int) -> tuple[Formula, Value]:
 
 def _less_array(one: v.SymArray, other: v.SymArray) -> Formula:
     """Compare lexicographically: after a common prefix, `one` ends or has the smaller item."""
-    index, before = z3.FreshInt("index"), z3.FreshInt("before")
+    index, before = make_fresh(INTEGER, "index"), make_fresh(INTEGER, "before")
     same = forall([before], implies(conj(before >= 0, before < index), equal(one.at(before), other.at(before))))
     ends = equal(index, one.length)
     here = conj(int_less(index, one.length), less(one.at(index), other.at(index)))

@@ -17,6 +17,7 @@ from .algebra import as_array, coerce_like, equal, int_less
 from .context import EncodingContext
 from .lifting import lift
 from .logic import Formula, all_of, any_of, conj, neg
+from .terms import make_fresh
 from .unions import inject_variant
 from .values import Value
 
@@ -177,6 +178,6 @@ def enumerate_domain(context: EncodingContext, type_: t.Type) -> Iterator[v.Guar
     """Yield guarded items that cover a type, with bound variables for its unbounded parts."""
     for skeleton in skeletons(context, type_):
         constants = tuple(holes(skeleton))
-        terms = tuple(z3.FreshConst(sort_of(context, hole.type), "any") for hole in constants)
+        terms = tuple(make_fresh(sort_of(context, hole.type), "any") for hole in constants)
         ranges = all_of(in_range(context, h.type, term) for h, term in zip(constants, terms, strict=True))
         yield v.GuardedItem(ranges, fill_holes(skeleton, iter(terms)), terms)

@@ -16,6 +16,7 @@ from typing import Any
 import z3
 
 from .logic import Formula, as_term
+from .terms import add_assertion
 
 BASE_RLIMIT = 3_000_000
 """Resource limit of the first restarts, a few seconds at most."""
@@ -137,8 +138,10 @@ def _configured(configuration: Mapping[str, Any], seed: int, units: int) -> z3.S
 
 
 def _add(solver: z3.Solver, formulas: Sequence[Formula]) -> None:
-    for term in (as_term(formula) for formula in formulas if formula is not True):
-        z3.Z3_solver_assert(solver.ctx.ref(), solver.solver, term.ast)  # `add` would check the sort again
+    for formula in formulas:
+        if formula is not True:
+            term = as_term(formula)
+            add_assertion(solver, term.ast.value)
 
 
 def _set_timeout(solver: z3.Solver, deadline: float | None) -> None:

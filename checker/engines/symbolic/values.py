@@ -16,7 +16,8 @@ import z3
 
 from ....models.language import ModelError, Ref
 from . import order
-from .logic import Formula, any_of, conj
+from .logic import Formula, any_of, as_term, conj
+from .terms import has_sort, make_conditional, sort_of_term
 
 Value = Any
 """A formula, a Z3 term or an instance of a class below. None marks an absent value."""
@@ -209,16 +210,16 @@ def to_term(value: Value, sort: z3.SortRef | None = None) -> Any:
     if isinstance(value, SymCardinality | SymCount):
         raise ModelError("no-symbolic-meaning", "cannot use the size of an unbounded collection as a number")
     if not isinstance(value, Cases):
-        if sort is not None and not value.sort().eq(sort):
+        if sort is not None and not has_sort(value, sort):
             raise _mixed_numbers_error() if is_number(value) else mixed_clusters_error()
         return value
     if isinstance(next(iter(value.of)), Ref):
         raise mixed_clusters_error()
-    known = order.literal if sort is not None and sort.eq(order.SORT) else _numeral
+    known = order.literal if sort is not None and sort.ast.value == order.SORT.ast.value else _numeral
     (last, _), *rest = reversed(list(value.of.items()))
     result: Any = known(last)
     for each, guard in rest:
-        result = z3.If(guard, known(each), result)
+        result = make_conditional(as_term(guard), known(each), result)
     return result
 
 
@@ -251,8 +252,8 @@ def mixed_clusters_error() -> ModelError:
 def to_terms(one: Value, other: Value) -> tuple[Any, Any]:
     """Convert two scalars to terms of the same sort. At least one must already be a term."""
     if isinstance(one, Cases):
-        return to_term(one, to_term(other).sort()), other
-    return one, to_term(other, to_term(one).sort())
+        return to_term(one, sort_of_term(to_term(other))), other
+    return one, to_term(other, sort_of_term(to_term(one)))
 
 
 def guard_cases(value: Cases, guard: Formula) -> Iterator[tuple[Any, Formula]]:
