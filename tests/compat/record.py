@@ -30,6 +30,7 @@ TRACES = {
     "lasso": "check door.py --exactly --engine reference",
     "stuck": "check mutant:two-phase-commit-blocks --engine reference",
     "faults": "check notary.py --engine reference",
+    "timed": "check mutant:lease-lock-restarts-at-once --exactly",
 }
 OUTPUTS = {
     "result-holds": "check lock.py --engine reference --format json",
@@ -55,6 +56,7 @@ CHECKPOINTS = {
     "candidate": "check raft --with patient.py -p servers=2 -p terms=1 --exactly",
     "paxos": "check paxos -p ballots=1 --exactly --symmetry",
     "lease": "check raft.lease -p terms=1",
+    "timed": "check lease_lock --exactly",
 }
 # On the command line, a depth limit would bound the network.
 UNBOUNDED = {"raft-any": Raft(servers=2, terms=1), "lease": LeaseRaft(terms=1)}
