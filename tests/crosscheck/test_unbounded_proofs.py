@@ -7,7 +7,7 @@ from typing import Annotated
 import pytest
 
 from quorate.checker import ModelFailed, ProofOutcome, SelfCheckFailed, ir, prove
-from quorate.checker.engines.symbolic import induction, quorums, unbounded_check
+from quorate.checker.engines.symbolic import induction, pinning, quorums, unbounded_check
 from quorate.checker.engines.symbolic.frame import SymbolicFrame
 from quorate.checker.engines.symbolic.moves import TransitionRelation
 from quorate.checker.engines.symbolic.properties import EncodedProperty
@@ -216,7 +216,7 @@ def test_fault_without_a_violation_fails_the_self_check(fault, monkeypatch):
 
 
 def test_undecided_comparisons_are_counted(monkeypatch):
-    monkeypatch.setattr(unbounded_check, "RLIMIT", 1)
+    monkeypatch.setattr(pinning, "RLIMIT", 1)
     checks = proof(Tickets()).unbounded_check
     assert checks.undecided > 0
     assert checks.transitions == 0

@@ -4,14 +4,18 @@ from __future__ import annotations
 
 from contextlib import suppress
 from functools import reduce
+from itertools import chain, permutations, product
 
 import pytest
 
 from quorate.checker import Answer, check, prove
-from quorate.checker.core.proof import Obligation
+from quorate.checker.core.permutations import StatePermutation
 from quorate.checker.engines.symbolic.context import EncodingContext
 from quorate.checker.engines.symbolic.induction import Induction
+from quorate.checker.engines.symbolic.matching import StateMatcher
 from quorate.checker.engines.symbolic.obligations import ObligationSolver
+from quorate.checker.engines.symbolic.pinning import PinnedState
+from quorate.checker.engines.symbolic.solving import Sat, SolverBudget
 from quorate.checker.pipeline.proving.goal import choose_goal
 from quorate.checker.pipeline.proving.request import ProofRequest
 from quorate.checker.pipeline.proving.scope import Scopes
@@ -36,14 +40,14 @@ def with_all_proofs(model):
 
 @pytest.mark.parametrize("model", [Paxos, Raft, Zab])
 def test_default_proof_bounds_only_the_clusters(model):
-    found = prove(model(), **UNHURRIED)
+    found = prove(model(), jobs=2 if model is Paxos else 1, **UNHURRIED)  # each job encodes the model again
     assert (found.answer, found.invariants) == (Answer.PROVED, declared_proof(model).invariants)
     assert set(found.parameters) - set(found.unbounded) == set(model._clusters)
     assert (found.disabled, found.dropped, found.weakened) == ((), {}, ())
 
 
 def test_tendermint_is_proved_for_any_rounds_and_values():
-    found = prove(Tendermint(), **UNHURRIED)
+    found = prove(Tendermint(), jobs=1, **UNHURRIED)
     assert (found.answer, found.invariants) == (Answer.PROVED, ("agreement",))
     assert {name: found.parameters[name] for name in found.parameters.keys() - found.unbounded} == {
         "validators": 4,
@@ -56,7 +60,7 @@ def test_tendermint_is_proved_for_any_rounds_and_values():
     ("model", "invariant", "cluster"), [(Paxos, "agreement", "acceptors"), (Raft, "single_leader_per_epoch", "servers")]
 )
 def test_cluster_of_any_size(model, invariant, cluster):
-    found = prove(model(), [invariant], any=[cluster], **UNHURRIED)
+    found = prove(model(), [invariant], any=[cluster], jobs=1, **UNHURRIED)
     assert (found.answer, found.any) == (Answer.PROVED, (cluster,))
 
 
@@ -84,15 +88,54 @@ def test_lemmas_hold_on_the_state_space(model, parameters):
     assert (result.exhaustive, result.violations) == (True, ())
 
 
-def first_broken_obligation(protocol, names, labels):
-    """Replay a counterexample, and return the first step that falsifies one of the properties."""
-    system, state = System(protocol), None
-    evaluator = PropertyEvaluator(system, names)
+def first_broken_step(system, names, labels):
+    """Replay a counterexample. Return the first step that falsifies a property, the state before it, and that name."""
+    evaluator, before = PropertyEvaluator(system, names), None
     for wanted in labels:
-        step, state = next((step, after) for label, step, after in label_successors(system, state) if label == wanted)
-        if broken := {each.name for each in evaluator.broken(state)}:
-            return step.title.replace(" (duplicate)", ""), [name for name in names if name in broken]
+        step, after = next((step, after) for label, step, after in label_successors(system, before) if label == wanted)
+        if broken := {each.name for each in evaluator.broken(after)}:
+            return step, before, next(name for name in names if name in broken)
+        before = after
     raise AssertionError("the stored counterexample violates nothing")
+
+
+def as_representative(matcher, moves, step, before):
+    """Rename the processes until one of the moves stands for the step. Return those that do, and the renamed state."""
+    system, asymmetric = matcher.system, matcher.context.program.asymmetric
+    clusters = [[ref for ref in system.refs if ref.cluster == name] for name in system.shape.classes]
+    symmetric = [refs for refs in clusters if refs[0].cluster not in asymmetric]
+    for orders in product(*map(permutations, symmetric)):
+        renaming = dict(zip(chain(*symmetric), chain(*orders), strict=True))
+        permutation = StatePermutation(system, renaming)
+        envelope = step.envelope and permutation.envelope(step.envelope)
+        renamed = step._replace(process=renaming.get(step.process, step.process), envelope=envelope)
+        if found := [move for move in moves if matcher.stands_for(move, renamed)]:
+            return found, permutation.of(before)
+    raise AssertionError(f"the proof has no move for {step.title}")
+
+
+def widest_induction(goal, hypothesis, step):
+    """Return the induction with the most unbounded parameters in which the hypothesis and a step can be encoded."""
+    protocol, program = goal.extended.protocol, goal.extended.program
+    for scope in Scopes(goal.plain, ProofRequest()).descending():
+        induction = Induction(EncodingContext(program, dict(protocol.parameters), frozenset(scope)), hypothesis)
+        with suppress(ModelError):
+            induction.prepare()
+            induction.encode_move(next(move for move in induction.kinds if step.title.startswith(move.title)))
+            return induction
+    raise AssertionError("no scope can be encoded")
+
+
+def goals_to_refute(tasks, moves, claim):
+    """Yield the queries that the prover must find unsatisfiable to show that these moves preserve a property."""
+    induction = tasks.induction
+    for move in moves:
+        taken = induction.encode_move(move)
+        if taken is None or move.is_exempt_from(induction.context, claim):
+            continue
+        query = induction.consecution(taken, claim)
+        if query is not None and not tasks.is_impossible(move, taken, SolverBudget()):
+            yield from induction.split(query)
 
 
 def breaks_default_proof(mutant):
@@ -101,22 +144,22 @@ def breaks_default_proof(mutant):
 
 
 @pytest.mark.parametrize("name", [name for name, mutant in MUTANTS.items() if breaks_default_proof(mutant)])
-def test_step_of_a_mutant_that_breaks_the_hypothesis_is_not_proved(name):
-    """The step starts in a state that satisfies the whole hypothesis, so proving its obligation would be unsound."""
-    mutant = MUTANTS[name]
-    request = ProofRequest()
-    goal = choose_goal(with_explicit(mutant.instance(), frozenset()), request)
-    protocol, program = goal.extended.protocol, goal.extended.program
-    properties = {each.name: each for each in program.properties}
-    hypothesis = list(dict.fromkeys([*goal.extended.lemmas, *goal.invariants]))
-    title, (broken, *_) = first_broken_obligation(protocol, hypothesis, read()[name])
-    for scope in Scopes(goal.plain, request).descending():  # the widest that can be encoded, as in `prove`
-        context = EncodingContext(program, dict(protocol.parameters), frozenset(scope))
-        tasks = ObligationSolver(protocol, Induction(context, tuple(map(properties.get, hypothesis))), None, 0)
-        with suppress(ModelError):
-            tasks.induction.prepare()
-            if tasks.moves:
-                break
-    assert title in tasks.moves
-    decision = tasks.decide(Obligation("consecution", broken, title), properties[broken], quick=True)
-    assert decision.answer is not Answer.PROVED
+def test_step_of_a_mutant_is_a_counterexample_to_induction(name):
+    """The step starts in a state that satisfies the whole hypothesis, so Z3 must find it there."""
+    goal = choose_goal(with_explicit(MUTANTS[name].instance(), frozenset()), ProofRequest())
+    system = System(goal.extended.protocol)
+    properties = {each.name: each for each in goal.extended.program.properties}
+    names = list(dict.fromkeys([*goal.extended.lemmas, *goal.invariants]))
+    step, before, broken = first_broken_step(system, names, read()[name])
+
+    induction = widest_induction(goal, tuple(map(properties.get, names)), step)
+    matcher = StateMatcher(induction.context, system, {})
+    moves, before = as_representative(matcher, induction.kinds, step, before)
+    start = induction.hypothesis()
+    pinned = PinnedState(matcher, [*start.facts, *matcher.state(start.states[0], before)], None)
+
+    tasks = ObligationSolver(system.protocol, induction, None, 0)
+    queries = goals_to_refute(tasks, moves, properties[broken])
+    satisfied = next((query for query in queries if pinned.admits(query.formulas) is Sat.SAT), None)
+    assert satisfied is not None
+    assert not tasks.is_easily_refuted(satisfied, SolverBudget())

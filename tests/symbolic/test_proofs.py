@@ -110,7 +110,8 @@ def mutants(original: type[Protocol], *breaking: str) -> list[Mutant]:
 
 PAXOS_MUTANTS = mutants(PaxosSets, *(f.__name__ for f in vars(PaxosSets).values() if callable(f)), "agreement")
 COMMIT_MUTANTS = mutants(TwoPhaseCommit, "consistent", "commits_are_unanimous")
-RAFT_MUTANTS = mutants(Raft, "single_leader_per_epoch", "vote_once")
+RAFT_MUTANTS = [MUTANTS["raft-forgets-own-vote"], MUTANTS["raft-clears-vote"]]
+"""One bounded proof and one unbounded. `test_bundled_proofs.py` refutes the induction of the other mutants."""
 
 
 @pytest.mark.parametrize(
@@ -118,7 +119,6 @@ RAFT_MUTANTS = mutants(Raft, "single_leader_per_epoch", "vote_once")
     [
         *(pytest.param(m, "agreement", PAXOS, id=m.name) for m in PAXOS_MUTANTS),
         *(pytest.param(m, "consistent", {}, id=m.name) for m in COMMIT_MUTANTS),
-        # Mutants that need more servers use bounded proofs, whose queries take only seconds.
         *(
             pytest.param(m, "single_leader_per_epoch", {} if "servers" in m.parameters else RAFT, id=m.name)
             for m in RAFT_MUTANTS

@@ -16,7 +16,7 @@ from typing import Any
 import z3
 
 from ....models.language import Bag, Ref
-from ....models.semantics import State, System
+from ....models.semantics import Kind, State, Step, System
 from ....models.semantics.state import Envelope
 from ... import ir
 from ...ir import types as t
@@ -27,6 +27,7 @@ from . import values as v
 from .algebra import as_array, contains, set_items
 from .context import EncodingContext
 from .faults import FaultState, SymbolicByzantine, SymbolicCrashes
+from .instances import title_in
 from .logic import Formula, all_of, any_of, conj, iff, implies, neg, same_term
 from .networks.counts import MultisetEncoding
 from .networks.positions import PositionEncoding, Span
@@ -35,6 +36,7 @@ from .networks.unordered import UnorderedEncoding
 from .scalars import plus
 from .skeletons import enumerate_domain
 from .symbolic_state import SymbolicState
+from .transitions import Move
 from .values import Value
 
 MAX_VOTERS = 7
@@ -230,6 +232,17 @@ class StateMatcher:
         """Return whether an envelope travels on a route."""
         ends = self.slot(envelope.source), self.slot(envelope.target)
         return route.ends == ends and route.message.cls is type(envelope.message)
+
+    def stands_for(self, move: Move, step: Step) -> bool:
+        """Return whether a step is one of those that a move encodes."""
+        if move.title != title_in(self.context, step.title):
+            return False
+        route = next((each for each in move.about if isinstance(each, Route)), None)
+        if route is None or step.envelope is None:
+            return step.process is None or self.slot(step.process) in move.about
+        if step.kind is Kind.LOSE:  # one route stands for a whole queue
+            return route.ends == (self.slot(step.envelope.source), self.slot(step.envelope.target))
+        return self.carries(route, step.envelope)
 
     def _unordered(self, network: UnorderedEncoding, route: Route, envelopes: list[Envelope]) -> Formula:
         if isinstance(network, MultisetEncoding):

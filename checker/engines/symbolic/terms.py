@@ -89,7 +89,7 @@ def _own(cls: type[z3.ExprRef], ast: z3.Ast) -> Any:
     if not ast:
         raise _last_error()
     _keep(_HANDLE, ast)
-    term = cls.__new__(cls)
+    term = object.__new__(cls)
     term.ast = ast
     term.ctx = _CONTEXT
     return term

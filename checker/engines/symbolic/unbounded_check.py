@@ -13,30 +13,24 @@ from itertools import islice
 from random import Random
 from typing import NamedTuple
 
-import z3
-
 from ....models.language import ModelError
-from ....models.semantics import Kind, Outcome, PropertyEvaluator, PropertyFailed, State, Step, System
+from ....models.semantics import Outcome, PropertyEvaluator, PropertyFailed, State, Step, System
 from ....models.semantics.properties import properties
 from ....traces.show import format_bounds
 from ... import ir
 from ...core import SelfCheckFailed
 from ...ir.callgraph import fields_read, fields_written
-from ...ir.routes import Route
-from . import order, quorums
+from . import quorums
 from .deadline import EncodingTimeout, encoding_limit
 from .induction import Induction
-from .instances import title_in
-from .logic import Formula, all_of, any_of, as_term, iff, neg
+from .logic import Formula, all_of, any_of, iff, neg
 from .matching import StateMatcher
+from .pinning import PinnedState
 from .properties import Footprint, encode_property
-from .solving import Sat, SolverResult, solve_once
+from .solving import Sat
 from .symbolic_state import SymbolicState
 from .transitions import Move, Transition
 from .unrolling import initial_transitions, unroll_step
-
-RLIMIT = 400_000
-"""The resource limit of one query."""
 
 SPLICES = 60
 """The number of spliced states in which to look for a false property."""
@@ -101,11 +95,11 @@ class UnboundedCheck:
     def _start(self) -> SymbolicState:
         return self._induction.hypothesis().states[0]
 
-    def _pin(self, system: System, state: State) -> _PinnedState:
+    def _pin(self, system: System, state: State) -> PinnedState:
         """Fix the arbitrary state of the induction to a concrete one."""
         matcher = self._matcher(system)
         pins = [*map(matcher.grounded, self._induction.hypothesis().facts), *matcher.state(self._start, state)]
-        pinned = _PinnedState(matcher, pins, self._seconds)
+        pinned = PinnedState(matcher, pins, self._seconds)
         what = f"the domain constraints and axioms of the unbounded encoding exclude {_describe(system, state)}"
         _require([pinned.result.sat], what)
         return pinned
@@ -161,7 +155,7 @@ class UnboundedCheck:
 
         def answer(first: Transition) -> Sat:
             pins = [first.enabled, *first.facts, *map(matcher.grounded, quorums.axioms(self._context))]
-            pinned = _PinnedState(matcher, [*pins, *matcher.state(first.state, sample.after)], self._seconds)
+            pinned = PinnedState(matcher, [*pins, *matcher.state(first.state, sample.after)], self._seconds)
             return pinned.admits(self._values(sample, first.state, self._induction.assumed))
 
         what = f"the unbounded encoding lacks the initial state or misjudges {_describe(sample.system, sample.after)}"
@@ -179,7 +173,7 @@ class UnboundedCheck:
             # In a state that may be unreachable, whether something raises can depend on the order of a set.
             return pinned.admits([*facts, any_of([failed, all_of(taken)])])
 
-        transitions = (self._taken(move) for move in self._moves if self._is_move_of(matcher, move, step))
+        transitions = (self._taken(move) for move in self._moves if matcher.stands_for(move, step))
         steps = [(each.enabled, each.failed, each.facts, each.state) for each in transitions if each]
         what = f"the unbounded encoding lacks the step {step.title} from {_describe(system, before)} to {after}"
         is_confirmed = _require((answer(*each) for each in steps), what)
@@ -195,16 +189,6 @@ class UnboundedCheck:
     def _any_step(self) -> tuple[Formula, Formula, list[Formula], SymbolicState]:
         step = unroll_step(self._induction.moves, self._start, "step 1")
         return step.enabled, step.failed, step.facts, step.state
-
-    def _is_move_of(self, matcher: StateMatcher, move: Move, step: Step) -> bool:
-        if move.title != title_in(self._context, step.title):
-            return False
-        route = next((each for each in move.about if isinstance(each, Route)), None)
-        if route is None or step.envelope is None:
-            return step.process is None or matcher.slot(step.process) in move.about
-        if step.kind is Kind.LOSE:  # one route stands for a whole queue
-            return route.ends == (matcher.slot(step.envelope.source), matcher.slot(step.envelope.target))
-        return matcher.carries(route, step.envelope)
 
     @cached_property
     def _untracked(self) -> frozenset[str]:
@@ -238,56 +222,6 @@ class UnboundedCheck:
             return []
         encoded = ((each.name not in false, encode_property(each, state)) for each in claims)
         return [formula for value, each in encoded for formula in (iff(each.holds, value), *each.facts)]
-
-
-class _PinnedState:
-    """Formulas that fix a symbolic state, and the solver's `result` for them alone."""
-
-    def __init__(self, matcher: StateMatcher, pins: Sequence[Formula], seconds: float | None) -> None:
-        self._matcher, self._pins, self._seconds = matcher, [*matcher.universe, *pins], seconds
-        self.result = self._solve(self._pins)
-
-    def admits(self, formulas: Sequence[Formula]) -> Sat:
-        """Return whether the formulas can be true in this state."""
-        if self.result.sat is Sat.UNSAT:
-            return Sat.UNSAT
-        # With abstract quorums, the whole query tends to be the easier one.
-        is_whole_first = bool(self._matcher.context.sizes)
-        if not is_whole_first and self._holds_in_model(formulas):
-            return Sat.SAT
-        answer = self._solve([*self._pins, *formulas]).sat
-        return Sat.SAT if is_whole_first and answer is Sat.UNKNOWN and self._holds_in_model(formulas) else answer
-
-    def _holds_in_model(self, formulas: Sequence[Formula]) -> bool:
-        """Try the formulas with the state's functions replaced by their values, which leaves little but arithmetic.
-
-        False refutes nothing: the model also fixes what the state leaves open, such as items past a sequence's end.
-        """
-        if (model := self.result.model) is None:
-            return False
-        pinned = set(map(id, self._pins))
-        new = [each for each in (*formulas, *self._matcher.parameters()) if each is False or id(each) not in pinned]
-        rest = [model.eval(as_term(all_of([*new, *self._order_axioms(new)]))), *_universes(model)]
-        return solve_once(rest, RLIMIT, self._seconds).sat is Sat.SAT
-
-    def _solve(self, formulas: Sequence[Formula]) -> SolverResult:
-        fixed = [*formulas, *self._matcher.parameters()]
-        return solve_once([*fixed, *self._order_axioms(fixed)], RLIMIT, self._seconds)
-
-    def _order_axioms(self, formulas: Sequence[Formula]) -> list[Formula]:
-        if self._matcher.context.numbers != order.SORT:
-            return []
-        highest = max(value for value in self._matcher.system.protocol.parameters.values() if type(value) is int)
-        return order.axioms([*formulas, *map(order.literal, range(-1, highest + 2))])
-
-
-def _universes(model: z3.ModelRef) -> Iterator[Formula]:
-    """Yield the facts that each uninterpreted sort has exactly the members that it has in a model."""
-    for sort in model.sorts():
-        members, other = list(model.get_universe(sort)), z3.FreshConst(sort)
-        number = z3.FreshFunction(sort, z3.IntSort())
-        yield from (number(member) == i for i, member in enumerate(members))
-        yield z3.ForAll([other], z3.Or([other == member for member in members]))
 
 
 def _require(answers: Iterable[Sat], what: str) -> bool:
