@@ -184,7 +184,7 @@ def _effect(tried: Tried) -> Cut | tuple[State, tuple[Envelope, ...]]:
 
 def without_messages(state: State) -> State:
     """Return the state with an empty network."""
-    return state._replace(network=())
+    return state.with_network(())
 
 
 def is_send_only(before: State, after: State) -> bool:

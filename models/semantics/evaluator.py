@@ -48,7 +48,9 @@ class PropertyEvaluator:
 
     def of_step(self, before: State, step: Step, after: State) -> Iterator[Property]:
         """Yield the step invariants that a transition violates. Raise `PropertyFailed` if one raises."""
-        asked = [(p, a) for p, a in self._on_steps if not p.exempts(step)]
+        asked = self._on_steps
+        if asked and step.is_crash:  # no other step is exempt
+            asked = [(p, a) for p, a in asked if not p.exempts(step)]
         if asked:
             self._before.load(before)
             self._after.load(after)

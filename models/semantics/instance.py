@@ -60,7 +60,10 @@ class Instance:
 
     def is_down(self, state: State, ref: Ref[Any]) -> bool:
         """Return whether a process has crashed and stays down."""
-        return any(b.down(kept, ref) for b, kept in zip(self.fault_semantics, state.faults, strict=True))
+        for number, fault in enumerate(self.fault_semantics):  # noqa: SIM110 - a generator takes twice as long
+            if fault.down(state.faults[number], ref):
+                return True
+        return False
 
     def faulty(self, state: State) -> Senders:
         """Return the Byzantine processes."""
@@ -77,8 +80,11 @@ class Instance:
     def _is_blocked(self, state: State, envelope: Envelope) -> bool:
         if self._byzantine and envelope.target in self.faulty(state):
             return True
-        faults = zip(self.fault_semantics, state.faults, strict=True)
-        return any(b.down(kept, envelope.target) or b.blocks(kept, envelope) for b, kept in faults)
+        for number, fault in enumerate(self.fault_semantics):
+            kept = state.faults[number]
+            if fault.down(kept, envelope.target) or fault.blocks(kept, envelope):
+                return True
+        return False
 
     def deliverable(self, state: State) -> Sequence[Envelope]:
         """Return the stored messages that can be received next, without those that their receiver can only hear."""

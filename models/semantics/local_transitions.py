@@ -43,6 +43,9 @@ Posted = tuple[tuple[Ref[Any], object], ...]
 """Messages with their receivers, in the order of sending."""
 
 
+_UNTRIED: Any = object()
+
+
 class _NeedsInbox(BaseException):
     """Raised by the first call of `heard` in a step that runs without an inbox."""
 
@@ -110,11 +113,11 @@ class LocalTransitions:
         self, number: int, fields: Locals, envelope: Envelope, inbox: Inbox | None = None
     ) -> LocalTransition | None:
         """Deliver a message in a local state. Return None if the handler is disabled."""
-        if (envelope, fields) not in self._receipts:
+        known: tuple[Step, Any] | None = self._receipts.get((envelope, fields), _UNTRIED)
+        if known is _UNTRIED:
             step = self.delivery_step(number, envelope)
             done = self.attempt(step, number, fields) if step.name else None
-            self._receipts[envelope, fields] = None if done is None else (step, done)
-        known = self._receipts[envelope, fields]
+            known = self._receipts[envelope, fields] = None if done is None else (step, done)
         if known is None or type(known[1]) is not Guarded:
             return known
         done = known[1].given(inbox)

@@ -6,7 +6,7 @@ Network states are immutable and canonical: equal contents give equal values.
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from collections import Counter
+from bisect import insort
 from collections.abc import Callable, Collection, Container, Iterator, Sequence
 from typing import Any, Protocol
 
@@ -70,6 +70,16 @@ class NetworkSemantics(ABC):
         """Apply a permutation to every envelope."""
 
 
+def _merge(held: tuple[Envelope, ...], new: Sequence[Envelope], key: Key) -> tuple[Envelope, ...]:
+    """Add envelopes to sorted ones. Looking up a key hashes the message, so this looks up few."""
+    if len(new) * 4 > len(held):
+        return tuple(sorted((*held, *new), key=key))
+    merged = list(held)
+    for envelope in new:
+        insort(merged, envelope, key=key)
+    return tuple(merged)
+
+
 class MessageSetSemantics(NetworkSemantics):
     """The semantics of `MessageSet`. The state is a sorted tuple of distinct envelopes."""
 
@@ -80,8 +90,8 @@ class MessageSetSemantics(NetworkSemantics):
         return ()
 
     def send(self, held: Any, envelopes: Sequence[Envelope]) -> Any:
-        new = set(envelopes).difference(held)
-        return tuple(sorted((*held, *new), key=self._key)) if new else held
+        new = [envelope for envelope in set(envelopes) if envelope not in held]
+        return _merge(held, new, self._key) if new else held
 
     def deliverable(self, held: Any) -> tuple[Envelope, ...]:
         return tuple(held)
@@ -113,15 +123,13 @@ class BagSemantics(NetworkSemantics):
 
     def send(self, held: Any, envelopes: Sequence[Envelope]) -> Any:
         left, items = held
-        counts = Counter(items if envelopes else ())
-        new = []
+        new: list[Envelope] = []
         for envelope in envelopes:
-            if self._copies is None or counts[envelope] < self._copies:
-                counts[envelope] += 1
+            if self._copies is None or items.count(envelope) + new.count(envelope) < self._copies:
                 new.append(envelope)
         if self._capacity and new and len(items) + len(new) > self._capacity[0]:
             raise NetworkFull(self._capacity[1])
-        return (left, tuple(sorted((*items, *new), key=self._key))) if new else held
+        return (left, _merge(items, new, self._key)) if new else held
 
     def deliverable(self, held: Any) -> tuple[Envelope, ...]:
         return tuple(dict.fromkeys(held[1]))

@@ -35,6 +35,14 @@ class State(NamedTuple):
     faults: tuple[Any, ...]
     sent: frozenset[Envelope]
 
+    def with_shared(self, shared: Locals) -> State:
+        """Return the state with other protocol fields. Searches do this too often for `_replace`."""
+        return State(shared, self.processes, self.network, self.faults, self.sent)
+
+    def with_network(self, network: Any) -> State:
+        """Return the state with another network."""
+        return State(self.shared, self.processes, network, self.faults, self.sent)
+
 
 def pad_maps(value: Any, blank: Any) -> Any:
     """Give a map over a raised range the entries that `blank`, the field's default, has for its new keys."""

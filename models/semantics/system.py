@@ -5,6 +5,7 @@ from __future__ import annotations
 import itertools
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
+from operator import is_
 from typing import TYPE_CHECKING, Any
 
 from ..language import Crash, ModelError, Protocol
@@ -212,15 +213,16 @@ class System(Instance):
         if shared is not left:
             view.load(state)  # a leftover set would compare equal to its frozenset and escape reloading
         bound = check_changed_fields(step, self.shape.fields, state.shared, shared)
-        return Cut(bound) if bound else Outcome(state._replace(shared=shared))
+        return Cut(bound) if bound else Outcome(state.with_shared(shared))
 
     def _variants(
         self, state: State, number: int, move: LocalTransition, network: Any
     ) -> Iterator[tuple[Step, Tried | StepFailed]]:
         """Yield a step of a process, followed by the variants that a crash interrupts."""
         yield self._moved(state, number, move, network)
-        for fault, change, variant in self.interruptions(state, move[0]) if self._syncs else ():
-            yield from self._crashed(state, fault, change, variant, network)
+        if self._syncs:
+            for fault, change, variant in self.interruptions(state, move[0]):
+                yield from self._crashed(state, fault, change, variant, network)
 
     def interruptions(self, state: State, step: Step) -> Iterator[tuple[int, FaultEffect, LocalTransition]]:
         """Yield the interrupted variants of a process's step, each with the index and the effect of its fault."""
@@ -240,12 +242,16 @@ class System(Instance):
             return step, done
         if done.cut:
             network = self.network_semantics.disconnected(network, self.refs[number], done.cut)
-        try:
-            network = self.network_semantics.send(network, done.sent)
-        except NetworkFull as full:
-            return step, Cut(full.bound)
-        processes = (*state.processes[:number], done.fields, *state.processes[number + 1 :])
-        sent = state.sent.union(done.sent) if self.keeps_sent else state.sent
+        processes, sent = state.processes, state.sent
+        if done.sent:
+            try:
+                network = self.network_semantics.send(network, done.sent)
+            except NetworkFull as full:
+                return step, Cut(full.bound)
+            if self.keeps_sent:
+                sent = sent.union(done.sent)
+        if done.fields is not processes[number]:  # a view need not load the same tuple again
+            processes = (*processes[:number], done.fields, *processes[number + 1 :])
         after = State(state.shared, processes, network, faults or state.faults, sent)
         return step, self.remembered(step, state, Outcome(after, done.sent))
 
@@ -260,9 +266,12 @@ class System(Instance):
         old, new = self._before.load(before), self._after.load(outcome.state)
         for name in self.shape.histories:
             run_guarded(step, getattr(new, name), (old,))
-        shared = self.same("", freeze_value(self._after.shared()))
+        left = self._after.shared()
+        if all(map(is_, left, outcome.state.shared)):  # most steps are not worth recording
+            return outcome
+        shared = self.same("", freeze_value(left))
         bound = check_changed_fields(step, self.shape.fields, outcome.state.shared, shared)
-        return Cut(bound) if bound else Outcome(outcome.state._replace(shared=shared), outcome.sent)
+        return Cut(bound) if bound else Outcome(outcome.state.with_shared(shared), outcome.sent)
 
     def broken_assumption(self, state: State) -> str | None:
         """Return the first assumption that a state violates, or None. Raise `PropertyFailed` if one raises."""
@@ -345,10 +354,10 @@ class System(Instance):
         breaks = self.nodes.breaks if self.nodes else ()
         for step, notices in breaks:
             left = self.network_semantics.send(state.network, notices)
-            yield step, self.remembered(step, state, Outcome(state._replace(network=left), notices))
+            yield step, self.remembered(step, state, Outcome(state.with_network(left), notices))
         for envelope, left in () if breaks else self.network_semantics.losses(state.network):
             step = Step(Kind.LOSE, "lose", None, (), envelope)
-            yield step, self.remembered(step, state, Outcome(state._replace(network=left)))
+            yield step, self.remembered(step, state, Outcome(state.with_network(left)))
         for i, (b, kept) in enumerate(zip(self.fault_semantics, state.faults, strict=True)):
             for step, change in b.steps(kept):
                 if only in (None, step):
@@ -401,7 +410,10 @@ class System(Instance):
         if not names:
             return None
         protocol = self._after.load(state)
-        return next((name for name in names if not evaluate_predicate(name, getattr(protocol, name))), None)
+        for name in names:
+            if not evaluate_predicate(name, getattr(protocol, name)):
+                return name
+        return None
 
 
 def _require_assertions() -> None:

@@ -14,6 +14,7 @@ from ..language.quorums import countable_clusters
 from .cardinality import require_enumerable
 from .domains import IdentityDomain
 from .inbox import Inbox
+from .mutable import Converter
 from .network import FifoSemantics
 from .shape import Shape
 from .state import Envelope, Locals, State
@@ -56,10 +57,12 @@ class View:
         self._shown: State | None = None
         self._domains: dict[object, tuple[Any, ...]] = {}
         self._names = tuple(f.name for f in shape.fields)
+        self._countable = countable_clusters(shape.classes)
         self.processes = [self._process(i) for i in range(len(shape.refs))]
         self._process_names = [tuple(f.name for f in shape.shapes[r.cluster].fields) for r in shape.refs]
         self._lent: State | None = None
         self._loaded: list[Locals | None] = [None] * len(shape.refs)
+        self._processes_loaded: tuple[Locals, ...] | None = None
         self.protocol = self._protocol()
         self.timers = add_timers(shape.timing, self.protocol, self.processes) if shape.timing else []
 
@@ -74,7 +77,7 @@ class View:
         process = object.__new__(self._shape.classes[ref.cluster])
         cluster = frozenset(r for r in self._shape.refs if r.cluster == ref.cluster)
         process._seat = ProcessContext(ref, cluster, self._shape.members, self._shape.protocol.parameters)
-        process._seat.countable = countable_clusters(self._shape.classes)
+        process._seat.countable = self._countable
         process._seat.is_down = partial(self._is_shown_down, ref)
         process._seat.is_faulty = partial(self._is_shown_faulty, ref)
         disk = self._shape.shapes[ref.cluster].disk
@@ -137,12 +140,17 @@ class View:
         """Load a state and return the protocol object."""
         self._lent = None
         self.load_shared(state)
+        if state.processes is self._processes_loaded:
+            return self.protocol
+        self._processes_loaded = None
+        loaded = self._loaded
         for number, fields in enumerate(state.processes):
             # Neighbouring states share the fields of most processes.
-            if self._loaded[number] is not fields:
+            if loaded[number] is not fields:
                 self._fill(number, fields)
                 if self.timers:
                     self._show_timers(number)
+        self._processes_loaded = state.processes
         return self.protocol
 
     def _show_timers(self, number: int) -> None:
@@ -160,28 +168,37 @@ class View:
 
     def load_shared(self, state: State) -> Protocol:
         """Load only the protocol's own fields."""
-        fields = vars(self.protocol)
-        fields.update(zip(self._names, self._converter.thaw(state.shared), strict=True))
+        if self._names:
+            _assign(self.protocol, self._names, self._converter, state.shared)
         self._shown = state
         return self.protocol
 
     def _fill(self, number: int, fields: Locals) -> None:
-        values = self._converters[number].thaw(fields)
-        vars(self.processes[number]).update(zip(self._process_names[number], values, strict=True))
+        _assign(self.processes[number], self._process_names[number], self._converters[number], fields)
         self._loaded[number] = fields
 
     def lend(self, number: int, fields: Locals) -> Process:
         """Load and return one process object for a step that may modify it."""
         self._fill(number, fields)
-        self._lent = self._loaded[number] = None
+        self._lent = self._processes_loaded = self._loaded[number] = None
         return self.processes[number]
 
     def shared(self) -> Locals:
         """Return the current values of the protocol's fields."""
-        fields = vars(self.protocol)
-        return self._converter.freeze(tuple([fields[name] for name in self._names]))
+        return _read(self.protocol, self._names, self._converter)
 
     def locals(self, number: int) -> Locals:
         """Return the current values of a process's fields."""
-        fields = vars(self.processes[number])
-        return self._converters[number].freeze(tuple([fields[name] for name in self._process_names[number]]))
+        return _read(self.processes[number], self._process_names[number], self._converters[number])
+
+
+def _assign(owner: object, names: tuple[str, ...], converter: Converter, fields: Locals) -> None:
+    assert len(fields) == len(names)
+    if converter.is_needed:
+        fields = converter.thaw(fields)
+    owner.__dict__.update(zip(names, fields))  # noqa: B905 - the keyword would make this a third slower
+
+
+def _read(owner: object, names: tuple[str, ...], converter: Converter) -> Locals:
+    fields = tuple(map(owner.__dict__.__getitem__, names))
+    return converter.freeze(fields) if converter.is_needed else fields

@@ -67,7 +67,7 @@ class SubsumptionExplorer(ReferenceExplorer):
 
     def _decode(self, state: State) -> State:
         """Return the state with its mask decoded into messages."""
-        return state._replace(network=self._reduction.messages(state.network))
+        return state.with_network(self._reduction.messages(state.network))
 
     def _attempts(self, state: State) -> Iterable[tuple[Step, Tried | StepFailed]]:
         return self._system.attempts(self._decode(state))
@@ -175,7 +175,7 @@ class SubsumptionExplorer(ReferenceExplorer):
         step = self._system.moves.delivery_step(self._system.number(envelope.target), envelope)
         if self._system.takes(step.title):
             try:
-                tried = self._system.take(state._replace(network=(envelope,)), step)
+                tried = self._system.take(state.with_network((envelope,)), step)
             except StepFailed as failed:
                 yield step, failed
             else:
