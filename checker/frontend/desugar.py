@@ -13,6 +13,7 @@ from . import build
 from .containers import Edits, Parents, container_class, container_edits
 from .generators import rename_variables
 from .scope import LocalScope
+from .source import nodes_of
 from .static import resolve_static
 
 _CONSUMERS = (all, any, sum, min, max, sorted, next, set, frozenset, list, tuple, dict, only)
@@ -21,7 +22,7 @@ _CONSUMERS = (all, any, sum, min, max, sorted, next, set, frozenset, list, tuple
 def desugar(scope: LocalScope) -> ast.FunctionDef:
     """Return the definition of the function that `scope` belongs to, without these idioms."""
     definition = scope.unit.definition
-    if not any(_may_be_idiom(scope, each) for each in ast.walk(definition)):
+    if not any(_may_be_idiom(scope, each) for each in nodes_of(definition)):
         return definition
     if edits := _container_edits(scope, definition):
         definition = _apply(definition, edits)

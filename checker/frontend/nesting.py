@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 import ast
+from functools import lru_cache
 
 from ...models.language import ModelError, Place
-from .source import place_of
+from .source import MAX_CACHED_FUNCTIONS, place_of
 
 MAX_NESTING = 200
 
 
+@lru_cache(MAX_CACHED_FUNCTIONS)
 def nesting_depth(function: ast.FunctionDef, file: str) -> int:
     """Return how deeply a function's body nests. Raise `ModelError` beyond `MAX_NESTING` levels."""
     level: list[ast.AST] = [*function.body]

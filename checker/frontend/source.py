@@ -18,6 +18,7 @@ from ...models.language.proofs import source_of_members
 from .errors import make_error
 
 MAX_CACHED_FILES = 100
+MAX_CACHED_FUNCTIONS = 2048
 
 Definition = ast.FunctionDef | ast.ClassDef
 
@@ -132,6 +133,12 @@ def _index_code(tree: ast.Module, file: str) -> Mapping[tuple[str, int], CodeTyp
 def _index_classes(tree: ast.Module) -> Mapping[str, ast.ClassDef]:
     """Index a file's classes by qualified name."""
     return dict(_classes_in(tree, ""))
+
+
+@lru_cache(MAX_CACHED_FUNCTIONS)
+def nodes_of(definition: ast.FunctionDef) -> tuple[ast.AST, ...]:
+    """Return all nodes of a function's definition."""
+    return tuple(ast.walk(definition))
 
 
 def walk_ast_statements(node: ast.AST) -> Iterator[ast.AST]:

@@ -25,6 +25,7 @@ from .constants import constant_type
 from .convert import literal
 from .errors import suggest_name
 from .scope import LocalScope
+from .source import MAX_CACHED_FUNCTIONS
 from .types import dict_type
 from .variables import ClassArgument
 
@@ -90,7 +91,7 @@ def _is_receiver(scope: LocalScope, name: str) -> bool:
     return hasattr(function, "__self__") and name == function.__code__.co_varnames[0]
 
 
-@lru_cache(maxsize=256)
+@lru_cache(MAX_CACHED_FUNCTIONS)
 def bound_names(function: ast.FunctionDef | ast.Lambda) -> frozenset[str]:
     """Return the names that a function binds. They hide outer names throughout it, even before assignment."""
     bound = {node.arg for node in ast.walk(function.args) if isinstance(node, ast.arg)}

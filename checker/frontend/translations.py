@@ -10,7 +10,7 @@ import sys
 from collections.abc import Sequence
 from contextlib import suppress
 from types import FunctionType, MappingProxyType
-from typing import Any
+from typing import Any, NoReturn
 
 from ...models.language import Map, Protocol
 from ...models.language.external import reject_external
@@ -69,8 +69,9 @@ def _reuse_or_translate(cls: type[Protocol], inputs: Fingerprint) -> tuple[ir.Pr
     if known and all(map(operator.is_, known[0], inputs.objects)):
         program, facts = known[1:]
     else:
-        cache = Cache(default_folder() if sources_are_current() else None)
-        if stored := cache.get(f"{key}-ir"):
+        cache = Cache(default_folder())
+        stored = cache.get(f"{key}-ir")
+        if stored and sources_are_current():
             program, facts = _Reader(stored, inputs.objects).load()
         else:
             program, facts = _translate(cls)
@@ -107,10 +108,11 @@ class _Writer(pickle.Pickler):
         self.dump(value)
         return self._buffer.getvalue()
 
-    def persistent_id(self, value: object) -> int | None:
-        return self._positions.get(id(value))
-
     def reducer_override(self, value: Any) -> Any:
+        # Unlike `persistent_id`, this is not called for each string, number and built-in container.
+        position = self._positions.get(id(value))
+        if position is not None:
+            return _model_object, (position,)
         if type(value) is MappingProxyType:
             return _read_only, (dict(value),)
         if type(value) is Map:  # without its cached hash, which holds only in this process
@@ -130,6 +132,11 @@ def _is_fixed(definition: type | FunctionType) -> bool:
 _PACKAGES = tuple(f"{_LIBRARY}.{folder.replace('/', '.')}." for folder in _SOURCES)
 
 
+def _model_object(position: int) -> NoReturn:
+    """Stand for one of the model's own objects in a pickle. `_Reader` puts a lookup in the place of this function."""
+    raise pickle.UnpicklingError(f"only a _Reader knows the object at position {position}")
+
+
 def _read_only(items: dict[str, object]) -> MappingProxyType[str, object]:
     return MappingProxyType(items)
 
@@ -139,5 +146,7 @@ class _Reader(pickle.Unpickler):
         super().__init__(io.BytesIO(data))
         self._objects = objects
 
-    def persistent_load(self, position: int) -> object:
-        return self._objects[position]
+    def find_class(self, module: str, name: str) -> Any:
+        if (module, name) == (__name__, _model_object.__name__):
+            return self._objects.__getitem__
+        return super().find_class(module, name)

@@ -8,7 +8,7 @@ import sys
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
-from functools import cached_property
+from functools import cached_property, lru_cache
 from types import FunctionType
 
 from ...models.language import ModelError, Process, Protocol
@@ -21,7 +21,7 @@ from ...models.language.recovery import recovery_functions
 from ...models.semantics.properties import interface
 from .. import ir
 from .errors import ModelErrors
-from .source import SourceIndex, walk_ast_statements
+from .source import MAX_CACHED_FILES, SourceIndex, nodes_of, walk_ast_statements
 from .symbols import find_method
 
 _ROOTS = (Process, Protocol)
@@ -76,7 +76,6 @@ class _UnusedFinder:
     def __init__(self, program: ir.Program) -> None:
         self._program = program
         self._sources = SourceIndex()
-        self._references: dict[str, set[object]] = {}
         processes = [cls for process in program.processes for cls in process.type.classes]
         self._classes: list[type] = [program.cls, *processes]
         self._written = source_class(program.cls)
@@ -158,7 +157,7 @@ class _UnusedFinder:
         return False
 
     def _refers_to(self, function: FunctionType, name: str) -> bool:
-        nodes = ast.walk(self._sources.function(function))
+        nodes = nodes_of(self._sources.function(function))
         return any(isinstance(node, ast.Attribute) and node.attr == name for node in nodes)
 
     def _is_called(self, function: FunctionType) -> bool:
@@ -211,17 +210,13 @@ class _UnusedFinder:
     @cached_property
     def _interface_members(self) -> set[str]:
         """The members of structural interfaces. A class may define them for a property that is not listed now."""
-        modules = [vars(module) for name, module in sys.modules.items() if name.startswith((_INVARIANTS, *self._own))]
-        return {name for module in modules for each in module.values() for name in _members(each)}
+        prefixes = (_INVARIANTS, *self._own)
+        modules = [sys.modules[name] for name in list(sys.modules) if name.startswith(prefixes)]
+        return {name for module in modules for each in vars(module).values() for name in _members(each)}
 
     def _is_mentioned(self, cls: type, name: str) -> bool:
         """Return whether the module of `cls` refers to the name, in code or in a string."""
-        file = self._sources.file(cls)
-        if file not in self._references:
-            self._references[file] = {
-                word for node in ast.walk(self._sources.tree(file)) for word in _referenced_names(node)
-            }
-        references = self._references[file]
+        references = _references_in(self._sources.tree(self._sources.file(cls)))
         return name in references or any(
             name in names_in(text) for text in references if isinstance(text, str) and name in text
         )
@@ -242,11 +237,16 @@ def _default_advice(cls: type) -> str:
 
 
 def _members(each: object) -> tuple[str, ...]:
-    return interface(each) if isinstance(each, type) else ()
+    return interface(each) if isinstance(each, type) and getattr(each, "_is_protocol", False) else ()
 
 
 def _is_in_a_base(cls: type, name: str) -> bool:
     return any(name in vars(base) for base in cls.__mro__[1:])
+
+
+@lru_cache(MAX_CACHED_FILES)
+def _references_in(tree: ast.Module) -> frozenset[object]:
+    return frozenset(word for node in ast.walk(tree) for word in _referenced_names(node))
 
 
 def _referenced_names(node: ast.AST) -> Iterable[object]:

@@ -18,7 +18,7 @@ from ...models.language.recovery import recovery_functions
 from .. import ir
 from .functions import FunctionCompiler
 from .identities import addressing_clusters
-from .source import SourceIndex, is_bundled_file
+from .source import SourceIndex, is_bundled_file, nodes_of
 from .symbols import SymbolTable, user_classes
 from .types import ref_arguments
 
@@ -33,7 +33,7 @@ def record_usage(program: ir.Program, compiler: FunctionCompiler) -> ir.Program:
 
     loops, assigns_items = set(), False
     for function, definition in sources.definitions.items():
-        for node in ast.walk(definition):
+        for node in nodes_of(definition):
             if isinstance(node, ast.While):
                 loops.add(function)
             elif isinstance(node, ast.Subscript) and isinstance(node.ctx, ast.Store):

@@ -249,6 +249,10 @@ class Protocol:
         return frozenset(Sent(s, to, m) for s, to, m in self._held(skip) if isinstance(m, kind))
 
 
+# `type_hints` evaluates the annotations of every base on each call, and these would be most of that work.
+Protocol.__annotations__.update({name: object for name in Protocol.__annotations__ if name.startswith("_")})
+
+
 def _declarations(cls: type[Protocol]) -> object:
     return cls._declared, cls._clusters, cls._defaults, cls.network, cls.faults
 

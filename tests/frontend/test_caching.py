@@ -6,8 +6,10 @@ from pathlib import Path
 from unittest.mock import patch
 
 import pytest
+from click.testing import CliRunner
 
-from quorate.checker import Verdict, check
+from quorate.checker import Verdict, check, shrink
+from quorate.checker.cli import main
 from quorate.checker.frontend import compile as frontend
 from quorate.checker.frontend import compile_model, translations
 from quorate.checker.frontend.fingerprint import fingerprint_of
@@ -127,8 +129,9 @@ class Project:
         return import_module("cached_model")
 
     def forget(self):
-        for name in ("cached_helper", "cached_model"):
-            sys.modules.pop(name, None)
+        # The command line imports a file under a generated name, which differs if that name is taken.
+        for name in [name for name in sys.modules if "cached_helper" in name or "cached_model" in name]:
+            del sys.modules[name]
 
     @property
     def entries(self):
@@ -248,14 +251,76 @@ def test_a_stored_program_refers_to_the_new_classes_and_gives_the_same_facts_and
     assert compile_model(model) == frontend.translate(model)
 
 
-def test_the_disk_is_used_only_by_a_check_that_allows_it(project, translated):
-    compile_model(project.load(limit="2").Model)
+def test_a_check_without_the_cache_neither_reads_nor_writes_it(project, translated):
     check(project.load(limit="2").Model(), engine="reference", cached=False)
     assert not project.entries
     check(project.load(limit="2").Model(), engine="reference")
     assert len(project.entries) == 1
     check(project.load(limit="2").Model(), engine="reference", cached=False)
-    assert translated.call_count == 4
+    assert translated.call_count == 3
+
+
+def test_shrinking_without_the_cache_writes_nothing(project):
+    found = check(project.load().Model(), engine="reference", cached=False).violation
+    translations._recent.clear()
+    assert shrink(found, cached=False).length == 3
+    assert not (project.folder / "cache").exists()
+
+
+COMMANDS = [
+    "check cached_model.py --exactly",
+    "simulate cached_model.py --walks 5",
+    "prove cached_model.py --jobs 1",
+    "bmc cached_model.py --depth 4",
+    "replay bug.json --model cached_model.py",
+    "shrink bug.json --model cached_model.py",
+    "export bug.json --model cached_model.py --format svg",
+    "compare cached_model.py cached_model.py --exactly",
+    "graph cached_model.py",
+    "layout cached_model.py",
+    "ir cached_model.py",
+    "ci",
+]
+
+
+@pytest.mark.parametrize("command", COMMANDS, ids=lambda command: command.split()[0])
+def test_every_command_uses_the_cache_unless_told_not_to(command, project, monkeypatch):
+    def run(words):
+        project.forget()
+        translations._recent.clear()
+        done = CliRunner().invoke(main, words.split())
+        assert done.exit_code in (0, 1), done.output
+        return done.exit_code
+
+    monkeypatch.chdir(project.folder)
+    project.load(limit="3")
+    Path("quorate.toml").write_text('[[check]]\nname = "it"\nmodel = "cached_model.py"\nexactly = true\n')
+    run("check cached_model.py --exactly --engine reference --no-cache --trace bug.json")
+    status = run(f"{command} --no-cache")
+    assert not Path("cache").exists()
+    assert run(command) == status
+    assert project.entries
+    with patch.object(frontend, "lower_protocol", side_effect=AssertionError("translated again")):
+        assert run(command) == status
+
+
+@pytest.mark.parametrize("kind", ["exactly", "prove"])
+def test_a_configured_check_without_the_cache_writes_nothing(kind, project, monkeypatch):
+    monkeypatch.chdir(project.folder)
+    project.load(limit="3")
+    entry = f'[[check]]\nname = "it"\nmodel = "cached_model.py"\n{kind} = true\nno-cache = true\n'
+    Path("quorate.toml").write_text(entry)
+    for _ in range(2):  # the second run replays the trace that the first has saved
+        project.forget()
+        assert CliRunner().invoke(main, ["ci"]).exit_code == 1
+    assert not Path("cache").exists()
+
+
+def test_facts_come_from_the_cache_and_follow_an_edit(project, translated):
+    plain, syncing = {}, {"members": "\n    @action\n    def flush(self) -> None:\n        sync(self)"}
+    found = [facts.facts_of(project.load(**parts).Model).syncing for parts in (plain, syncing, plain, syncing)]
+    assert found == [frozenset(), {"counters"}] * 2
+    assert translated.call_count == 2
 
 
 @pytest.mark.parametrize("damage", [lambda file: file.chmod(0o666), lambda file: file.write_bytes(b"?")])

@@ -12,6 +12,8 @@ import pytest
 from quorate.checker import Limits, ModelFailed, check
 from quorate.checker.frontend import compile as frontend
 from quorate.checker.frontend import compile_model
+from quorate.checker.frontend.facts import translate_for_facts
+from quorate.checker.ir.facts import find_facts
 from quorate.models.language import ModelError, Protocol, Range
 
 from ..native import lowering
@@ -60,7 +62,10 @@ def test_cached_ir_equals_a_new_translation(seed, count, tmp_path):
         with patch.object(frontend, "translate", wraps=frontend.translate) as spy:
             stored = outcome(compile_model, model)
         hits += not spy.called
-        assert stored == outcome(frontend.translate, model), source
+        fresh = outcome(frontend.translate, model)
+        assert stored == fresh, source
+        if not isinstance(fresh, str):
+            assert translate_for_facts(model) == find_facts(fresh), source
         name = random.choice(list(CHANGES))
         setattr(sys.modules[model.__module__], name, CHANGES[name])
         assert outcome(compile_model, model) == outcome(frontend.translate, model), (name, source)

@@ -66,7 +66,7 @@ class Stage:
     def __init__(self, monkeypatch):
         self.protocol, self.outcomes, self.ran = Staged(), {}, []
         # Reading the model again for each of several hundred checks would take a minute.
-        for module, name in ((translations, "_translation_of"), (instance, "Shape")):
+        for module, name in ((translations, "translation_of"), (instance, "Shape")):
             monkeypatch.setattr(module, name, cache(getattr(module, name)))
         monkeypatch.setattr(plan, "declared_retransmissions", lambda model: [])
         monkeypatch.setattr(problem, "check_unused", lambda program: ())
