@@ -256,7 +256,7 @@ SHARED_OPTIONS = {
     "--progress",
     "--allow-inconclusive",
 }
-SHARED_OPTIONS |= {"--with", "--keep", "--strict", "--color", "--traceback", "--report", "--verbose"}
+SHARED_OPTIONS |= {"--with", "--keep", "--strict", "--color", "--traceback", "--report", "--verbose", "--no-cache"}
 
 
 @pytest.mark.parametrize(("heading", "name"), [("Options of prove", "prove"), ("Bounded model checking", "bmc")])

@@ -34,7 +34,7 @@ _SECTIONS = {
     "Bounds": "--parameter --size --exactly --time --depth --unbounded --any",
     "Properties": "--property --waive --waive-rules --never --deadlock --recovery --no-recovery --all --invariant"
     " --lemma --no-lemmas --houdini --infer --no-properties --every-state",
-    "Search": "--walks --steps --k --symmetry --engine --threads --jobs --seed --hash-seed",
+    "Search": "--walks --steps --k --symmetry --engine --threads --jobs --seed --hash-seed --no-cache",
     "Limits (inconclusive when reached)": "--time-limit --memory-limit --state-limit --max-states --max-depth",
     "Large state spaces": "--checkpoint --resume --disk --cluster --shards",
     "Output": "--trace --keep --save-lemmas --traces --format --output --report --curves"
