@@ -18,6 +18,7 @@ from ...traces import Trace
 from ..core import Limits, ModelFailed, Options, Progress, Result, Statistics, TracePrefix
 from ..core.dead_candidates import require_progress
 from ..core.runs import Outcome, Run, Search
+from ..engines.native.dialect import reusing_compiler
 from ..frontend import compile_model
 from ..runtime.cache import caching_on_disk
 from ..runtime.deadline import Deadline
@@ -63,7 +64,7 @@ def run_check(protocol: Protocol, request: CheckRequest, progress: Progress = la
         with Scheduler(workers) as scheduler:
             return _run_phases(variant, options, progress, scheduler)
 
-    with caching_on_disk(not request.no_cache), unchanging_models():
+    with caching_on_disk(not request.no_cache), unchanging_models(), reusing_compiler():
         return check_in_real_time(check, protocol, request)
 
 

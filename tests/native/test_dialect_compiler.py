@@ -14,12 +14,13 @@ import pytest
 from quorate.checker import Verdict, check
 from quorate.checker.core import Limits, Statistics, StopReason
 from quorate.checker.engines.native.dialect import backend
+from quorate.checker.engines.native.dialect import compiler as compilers
 from quorate.checker.engines.native.dialect.backend import Optimise
-from quorate.checker.engines.native.dialect.compiler import CompilerProcess
+from quorate.checker.engines.native.dialect.compiler import CompilerProcess, borrow_compiler, reusing_compiler
 from quorate.checker.engines.native.dialect.llvm import compile_ir
 from quorate.checker.engines.native.dialect.machine import MachineCode
 from quorate.checker.engines.native.dialect.module import lower
-from quorate.checker.runtime.supervisor import SpawnedWorker
+from quorate.checker.runtime.supervisor import ForkedWorker, SpawnedWorker
 from quorate.models.classic.die_hard import DieHard
 from quorate.models.language import ModelError
 
@@ -137,3 +138,46 @@ def test_subprocess_exits_when_parent_dies() -> None:
         assert parent.wait() == 0
         assert select([parent.stdout], [], [], 120)[0]
         assert parent.stdout.read() == b""
+
+
+@pytest.fixture
+def no_enclosing_block(monkeypatch):
+    monkeypatch.setattr(compilers, "_idle", {})
+
+
+def compile_four(memory=PLENTY):
+    """Compile a module, and return the subprocess that did it."""
+    with borrow_compiler(memory, lambda: None) as compiler:
+        assert MachineCode(compiler.compile_ir(FOUR, "quick")).function("four", 0)() == 4
+    return compiler._process
+
+
+def test_one_subprocess_serves_a_block_and_ends_with_it(no_enclosing_block):
+    assert compile_four().poll() is not None
+    with reusing_compiler():
+        with reusing_compiler():
+            first = compile_four(memory=0)
+        assert (compile_four(), first.poll()) == (first, None)
+    assert first.poll() is not None
+
+
+def test_a_subprocess_is_replaced_after_a_failure_its_death_or_much_work(no_enclosing_block, monkeypatch):
+    with reusing_compiler():
+        failed = compile_four()
+        with pytest.raises(ModelError, match="LLVM ended"), borrow_compiler(PLENTY, lambda: None) as compiler:
+            compiler.compile_ir(FATAL, "quick")
+        killed = compile_four()
+        killed.kill()
+        killed.wait()
+        worn = compile_four()
+        monkeypatch.setattr(compilers, "REUSE_BYTES", len(FOUR))
+        assert len({failed, killed, worn, compile_four()}) == 4
+        assert worn.poll() is not None
+
+
+def test_a_forked_worker_leaves_its_parents_subprocess_alone(no_enclosing_block):
+    with reusing_compiler():
+        own = compile_four()
+        with ForkedWorker(lambda: [compile_four().pid]) as worker:
+            assert worker.receive() not in (None, (own.pid,))
+        assert compile_four() is own

@@ -14,7 +14,7 @@ from ....models.language import ModelError
 from ...core import Options, Statistics
 from ...runtime.resources import available_memory
 from ...runtime.shared_store import SharedStore
-from .dialect import Build, Cache, CompilerProcess, MachineCode, default_folder, key_of, llvm
+from .dialect import Build, Cache, CompilerProcess, MachineCode, borrow_compiler, default_folder, key_of, llvm
 
 IN_WORKER_LINES = 6_000
 """Lines of kernel source up to which a worker runs LLVM itself. That takes under a second, and little memory."""
@@ -77,8 +77,8 @@ def compile_baseline(build: Build, options: Options) -> MachineCode:
     # The searches that share a ceiling run in workers, which can be killed just like the compiler's subprocess.
     if options.ceiling and build.lines <= IN_WORKER_LINES:
         return build.compile("quick", llvm)
-    # The subprocess starts up while the IR is generated.
-    with CompilerProcess(options.limits.memory or available_memory(), partial(_poll, options)) as compiler:
+    # A new subprocess starts up while the IR is generated.
+    with borrow_compiler(options.limits.memory or available_memory(), partial(_poll, options)) as compiler:
         return build.compile("quick", compiler)
 
 

@@ -2,7 +2,7 @@
 
 from .cache import Cache, default_folder, key_of
 from .compile import Build, compile_module
-from .compiler import CompilerProcess
+from .compiler import CompilerProcess, borrow_compiler, reusing_compiler
 from .errors import IllegalKernel
 from .interpret import interpret
 from .intrinsics import Word, Words, kernel
@@ -17,11 +17,13 @@ __all__ = [
     "MachineCode",
     "Word",
     "Words",
+    "borrow_compiler",
     "collect_globals",
     "compile_module",
     "default_folder",
     "interpret",
     "kernel",
     "key_of",
+    "reusing_compiler",
     "source_of",
 ]

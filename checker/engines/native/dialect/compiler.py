@@ -6,8 +6,8 @@ import json
 import os
 import signal
 import subprocess
-from collections.abc import Callable
-from contextlib import suppress
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
 from selectors import EVENT_READ, EVENT_WRITE, DefaultSelector
 from types import TracebackType
 from typing import IO
@@ -22,6 +22,9 @@ MIN_MEMORY_BYTES = 2**28
 """Lower bound on LLVM's memory limit, in bytes. It suffices for a small model."""
 POLL_SECONDS = 0.05
 
+REUSE_BYTES = 4 << 20
+"""The amount of IR after which a subprocess is not used again. What LLVM leaks would count against its next limit."""
+
 
 class CompilerProcess:
     """Subprocess that compiles modules. It starts immediately, to overlap start-up with IR generation.
@@ -31,8 +34,8 @@ class CompilerProcess:
     """
 
     def __init__(self, memory: int, poll: Callable[[], None] = lambda: None) -> None:
-        self._poll = poll
-        self._memory = max(memory, MIN_MEMORY_BYTES)
+        self.assign(memory, poll)
+        self._compiled_bytes = 0
         pipe, quiet = subprocess.PIPE, subprocess.DEVNULL
         try:
             self._worker = SpawnedWorker(backend.__file__, isolated=True, stdin=pipe, stdout=pipe, stderr=quiet)
@@ -40,12 +43,23 @@ class CompilerProcess:
             raise self._failed(f"cannot start the LLVM subprocess: {error.strerror}") from error
         self._process = self._worker.process
 
+    def assign(self, memory: int, poll: Callable[[], None]) -> None:
+        """Set the limit and the callback for the next modules."""
+        self._poll = poll
+        self._memory = max(memory, MIN_MEMORY_BYTES)
+
+    @property
+    def is_reusable(self) -> bool:
+        """Whether the subprocess is still running, and has compiled little."""
+        return self._compiled_bytes < REUSE_BYTES and self._process.poll() is None
+
     def compile_ir(self, module: str, optimise: Optimise) -> bytes:
         """Compile LLVM IR to a relocatable object file for the host.
 
         Raises: `ModelError` if LLVM is missing or crashes; `RuntimeError` for invalid IR.
         """
         data = module.encode()
+        self._compiled_bytes += len(data)
         request = {"size": len(data), "optimise": optimise, "memory": self._memory}
         self._send(json.dumps(request).encode() + b"\n" + data)
         length = int.from_bytes(self._receive(LENGTH_BYTES), signed=True)
@@ -57,6 +71,12 @@ class CompilerProcess:
     def end(self) -> None:
         """Kill the subprocess, unblocking any thread that waits for it."""
         self._worker.stop()
+
+    def close(self) -> None:
+        """Kill the subprocess and close its pipes."""
+        self.end()
+        with suppress(BrokenPipeError), self._process:
+            pass
 
     def _error(self, status: int, answer: bytes) -> Exception:
         if status == EXIT_NO_LLVM:
@@ -105,9 +125,57 @@ class CompilerProcess:
         return self
 
     def __exit__(self, kind: type[BaseException] | None, error: BaseException | None, at: TracebackType | None) -> None:
-        self.end()
-        with suppress(BrokenPipeError), self._process:
-            pass
+        self.close()
+
+
+_idle: dict[int, list[CompilerProcess]] = {}
+"""The idle compilers of each process that is within `reusing_compiler`. A forked worker cannot use its parent's."""
+
+
+@contextmanager
+def reusing_compiler() -> Iterator[None]:
+    """Keep LLVM's subprocess between the compilations in this block. It takes as long to start as a small one."""
+    process, idle = os.getpid(), list[CompilerProcess]()
+    if _idle.setdefault(process, idle) is not idle:  # an enclosing block ends it
+        yield
+        return
+    try:
+        yield
+    finally:
+        del _idle[process]
+        while idle:
+            idle.pop().close()
+
+
+@contextmanager
+def borrow_compiler(memory: int, poll: Callable[[], None]) -> Iterator[CompilerProcess]:
+    """Provide the idle compiler, or else a new one. After an exception it is killed, since it may be busy."""
+    compiler = _take_idle()
+    if compiler is None:
+        compiler = CompilerProcess(memory, poll)
+    else:
+        compiler.assign(memory, poll)
+    try:
+        yield compiler
+    except BaseException:
+        compiler.close()
+        raise
+    idle = _idle.get(os.getpid())
+    if idle == [] and compiler.is_reusable:
+        idle.append(compiler)
+    else:
+        compiler.close()
+
+
+def _take_idle() -> CompilerProcess | None:
+    try:
+        compiler = _idle[os.getpid()].pop()
+    except LookupError:
+        return None
+    if compiler.is_reusable:
+        return compiler
+    compiler.close()
+    return None
 
 
 def _pipe(stream: IO[bytes] | None) -> IO[bytes]:
