@@ -7,6 +7,7 @@ import secrets
 import socket
 import subprocess
 import sys
+import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any
@@ -41,6 +42,17 @@ def machines() -> Iterator[Machines]:
         yield Machines(process)
 
 
+def wait_for_listener(port: int) -> None:
+    """Wait for the ray:// server, which starts after the head has returned."""
+    deadline = time.monotonic() + 300
+    while time.monotonic() < deadline:
+        with socket.socket() as probe:
+            if probe.connect_ex(("127.0.0.1", port)) == 0:
+                return
+        time.sleep(0.1)
+    raise TimeoutError(f"nothing listens on port {port}")
+
+
 def serve() -> None:
     from ray.cluster_utils import Cluster
 
@@ -49,6 +61,7 @@ def serve() -> None:
     head = NODE | {"num_cpus": 0, "include_dashboard": False, "ray_client_server_port": port}
     cluster: Any = Cluster(initialize_head=True, head_node_args=head)
     workers = [cluster.add_node(**NODE) for _ in range(2)]
+    wait_for_listener(port)
     for order in map(str.strip, sys.stdin):
         if order == "kill":
             cluster.remove_node(workers.pop(), allow_graceful=False)

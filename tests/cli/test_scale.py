@@ -69,6 +69,31 @@ def test_documented_commands_print_the_documented_output(spawn: Spawn, tmp_path_
         assert doctest.OutputChecker().check_output(shown, output, doctest.ELLIPSIS), output + errors
 
 
+LISTENERS = """
+import json, pathlib, ray, psutil
+from quorate.checker.engines.distributed.cluster import ray_connection
+
+with ray_connection("local"):
+    ray.get(ray.remote(lambda: 0).remote())
+    processes = [psutil.Process(), *psutil.Process().children(recursive=True)]
+    pids = {each.pid for each in processes}
+    sockets = [each for each in psutil.net_connections() if each.pid in pids and each.status == "LISTEN"]
+    addresses = [ray.util.get_node_ip_address(), *(each.laddr.ip for each in sockets)]
+    pathlib.Path("addresses.json").write_text(json.dumps(addresses))
+"""
+"""A program that has imported Ray already, and so has Ray's copy of psutil."""
+
+
+def test_a_local_cluster_listens_only_on_the_loopback(folder, tmp_path_factory, monkeypatch):
+    require_package("ray")
+    monkeypatch.setenv("HOME", str(tmp_path_factory.mktemp("home")))
+    monkeypatch.delenv(*connection.SINGLE_MACHINE, raising=False)
+    subprocess.run([sys.executable, "-c", LISTENERS], check=True)
+    addresses = json.loads(Path("addresses.json").read_text())
+    assert len(addresses) > 3
+    assert {each.removeprefix("::ffff:") for each in addresses} <= {"127.0.0.1", "::1"}
+
+
 def test_documented_python_runs(folder: Path) -> None:
     exec(compile(blocks(PAGE, "python")[0], PAGE, "exec"), {})
 
