@@ -1,7 +1,8 @@
 """The protocol pages have current diagrams and link to methods that exist.
 
 In a page, `<!-- bug: NAME -->` precedes the diagram of a mutant's counterexample, and `<!-- run: NAME -->` that of a
-run to a goal in `tests/models/goals.py`. Set QUORATE_UPDATE=1 to regenerate the diagrams.
+run to a goal in `tests/models/goals.py`. Their steps are in `diagram_steps.txt`, in the form of
+`models/counterexamples.txt`. Set QUORATE_UPDATE=1, without `-n`, to search for them and draw them again.
 """
 
 from __future__ import annotations
@@ -15,48 +16,80 @@ from pathlib import Path
 import pytest
 
 from quorate.checker import check
+from quorate.checker.core import verify_and_explain
 from quorate.checker.loading.model import load
 from quorate.models.language import Protocol
 from quorate.models.mutants import MUTANTS
-from quorate.traces import Trace
+from quorate.models.semantics import PropertyEvaluator, System
+from quorate.models.semantics.evaluator import violated_properties
+from quorate.traces import Moment, Trace
 
+from .models.counterexamples import label_successors, label_trace, read, write
 from .models.goals import GOALS
 
 PAGES = sorted((Path(__file__).parent.parent / "docs" / "protocols").glob("[a-z]*.md"))
+STEPS = Path(__file__).with_name("diagram_steps.txt")
 METHOD = re.compile(r"\[`(\w+)\.(\w+)`\]\((.+?\.py)\)")
 DIAGRAM = re.compile(r"<!-- (bug|run): (\S+) -->\n!\[([^\]\n]+)\]\((\S+)\)\n")
 
 
-def render_diagram(kind: str, name: str) -> str:
+def question(kind: str, name: str) -> tuple[Protocol, list[str] | None]:
+    """Return the protocol of a goal or mutant, and the properties that its trace violates one of."""
+    if kind == "run":
+        return GOALS[name].protocol, None
+    return MUTANTS[name].instance(), [MUTANTS[name].breaks]
+
+
+def find_steps(kind: str, name: str) -> list[str]:
+    protocol, properties = question(kind, name)
+    result = check(protocol, properties=properties, threads=1)
+    assert result.violation, f"{name} has no violation"
+    return list(label_trace(result.violation.trace))
+
+
+def replay_steps(kind: str, name: str, labels: list[str]) -> Trace:
+    protocol, properties = question(kind, name)
+    system, moments, before, state = System(protocol), [], None, None
+    for wanted in labels:
+        found = next((each for each in label_successors(system, state) if each[0] == wanted), None)
+        assert found, f"{name} no longer has the step {wanted}"
+        before, (_, step, state) = state, found
+        moments.append(Moment(step, system.take(before, step).sent, state))
+    broken = next(violated_properties(system, PropertyEvaluator(system, properties), before, step, state), None)
+    assert broken, f"the steps of {name} no longer violate a property"
+    trace = Trace(system, tuple(moments), "step invariant" if broken.on_step else "invariant", broken.name)
+    return verify_and_explain(trace)
+
+
+def render_diagram(kind: str, name: str, labels: list[str]) -> str:
     """Render the SVG diagram of a goal or mutant."""
+    trace = replay_steps(kind, name, labels)
     if kind == "run":
         # A goal is found as an invariant violation, which the diagram should not show.
-        return replace(find_trace(GOALS[name].protocol), kind="run", violated="", why=(), model=name).export("svg")
-    trace = find_trace(MUTANTS[name].instance(), MUTANTS[name].breaks or "")
+        return replace(trace, kind="run", violated="", why=(), model=name).export("svg")
     # Omit line numbers, which change with every edit to the library.
     why = tuple(replace(reason, line=0) for reason in trace.why)
     return replace(trace, why=why, model=f"mutant:{name}").export("svg")
 
 
-def find_trace(protocol: Protocol, *properties: str) -> Trace:
-    result = check(protocol, properties=properties or None, threads=1)
-    assert result.violation, f"{type(protocol).__name__} has no violation"
-    return result.violation.trace
-
-
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.stem)
 def test_diagrams_are_current(page: Path) -> None:
+    stored = read(STEPS)
     for kind, name, _, path in DIAGRAM.findall(page.read_text()):
         assert path == f"pictures/{kind}-{name}.svg"
+        key = f"{kind}-{name}"
         if os.environ.get("QUORATE_UPDATE"):
-            (page.parent / path).write_text(render_diagram(kind, name))
+            stored[key] = find_steps(kind, name)
+            write(stored, STEPS)
+            (page.parent / path).write_text(render_diagram(kind, name, stored[key]))
         else:
-            assert (page.parent / path).read_text() == render_diagram(kind, name), f"{path} is outdated"
+            assert (page.parent / path).read_text() == render_diagram(kind, name, stored[key]), f"{path} is outdated"
 
 
 def test_every_diagram_is_referenced() -> None:
     shown = {path for page in PAGES for *_, path in DIAGRAM.findall(page.read_text())}
     assert shown == {f"pictures/{file.name}" for file in (PAGES[0].parent / "pictures").iterdir()}
+    assert shown == {f"pictures/{key}.svg" for key in read(STEPS)}
 
 
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.stem)

@@ -45,8 +45,12 @@ BUGS = {m.name: Bug(m.instance, m.breaks, m.length) for m in MUTANTS.values() if
 BUGS |= {c.name: Bug(partial(load_candidate, c), c.breaks, c.length) for c in CANDIDATES if c.breaks}
 
 
-def read():
-    return {name: labels for name, *labels in map(str.split, FILE.read_text().splitlines())}
+def read(file=FILE):
+    return {name: labels for name, *labels in map(str.split, file.read_text().splitlines())}
+
+
+def write(stored, file=FILE):
+    file.write_text("".join(f"{name} {' '.join(stored[name])}\n" for name in sorted(stored)))
 
 
 def label_successors(system, state):
@@ -102,7 +106,7 @@ def update(names):
             print(name, flush=True)
             stored[name] = list(search(bug))
         # Save after each bug, so that an interrupted run keeps its results.
-        FILE.write_text("".join(f"{name} {' '.join(stored[name])}\n" for name in sorted(stored)))
+        write(stored)
 
 
 if __name__ == "__main__":
