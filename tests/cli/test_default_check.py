@@ -23,9 +23,9 @@ def check(folder, *words):
 def test_raft_holds_for_three_terms_two_entries_and_any_crashes(tmp_path):
     status, result = check(tmp_path, "raft")
     assert (status, result["verdict"], result["warnings"], result["any_messages"]) == (0, "holds", [], True)
-    least = {"servers": 3, "terms": 3, "entries": 2}
-    assert {name: min(value, result["parameters"][name]) for name, value in least.items()} == least
-    assert result["parameters"]["crashes"] == "any"
+    assert [result["parameters"][name] for name in ("servers", "terms", "entries", "crashes")] == [3, 3, 2, "any"]
+    others = [result["parameters"] | each["changed"] for each in result["coverage"]["also_explored"]]
+    assert [max(each[name] for each in others) for name in ("terms", "entries", "servers")] == [4, 3, 5]
     assert {each["goal"] for each in result["recovery"]} == {"commits_again", "catches_up_when_idle"}
 
 

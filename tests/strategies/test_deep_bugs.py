@@ -3,9 +3,7 @@
 import pytest
 
 from quorate.checker import check_for
-from quorate.checker.core import ANY
 from quorate.models.mutants import MUTANTS
-from quorate.models.raft import Raft
 from quorate.models.semantics import System
 from quorate.models.semantics.properties import properties
 
@@ -25,11 +23,3 @@ def test_a_guarantee_is_violated(name):
     protocol = MUTANTS[name].protocol()
     guarantees = [each.name for each in properties(System(protocol).shape) if not (each.is_rule or each.lemma)]
     assert check_for(protocol, properties=guarantees).violation.name in guarantees
-
-
-def test_raft_is_explored_with_three_terms_two_entries_and_any_crashes():
-    result = check_for(Raft())
-    assert result.verdict == "holds"
-    assert [result.parameters[name] for name in ("terms", "entries", "crashes")] == [3, 2, ANY]
-    others = [{**result.parameters, **each.changed} for each in result.coverage.also_explored]
-    assert [max(each[name] for each in others) for name in ("terms", "entries", "servers")] == [4, 3, 5]
