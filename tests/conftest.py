@@ -5,10 +5,14 @@ import os
 import sys
 from pathlib import Path
 
+import pytest
 from hypothesis import HealthCheck, settings
+
+from quorate.checker.engines.native.dialect import reusing_compiler
 
 from .budgets import a_few_bounds, ample_time, given_bounds, no_watchdog, stop_after, until_decided, with_recovery  # noqa: F401
 from .caching import monkeypatch  # noqa: F401
+from .cpu_times import CpuTimes
 
 settings.register_profile("thorough", derandomize=True, deadline=None, suppress_health_check=list(HealthCheck))
 settings.register_profile("usual", settings.get_profile("thorough"), max_examples=30)
@@ -24,6 +28,14 @@ def pytest_configure(config):
     os.environ["PYTHONPATH"] = os.pathsep.join(filter(None, [str(CLONE), os.environ.get("PYTHONPATH")]))
     # As in the command: syntax trees and states are many small objects, and hardly any are cyclic garbage.
     gc.set_threshold(100_000)
+    if os.environ.get("CI"):
+        config.pluginmanager.register(CpuTimes())
+
+
+@pytest.fixture(autouse=True, scope="session")
+def _one_compiler():
+    with reusing_compiler():
+        yield
 
 
 def pytest_collection_finish():
