@@ -48,7 +48,11 @@ class Subcommand(click.Command):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.params += [_no_cache_option(), _color_option(), _traceback_option()]
+        self.params += [
+            _common_flag("--no-cache", _NO_CACHE, "Disable the on-disk cache of compiled models."),
+            _color_option(),
+            _common_flag("--traceback", _TRACEBACK, "Show the Python traceback of a failure."),
+        ]
         flags = {flag for param in self.params for flag in param.opts}
         names = {alias: name for pair in _SYNONYMS for alias, name in permutations(pair) if f"--{name}" in flags}
         self.context_settings["token_normalize_func"] = lambda token: names.get(token, token)
@@ -111,20 +115,6 @@ def _original_arguments(context: click.Context, param: click.Parameter) -> Itera
             yield str(value)
 
 
-def _no_cache_option() -> click.Option:
-    return click.Option(
-        ["--no-cache"],
-        is_flag=True,
-        callback=_set_no_cache,
-        expose_value=False,
-        help="Disable the on-disk cache of compiled models.",
-    )
-
-
-def _set_no_cache(ctx: click.Context, option: click.Parameter, value: bool) -> None:
-    ctx.meta[_NO_CACHE] = value
-
-
 def _color_option() -> click.Option:
     return click.Option(
         ["--color"],
@@ -140,18 +130,13 @@ def _set_color(ctx: click.Context, option: click.Parameter, value: Any) -> None:
     ctx.color = wants_colour(value, sys.stdout, os.environ)
 
 
-def _traceback_option() -> click.Option:
-    return click.Option(
-        ["--traceback"],
-        is_flag=True,
-        callback=_set_traceback,
-        expose_value=False,
-        help="Show the Python traceback of a failure.",
-    )
+def _common_flag(name: str, key: str, about: str) -> click.Option:
+    """Return a flag whose value goes to the context's `meta`, and not to the command's function."""
 
+    def store(ctx: click.Context, option: click.Parameter, value: bool) -> None:
+        ctx.meta[key] = value
 
-def _set_traceback(ctx: click.Context, option: click.Parameter, value: bool) -> None:
-    ctx.meta[_TRACEBACK] = value
+    return click.Option([name], is_flag=True, callback=store, expose_value=False, help=about)
 
 
 def _write_options(params: Sequence[click.Parameter], context: click.Context, formatter: click.HelpFormatter) -> None:

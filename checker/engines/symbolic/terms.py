@@ -70,11 +70,11 @@ class _Formula(_Released, z3.BoolRef):  # type: ignore[misc]  # Z3 has no types
     pass
 
 
-class _Number(_Released, z3.ArithRef):  # type: ignore[misc]
+class _Number(_Released, z3.ArithRef):  # type: ignore[misc]  # Z3 has no types
     pass
 
 
-class _Member(_Released, z3.ExprRef):  # type: ignore[misc]
+class _Member(_Released, z3.ExprRef):  # type: ignore[misc]  # Z3 has no types
     pass
 
 
