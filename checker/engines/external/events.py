@@ -114,7 +114,7 @@ class Events:
                 is_plain = False
             line = f'{{"body":{body},"from":{source},"input":"receive"}}' if is_plain else None
             # The number of the delivery event stands in for the opaque message.
-            envelope = Envelope(source, target, len(self.events))  # type: ignore[arg-type]
+            envelope = Envelope(source, target, len(self.events))  # type: ignore[arg-type]  # numbers, not Refs
             event = self._add(Event(step, target, _label(json.loads(body)), envelope, line))
             self._deliveries[source, target, body] = event
         return event
