@@ -6,7 +6,7 @@ import time
 from dataclasses import dataclass, replace
 
 from ..runtime.deadline import Deadline
-from ..runtime.resources import memory_used, peak_memory
+from ..runtime.resources import exceeds_memory
 from ..runtime.stop import LimitExceeded, Stop
 from .statistics import Statistics
 
@@ -47,6 +47,5 @@ class Limits:
         since = statistics.started if self.since is None else self.since
         if self.seconds is not None and time.monotonic() - since >= self.seconds:
             raise LimitExceeded(Stop.at_time(self.seconds))
-        # Peak usage is cheaper to read than current usage.
-        if self.memory is not None and peak_memory() >= self.memory and memory_used() >= self.memory:
+        if self.memory is not None and exceeds_memory(self.memory):
             raise LimitExceeded(Stop.at_memory(self.memory))

@@ -5,6 +5,7 @@ Without /proc, as on macOS, the figures come from the programs `ps` and `vm_stat
 
 from __future__ import annotations
 
+import ctypes
 import math
 import os
 import re
@@ -50,6 +51,16 @@ def memory_used() -> int:
 def _sample_memory(pid: int, period: float) -> int:
     kibibytes = _output("ps", "-o", "rss=", "-p", str(pid))
     return int(kibibytes) * 1024 if kibibytes.isdigit() else 0
+
+
+def exceeds_memory(limit: int) -> bool:
+    """Return whether this process needs `limit` bytes or more. Memory that it has freed does not count."""
+    if peak_memory() < limit or memory_used() < limit:  # the peak is cheaper to read
+        return False
+    # glibc keeps freed blocks for reuse, and how many depends on the timing of the threads.
+    with suppress(AttributeError):  # other C libraries lack the function
+        ctypes.CDLL(None).malloc_trim(0)
+    return memory_used() >= limit
 
 
 def peak_memory() -> int:

@@ -32,7 +32,6 @@ from ..core import (
     verify_and_explain,
 )
 from ..core.labelled_graph import GOAL, PREMISE, LabelledGraph, PredicateFailed
-from ..core.limits import memory_used
 from ..core.temporal import VACUOUS, TemporalCoverage
 from ..engines.native.contract import FallbackRequired
 from ..engines.native.engine.cycles import Pattern
@@ -45,7 +44,7 @@ from ..engines.native.graph_code import compile_graph_kernels
 from ..engines.native.lower.errors import NotNative
 from ..engines.native.lower.kernel.sites import SITE
 from ..engines.reference.graph import ReferenceGraph
-from ..runtime.resources import available_memory
+from ..runtime.resources import available_memory, memory_used
 from .exhaustive import Engine, aborted_run, describe_engine_fallback
 from .flooding import can_flood, limit_network
 from .formulas import FormulaChecker, FormulaVerdict

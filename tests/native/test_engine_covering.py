@@ -22,7 +22,6 @@ from quorate.checker.core import (
     reconstruct_trace,
     without_messages,
 )
-from quorate.checker.core.limits import memory_used
 from quorate.checker.core.permutations import StatePermutation
 from quorate.checker.engines.native.contract import FallbackRequired
 from quorate.checker.engines.native.dialect import interpret
@@ -44,6 +43,7 @@ from quorate.checker.engines.native.running import compile_native
 from quorate.checker.engines.reference.subsumption import SubsumptionExplorer
 from quorate.checker.frontend import compile_model
 from quorate.checker.loading.model import load
+from quorate.checker.runtime.resources import memory_used
 from quorate.models.language import (
     Cluster,
     Crash,

@@ -22,7 +22,6 @@ from quorate.checker.core import (
     Stop,
     StopReason,
 )
-from quorate.checker.core.limits import memory_used
 from quorate.checker.engines.native.contract import NUMBER_AT, FallbackRequired
 from quorate.checker.engines.native.engine import NativeExplorer, compile_program, interpret_program
 from quorate.checker.engines.native.engine.control import OCCUPIED, SHARED
@@ -32,6 +31,7 @@ from quorate.checker.engines.native.engine.selfcheck import SelfCheck
 from quorate.checker.engines.native.engine.table import FingerprintTable
 from quorate.checker.engines.native.engine.work_queue import WorkQueue
 from quorate.checker.engines.reference import ReferenceExplorer
+from quorate.checker.runtime.resources import memory_used
 from quorate.models.language import ModelError
 from quorate.models.semantics import State
 

@@ -1,7 +1,10 @@
 """Container limits, read from a mock /proc and cgroup tree."""
 
 import os
+import platform
 import shutil
+import subprocess
+import sys
 
 import pytest
 
@@ -117,3 +120,22 @@ def test_a_system_without_proc_or_vm_stat_uses_the_whole_machine(container, monk
     monkeypatch.setenv("PATH", "")
     assert resources.available_cpus() == 8
     assert resources.available_memory() > HOST
+
+
+FREED_BLOCKS = """
+from quorate.checker.runtime.resources import exceeds_memory, memory_used
+
+limit = memory_used() + (20 << 20)
+blocks = [bytearray(b"x") * 100_000 for _ in range(400)]
+print(exceeds_memory(limit))
+del blocks
+print(memory_used() >= limit, exceeds_memory(limit))
+"""
+
+
+def test_freed_memory_does_not_count_towards_a_limit():
+    if platform.libc_ver()[0] != "glibc":
+        give_up("the test needs glibc")
+    keeps_blocks = {**os.environ, "MALLOC_TRIM_THRESHOLD_": str(1 << 30)}
+    output = subprocess.check_output([sys.executable, "-c", FREED_BLOCKS], env=keeps_blocks, text=True)
+    assert output.split() == ["True", "True", "False"]

@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from ...core.limits import memory_used
-from ...runtime.resources import available_memory
+from ...runtime.resources import available_memory, memory_used
 from ..native.engine.control import CANDIDATE
 from ..native.engine.memory import CELL
 from .messages import ShardConfig

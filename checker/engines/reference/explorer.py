@@ -23,8 +23,7 @@ from ...core import (
     run_until_stopped,
     unbounded_network,
 )
-from ...core.limits import memory_used
-from ...runtime.resources import available_memory
+from ...runtime.resources import available_memory, memory_used
 
 
 class ReferenceExplorer:

@@ -11,8 +11,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 
 from ....core import LimitExceeded
-from ....core.limits import memory_used
-from ....runtime.resources import available_memory
+from ....runtime.resources import available_memory, memory_used
 from ....runtime.stop import Stop
 
 CELL = 8
