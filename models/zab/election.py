@@ -238,8 +238,9 @@ def _somebody_adopted(p: Election) -> bool:
 
 def _binding_leaders(p: Election) -> frozenset[tuple[int, Ref[Server]]]:
     """Return the recorded leaders of the rounds that cannot have been held again."""
-    # No server gets past round n, and so none returns to it, before n timeouts. None looks in round 1 a second time.
-    return frozenset((epoch, leader) for epoch, leader in p.leaders_ever() if epoch == 1 or p.lost_patience < epoch)
+    # Round n takes n - 1 timeouts, and a follower needs one more to look for another leader. An exemption from n would
+    # therefore excuse every second leader. No server looks in round 1 a second time.
+    return frozenset((epoch, leader) for epoch, leader in p.leaders_ever() if epoch == 1 or p.lost_patience <= epoch)
 
 
 def _some_leader_binds(p: Election) -> bool:
@@ -249,7 +250,7 @@ def _some_leader_binds(p: Election) -> bool:
 @vacuous_unless(_some_leader_binds, required=True)
 @explanation("{one} and {other} have both led epoch {epoch}")
 def single_leader_per_epoch_ever(p: Election) -> bool:
-    """Round 1 has at most one leader ever, and a later round n has at most one until there have been n timeouts.
+    """Round 1 has at most one leader ever, and a later round n has at most one until there are more than n timeouts.
 
     As in ZooKeeper, `consult` takes the sender's round even if it is earlier, so servers can hold a round again.
     """

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from quorate.checker import Verdict, check
+from quorate.checker import Verdict, check, simulate
 from quorate.invariants import single_leader_per_epoch_ever
-from quorate.models.language import action
+from quorate.models.language import Cluster, action, cluster, volatile
 from quorate.models.semantics import Kind, Step
-from quorate.models.zab.election import Election, Round
+from quorate.models.zab.election import Election, Round, Server, State
 
 from .explored import check_size
 from .scripts import Script
@@ -89,8 +89,29 @@ class TwoLeaders(Election):
         self.lost_patience = timeouts
 
 
-@pytest.mark.parametrize(("number", "timeouts", "allowed"), [(1, 5, False), (2, 1, False), (2, 2, True), (3, 2, False)])
+@pytest.mark.parametrize(("number", "timeouts", "allowed"), [(1, 5, False), (2, 2, False), (2, 3, True), (3, 3, False)])
 def test_second_leader_needs_enough_timeouts_to_repeat_the_round(number: int, timeouts: int, allowed: bool) -> None:
     run = Run(TwoLeaders(timeouts=5))
     run._take(Step(Kind.ACTION, "elect_all", None, (number, timeouts)))
     assert run.broken() == ([] if allowed else ["single_leader_per_epoch_ever"])
+
+
+class CountsOwnElections(Server):
+    elections: Round = volatile(0)
+
+    def look(self) -> None:
+        """Repeat a round that this server joined without starting it."""
+        self.elections += 1
+        self.state, self.round = State.LOOKING, max(self.elections, self.round)
+        self.forget()
+        self.adopt(self.own())
+
+
+class RepeatsRound(Election):
+    servers: Cluster[CountsOwnElections] = cluster(2)
+
+
+def test_a_server_that_repeats_round_two_breaks_the_guarantee() -> None:
+    protocol = RepeatsRound(servers=3, timeouts=2, epochs=2, transactions=1)
+    result = simulate(protocol, walks=50_000, properties=["single_leader_per_epoch_ever"])
+    assert result.verdict is Verdict.VIOLATED
