@@ -14,6 +14,7 @@ from ...models.language.disks import disk_fields
 from ...models.language.faults import stateful_faults
 from ...models.language.fields import StorageClass
 from ...models.language.hints import type_hints
+from ...models.language.inheritance import find_witness
 from ...models.language.proofs import premises_of
 from ...models.language.records import is_signed
 from ...models.language.temporal import temporal_predicates
@@ -464,7 +465,7 @@ class ProgramBuilder:
         return tuple(name for name in premises_of(function) if name not in removed)
 
     def _witness(self, function: FunctionType) -> str | None:
-        witness = vars(function).get("__quorate_witness__")
+        witness, _ = find_witness(self.symbols.protocol, function)
         if not isinstance(witness, FunctionType):
             return None
         is_method = any(witness in vars(base).values() for base in self.symbols.protocol.__mro__)

@@ -1,6 +1,9 @@
-"""Merge the property lists of a protocol that has several base classes."""
+"""The properties and witnesses that a protocol inherits from its base classes."""
 
 from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any
 
 PROPERTY_LISTS = ("invariants", "step_invariants", "lemmas")
 
@@ -33,3 +36,18 @@ def _excluded(base: type, extension: type, name: str) -> list[object]:
     if not isinstance(inherited, tuple) or not any(each in own for each in inherited):
         return []
     return [each for each in inherited if each not in own]
+
+
+def find_witness(cls: type, function: Callable[..., Any]) -> tuple[Callable[[Any], bool] | None, bool]:
+    """Return the witness of a protocol's property and whether it is required. An override without one inherits it."""
+    name = getattr(function, "__name__", "")
+    definitions: list[object] = [function]
+    for base in cls.__mro__:
+        definitions.append(vars(base).get(name))
+        for kind in PROPERTY_LISTS:
+            if isinstance(listed := vars(base).get(kind), tuple):
+                definitions += [each for each in listed if getattr(each, "__name__", None) == name]
+    for each in definitions:
+        if witness := getattr(each, "__quorate_witness__", None):
+            return witness, bool(getattr(each, "__quorate_required__", False))
+    return None, False

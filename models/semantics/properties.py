@@ -13,7 +13,7 @@ from ..language import Has, ModelError, Protocol
 from ..language.decorators import MethodRole, is_design_rule, method_role
 from ..language.errors import place_of
 from ..language.hints import annotated_names, type_hints
-from ..language.inheritance import most_derived
+from ..language.inheritance import find_witness, most_derived
 from ..language.memo import once_per_check
 from .facts import facts_of
 from .shape import Shape, methods_with_role
@@ -41,8 +41,8 @@ class Property:
         self.on_step = on_step
         self.lemma = lemma
         self.between_crashes = bool(getattr(function, "__quorate_between_crashes__", False))
-        self.witness: Callable[[Any], bool] | None = getattr(function, "__quorate_witness__", None)
-        self.required = bool(getattr(function, "__quorate_required__", False))
+        self.witness: Callable[[Any], bool] | None = None
+        self.required = False
         self.is_rule = is_design_rule(function)
         self.argument = argument
         self.documentation = inspect.getdoc(function) or ""
@@ -105,6 +105,7 @@ def properties(shape: Shape) -> tuple[Property, ...]:
     ]
     for each in declared:
         _reject_hidden(protocol, each)
+        each.witness, each.required = find_witness(protocol, each.function)
         each.is_rule |= any(is_design_rule(vars(base).get(each.name)) for base in protocol.__mro__)
     return tuple(declared)
 
