@@ -38,3 +38,26 @@ class Wide(Protocol):
 
 def test_engines_agree_on_nested_loops_and_early_exits():
     assert check(Wide()).verdict == "holds"
+
+
+Slot = Annotated[int, Range(0, 400)]
+
+
+class Extremes(Protocol):
+    slots: frozenset[Slot] = shared(frozenset())
+    lowest: Slot = shared(0)
+    highest: Slot = shared(0)
+
+    @action
+    def add(self, which: Annotated[int, Range(0, 6)]) -> None:
+        self.slots |= {(0, 1, 16, 199, 200, 201, 400)[which]}
+        self.lowest = min(self.slots)
+        self.highest = max((each for each in self.slots if each != 200), default=7)
+
+    @invariant
+    def is_member(self) -> bool:
+        return not self.slots or self.lowest in self.slots
+
+
+def test_engines_agree_on_the_extremes_of_a_set_with_hundreds_of_values():
+    assert check(Extremes()).distinct_states == 2**7

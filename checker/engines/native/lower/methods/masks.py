@@ -21,6 +21,9 @@ MAX_MASK_BITS = 512
 MAX_DYNAMIC_CONDITIONS = 8
 """Maximum number of distinct conditions left to evaluate at run time."""
 
+MAX_CHAIN = 16
+"""Maximum number of values that are tested one after another. Python cannot parse deeply nested expressions."""
+
 
 @dataclass(frozen=True)
 class FilteredSet:
@@ -42,10 +45,18 @@ class FilteredSet:
         """Build the maximum (or minimum) of `values` over the members that pass the filter."""
         positions = iter(values)
         to = [next(positions) if test != 0 else None for test in self.tests]
-        result = otherwise
-        for value in sorted({v for v in to if v is not None}, reverse=least):
-            result = select(self._some(_indices_of(to, value)), value, result)
-        return result
+
+        def choose(candidates: Sequence[int], fallback: Cell) -> Cell:
+            if len(candidates) > MAX_CHAIN:
+                middle = len(candidates) // 2
+                worse, better = candidates[:middle], candidates[middle:]
+                has_better = self._some([index for index, value in enumerate(to) if value in better])
+                return select(has_better, choose(better[1:], better[0]), choose(worse, fallback))
+            for value in candidates:
+                fallback = select(self._some(_indices_of(to, value)), value, fallback)
+            return fallback
+
+        return choose(sorted({v for v in to if v is not None}, reverse=least), otherwise)
 
     def any(self) -> Cell:
         """Build a test that some member passes the filter."""
