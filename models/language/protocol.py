@@ -350,8 +350,21 @@ def cluster_classes(cls: type[Protocol]) -> dict[str, type[Process]]:
                 place=place_of(cls),
                 instead=f"declare it as {name}: Cluster[Server] = cluster(3)",
             )
-        by_cluster[name] = typing.get_args(hints[name])[0]
+        process = typing.get_args(hints[name])[0]
+        if not (isinstance(process, type) and issubclass(process, Process)):
+            raise _no_process_error(cls, name, process)
+        by_cluster[name] = process
     return by_cluster
+
+
+def _no_process_error(cls: type[Protocol], name: str, member: object) -> ModelError:
+    advice = "name a subclass of Process"
+    for base in member.__mro__ if isinstance(member, type) else ():
+        if base.__module__.startswith(f"{__package__}."):
+            advice = f"{base.__name__} here is the built-in one; if you mean your own, import it after `import *`"
+            break
+    what = f"{cls.__name__}.{name} is a cluster of {getattr(member, '__name__', member)}, which is no process"
+    return ModelError("cluster-type", what, place=place_of_attribute(cls, name), instead=advice)
 
 
 _Change = type[Process] | Network | NeverInvariant | Extension

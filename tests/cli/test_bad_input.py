@@ -320,3 +320,14 @@ def test_read_only_folder_is_rejected(quorate: Quorate, folder: Path, monkeypatc
     monkeypatch.setattr("quorate.checker.reporting.output._create", refuse)
     message = usage_error(quorate("check", "counter.py", "--exactly", "--output", "out"))
     assert mentions(message, "error[unwritable]", folder / "out", "permission denied")
+
+
+def test_a_cluster_of_a_class_that_is_no_process_is_a_model_error(quorate, folder):
+    (folder / "hidden.py").write_text(
+        "from quorate.models.language import *\n\n"
+        "class Guest(Member):\n    pass\n\n"
+        "class Party(Protocol):\n    guests: Cluster[Guest] = cluster(2)\n"
+    )
+    result = quorate("check", "hidden.py")
+    assert result.exit_code == 2
+    assert mentions(result.stderr, "hidden.py:7", "cluster-type", "Guest", "Member here is the built-in")
