@@ -10,6 +10,7 @@ import re
 import sys
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, redirect_stdout, suppress
+from contextvars import ContextVar
 from pathlib import Path
 from types import ModuleType
 
@@ -25,6 +26,8 @@ _FILE_MODULE_PREFIX = "quorate_file_"
 """The module name prefix for files imported by path."""
 
 _ROOT = Path(models.__file__ or "").resolve().parents[1]
+
+_is_in_scope = ContextVar("is_in_scope", default=False)
 
 
 def import_module(name: str) -> ModuleType:
@@ -43,15 +46,26 @@ def can_import(name: str) -> bool:
 
 @contextmanager
 def shared_imports() -> Iterator[None]:
-    """Import each file only once within this block, and let later files import it by its stem."""
+    """Import each file only once within this block, and let later files import it by its stem.
+
+    A `ModuleScope` extends that to all its blocks, since its other modules may hold the classes of the first import.
+    """
+    if _is_in_scope.get():
+        yield
+        return
     before = dict(sys.modules)
     try:
         yield
     finally:
         for name in [name for name, module in sys.modules.items() if module is not before.get(name)]:
-            if _FILE_MODULE_PREFIX not in name and _FILE_MODULE_PREFIX in getattr(sys.modules[name], "__name__", ""):
+            if _is_alias(name, sys.modules[name]):
                 del sys.modules[name]
                 sys.modules.update({name: before[name]} if name in before else {})
+
+
+def _is_alias(name: str, module: ModuleType) -> bool:
+    """Return whether a name is the stem of a file that was imported by its path."""
+    return _FILE_MODULE_PREFIX not in name and _FILE_MODULE_PREFIX in getattr(module, "__name__", "")
 
 
 class ModuleScope:
@@ -72,9 +86,11 @@ class ModuleScope:
         before = dict(sys.modules)
         sys.modules.update(self._modules)
         with scoped_proofs(self._proofs, self._modules):
+            token = _is_in_scope.set(True)
             try:
                 yield
             finally:
+                _is_in_scope.reset(token)
                 imported = {name: each for name, each in sys.modules.items() if each is not before.get(name)}
                 self._modules |= {name: each for name, each in imported.items() if is_user_module(each)}
                 for name in self._modules:
@@ -84,7 +100,8 @@ class ModuleScope:
     def install(self) -> None:
         """Install these modules in `sys.modules` permanently, skipping names that are already in use."""
         for name, module in self._modules.items():
-            sys.modules.setdefault(name, module)
+            if not _is_alias(name, module):
+                sys.modules.setdefault(name, module)
 
 
 def import_file(path: Path) -> ModuleType:
