@@ -15,9 +15,10 @@ from .errors import Json
 from .evidence import encode_step_in, find_evidence
 from .moments import ASSUMED, NO_EVIDENCE, Evidence, Kind, Moment, Reason
 from .phases import assign_phases
+from .real_clocks import find_objection
 from .states import encode_sent, encode_state
 from .steps import encode_faulty
-from .times import find_times
+from .times import NO_TIMES, find_times
 from .watching import WatchList
 
 
@@ -84,14 +85,27 @@ class TraceData:
         return self.system.shape.timing is not None and not self.from_anywhere
 
     @cached_property
+    def _schedule(self) -> tuple[Decimal, ...]:
+        return find_times(self.system, self.moments)
+
+    @cached_property
+    def objection(self) -> str:
+        """The reason that real clocks rule out this run or its violation, or an empty string."""
+        if not self._is_timed:
+            return ""
+        if not self._schedule:
+            return NO_TIMES
+        return find_objection(self.system, self.moments, self.violated, self.loop)
+
+    @property
     def times(self) -> tuple[Decimal, ...]:
         """A possible time for each step, in the unit of the model's timers. It is empty if the steps have none."""
-        return find_times(self.system, self.moments) if self._is_timed else ()
+        return self._schedule if self._is_timed and not self.objection else ()
 
     @property
     def is_impossible(self) -> bool:
-        """Whether no times fit the durations of its timers, so that it is no counterexample."""
-        return self._is_timed and not self.times
+        """Whether real clocks rule it out, so that it is no counterexample."""
+        return bool(self.objection)
 
     def format_time(self, number: int) -> str:
         """Return a prefix for a step, such as `t=9.5  `, or an empty string."""

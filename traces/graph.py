@@ -15,7 +15,7 @@ from .errors import Json
 from .format import encode_parameters
 from .formatting import format_assumed, format_encoded_message, format_encoded_step, format_faulty
 from .message_flow import track_messages
-from .states import encode_envelope
+from .states import encode_envelope, without_generated
 
 if TYPE_CHECKING:
     import networkx
@@ -135,7 +135,7 @@ def _describe_node(trace: TraceData, step: dict[str, Any]) -> dict[str, Json]:
         "fingerprint": fingerprint(state),
         "label": f"{number}: {_format_label(trace, step)}",
         "violates": _get_violation(trace, number),
-        "state": state or {},
+        "state": without_generated(state) if state else {},
         **_time(trace, step),
     }
 

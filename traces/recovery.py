@@ -14,6 +14,7 @@ from ..models.language.recovery import recovery_goals
 from ..models.semantics import Property, State, Step, System
 from ..models.semantics.inbox import Inbox
 from ..models.semantics.recovery import RecoveryChecker, RecoveryScope, Stuck
+from ..models.semantics.timers.timing import declared_only, is_generated_file
 from .moments import Reason
 from .show import format_source_path, show
 from .why import StopSite, explain, explain_guard
@@ -72,10 +73,10 @@ def list_changed_fields(system: System, state: State, down: Sequence[object]) ->
         owners += (
             [] if ref in down or ref in system.faulty(state) else [(str(ref), shape.fields, values, shape.initial)]
         )
-    changed = {
-        name: ", ".join(f"{f.name}={show(value)}" for f, value, blank in zip(*parts, strict=True) if value != blank)
-        for name, *parts in owners
-    }
+    changed = {}
+    for name, *parts in owners:
+        shown = {f.name: f"{f.name}={show(value)}" for f, value, blank in zip(*parts, strict=True) if value != blank}
+        changed[name] = ", ".join(declared_only(shown).values())
     return tuple((name, text or "its initial state") for name, text in changed.items() if text or name != "shared")
 
 
@@ -98,6 +99,8 @@ def _list_guards(stuck: Stuck) -> Iterator[Reason]:
     for number, steps in enumerate(system.steps):
         for each in (each for each in steps if each.step.process not in absent):
             site = _find_failed_guard(system.system, state, each.step, inboxes)
+            if site is not None and is_generated_file(site.file):
+                continue  # the expiry of a timer that does not run
             if site is not None:
                 blocked.setdefault((site.file, site.line), (each.step, site))
             elif each.is_timer and system.is_timer_reset(node, number):

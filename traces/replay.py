@@ -391,7 +391,8 @@ class _Replayer:
         return all(agree(recorded["state"][part], now[part]) for part in (now.keys() - {"ever_sent"}) | both)
 
     def _build_result(self, outcome: Replay, number: int, reason: str = "") -> Replayed:
-        if outcome is Replay.REPRODUCED and Trace(self._system, tuple(self._moments)).is_impossible:
+        # Other objections show only that these steps are no counterexample, which a change need not have caused.
+        if outcome is Replay.REPRODUCED and Trace(self._system, tuple(self._moments)).objection == NO_TIMES:
             outcome, reason = Replay.FIXED, NO_TIMES
         header, shown = self._recording.header, outcome is Replay.REPRODUCED
         kind, violated = (header.kind, header.violated) if shown else ("run", "")

@@ -13,6 +13,7 @@ from ..models.semantics.domains import IdentityDomain, IntDomain, NamedDomain, R
 from ..models.semantics.network import NetworkFull
 from ..models.semantics.opaque import OpaqueDomain
 from ..models.semantics.timers.running import running_timers
+from ..models.semantics.timers.timing import declared_only
 from .errors import Json, TraceError, as_array, as_object, join_pointer, make_mismatch_error
 from .values import decode, decode_fields, encode, encode_fields, require_names
 
@@ -208,3 +209,9 @@ def _is_valid_fault_state(system: System, fault: Any, affected: frozenset[Any]) 
         return affected <= frozenset(system.shape.members(fault.of) if fault.stays_down else ())
     processes = frozenset(system.refs)
     return not affected or all(affected == {side, processes - side} and side for side in affected)
+
+
+def without_generated(state: dict[str, Any]) -> dict[str, Any]:
+    """Return an encoded state with only the fields that the model declares."""
+    processes = {name: declared_only(fields) for name, fields in state["processes"].items()}
+    return state | {"shared": declared_only(state["shared"]), "processes": processes}

@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from decimal import Decimal
 from itertools import pairwise
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
+from ..models.language import Ref
 from ..models.language.arithmetic import evaluate_bound
 from ..models.semantics import System
 from ..models.semantics.timers.running import running_timers
@@ -15,13 +16,15 @@ from .moments import Moment
 NO_TIMES = "no real times fit the durations of the timers"
 
 
-class _Constraint(NamedTuple):
+class Constraint(NamedTuple):
     """A lower bound on the time from one step to another. If it `is_strict`, equality is not allowed."""
 
     since: int
     until: int
     least: Decimal
     is_strict: bool
+    process: Ref[Any] | None = None
+    """The process whose timer causes it, if any."""
 
 
 def find_times(system: System, moments: Sequence[Moment]) -> tuple[Decimal, ...]:
@@ -29,33 +32,40 @@ def find_times(system: System, moments: Sequence[Moment]) -> tuple[Decimal, ...]
 
     Steps get different times where possible, so that a bug does not seem to need instant messages.
     """
-    needed = list(_constraints(system, moments))
+    needed = list(list_constraints(system, moments, drift_rate(system)))
     # Each bound is a multiple of 0.01, so the smallest gap fits in whenever any does.
     gaps = [Decimal(10) ** -digits for digits in range(3 + len(str(len(moments))))]
     if not _solve(needed, gaps[-1]):
         return ()
-    apart = [_Constraint(*pair, Decimal(0), True) for pair in pairwise(range(1, len(moments)))]
+    apart = [Constraint(*pair, Decimal(0), True) for pair in pairwise(range(1, len(moments)))]
     return next(filter(None, (_solve(each, gap) for each in ([*needed, *apart], needed) for gap in gaps)))
 
 
-def _constraints(system: System, moments: Sequence[Moment]) -> Iterator[_Constraint]:
-    """Yield the constraints of a run. A step that starts a timer ties with no earlier step, and with no deadline."""
+def drift_rate(system: System) -> Decimal:
+    """Return the factor by which a timer may last longer than its duration."""
     assert system.shape.timing is not None
-    rate = 1 + Decimal(evaluate_bound(str(system.shape.timing.clocks.drift), system.protocol.parameters)) / 100
+    return 1 + Decimal(evaluate_bound(str(system.shape.timing.clocks.drift), system.protocol.parameters)) / 100
+
+
+def list_constraints(system: System, moments: Sequence[Moment], rate: Decimal) -> Iterator[Constraint]:
+    """Yield the constraints of a run in which a timer lasts up to `rate` times its duration.
+
+    A step that starts a timer ties with no earlier step, and with no deadline.
+    """
     running = [[each for each in running_timers(system, moment.state) if each.keeps_time] for moment in moments]
     started: dict[object, int] = {}
     for number, (before, after) in enumerate(pairwise(running), 1):
         new = {(each.process, each.tag) for each in after} - {(each.process, each.tag) for each in before}
-        yield _Constraint(number - 1, number, Decimal(0), bool(new) and number > 1)
+        yield Constraint(number - 1, number, Decimal(0), bool(new) and number > 1)
         for timer in before:
             start = started[timer.process, timer.tag]
-            yield _Constraint(number, start, -rate * timer.duration, bool(new))
+            yield Constraint(number, start, -rate * timer.duration, bool(new), timer.process)
             if timer.expires_in(moments[number].step):
-                yield _Constraint(start, number, Decimal(timer.duration), False)
+                yield Constraint(start, number, Decimal(timer.duration), False, timer.process)
         started.update(dict.fromkeys(new, number))
 
 
-def _solve(constraints: Sequence[_Constraint], gap: Decimal) -> tuple[Decimal, ...]:
+def _solve(constraints: Sequence[Constraint], gap: Decimal) -> tuple[Decimal, ...]:
     """Return the earliest times that meet each strict constraint by at least `gap`, or nothing."""
     import networkx
 

@@ -5,10 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
+from ...traces.show import format_bounds
 from .coverage import ANY, Coverage, Parameters, PartialSearch, RunSummary
+from .omissions import list_left_out
 from .result import Result, Verdict
 from .runs import Frontier, Log, Outcome, Scope, Search, Walks, covers, is_within, reached_by
-from .vacuity import describe_idle, idle_steps
+from .vacuity import describe_idle, describe_vacuous, idle_steps
 from .warning import WarningKind, drop_warnings, select_warnings
 
 LEADER_CHANGE = "change of leader"
@@ -62,34 +64,62 @@ def build_coverage(log: Log, scope: Scope) -> Coverage:
         simulated_only=next((each for each in replaced if not is_within(each, base)), None),
         unraised=frontier.unraised,
         unlimited=tuple(name for name, value in base.items() if value is ANY and name not in scope.on_messages),
-        reached=reached_by(log.outcomes),
+        reached=reached_by(log.outcomes, scope),
         up_to=tuple(
             name for name in base if main is not None and name in scope.only_pruning and type(base[name]) is int
         ),
         runs=tuple(map(_summarise, log.outcomes)),
+        literals=() if main is None else scope.literals(main),
+        left_out=tuple(list_left_out(log, scope, is_final=not frontier.next)),
     )
 
 
-def merge_usage(result: Result, log: Log) -> Result:
-    """Count a step as taken if any run took it, and a property as exercised if any exhaustive search did."""
+def merge_usage(result: Result, log: Log, scope: Scope) -> Result:
+    """Count a step as taken if any run took it, and a property as exercised if any exhaustive search did.
+
+    What only a smaller cluster than the declared one reached keeps its warning.
+    """
     if not result.exhaustive or result.doubts:
         return result
-    taken = {name: times for each in reversed(log.results) for name, times in each.actions.items() if times}
-    exercised = {name for each in log.results for name, verdict in each.properties.items() if verdict is Verdict.HOLDS}
-    held = [name for name, each in result.properties.items() if each is Verdict.INCONCLUSIVE and name in exercised]
+    declared = [each for each in log.results if scope.has_declared_clusters(each.parameters)]
+    smaller = [each for each in log.results if not scope.has_declared_clusters(each.parameters)]
+    return _merge_witnesses(_merge_steps(result, declared, smaller, scope), declared, smaller, scope)
+
+
+def _merge_steps(result: Result, declared: Sequence[Result], smaller: Sequence[Result], scope: Scope) -> Result:
+    taken = {name: times for each in reversed(declared) for name, times in each.actions.items() if times}
     # a fault may have a budget only in other runs
-    counts = {name: 0 for each in (result, *log.results) for name in each.actions} | taken
+    counts = {name: 0 for each in (result, *declared) for name in each.actions} | taken
     idle = idle_steps(counts)
     known = {*result.actions, *(each.subject for each in select_warnings(result.warnings, WarningKind.IDLE_STEP))}
     unreported = [name for name in idle if name not in known and not result.beginning]
     warnings = drop_warnings(result.warnings, WarningKind.IDLE_STEP, counts.keys() - idle)
     warnings += tuple(map(describe_idle, unreported))
-    return replace(
-        result,
-        properties={**result.properties, **dict.fromkeys(held, Verdict.HOLDS)},
-        actions={name: result.actions.get(name) or counts[name] for name in (*result.actions, *unreported)},
-        warnings=drop_warnings(warnings, WarningKind.VACUOUS_PROPERTY, held),
-    )
+    for name in [each.subject for each in select_warnings(warnings, WarningKind.IDLE_STEP)]:
+        if sizes := [_describe_smaller(each, scope) for each in smaller if each.actions.get(name)]:
+            warnings = drop_warnings(warnings, WarningKind.IDLE_STEP, [name])
+            warnings += (describe_idle(name, f"was never taken, except in a smaller cluster ({sizes[0]})"),)
+    actions = {name: result.actions.get(name) or counts[name] for name in (*result.actions, *unreported)}
+    return replace(result, actions=actions, warnings=warnings)
+
+
+def _merge_witnesses(result: Result, declared: Sequence[Result], smaller: Sequence[Result], scope: Scope) -> Result:
+    properties, warnings = dict(result.properties), result.warnings
+    for name, verdict in result.properties.items():
+        exercising = [each for each in (*declared, *smaller) if each.properties.get(name) is Verdict.HOLDS]
+        if verdict is not Verdict.INCONCLUSIVE or not exercising:
+            continue
+        properties[name] = Verdict.HOLDS
+        warnings = drop_warnings(warnings, WarningKind.VACUOUS_PROPERTY, [name])
+        if sizes := _describe_smaller(exercising[0], scope):
+            warnings += (describe_vacuous(name, f"may be vacuous: only a smaller cluster exercised it ({sizes})"),)
+    return replace(result, properties=properties, warnings=warnings)
+
+
+def _describe_smaller(result: Result, scope: Scope) -> str:
+    """Return the sizes of the clusters that are smaller than declared, if any."""
+    sizes = {name: result.parameters[name] for name in scope.clusters}
+    return format_bounds({name: size for name, size in sizes.items() if size < scope.given[name]})
 
 
 def highest(bounds: Sequence[Parameters]) -> Parameters:

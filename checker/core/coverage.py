@@ -83,11 +83,15 @@ class Coverage:
     """The parameters of which a search also covers every lower value. Others are covered only at their own."""
     runs: tuple[RunSummary, ...] = field(default=(), compare=False, repr=False)
     """Every search and batch of walks, in the order of the plan."""
+    literals: tuple[str, ...] = ()
+    """The bounds that could add states, but are literals in the model, such as `Crash(times=1)`."""
+    left_out: tuple[str, ...] = ()
+    """The usual work of a default check that a limit, a fallback or a fixed parameter removed."""
 
     @property
     def complete(self) -> bool:
         """Whether the search was exhaustive and higher bounds would add no states."""
-        return self.is_final and not self.unraised
+        return self.is_final and not self.unraised and not self.literals
 
     @property
     def is_final(self) -> bool:

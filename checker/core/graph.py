@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from ...models.language import ModelError, Protocol
 from ...models.semantics import Cut, Outcome, PropertyEvaluator, PropertyFailed, State, Step, StepFailed, System
 from ...traces.show import format_bounds, show
-from ...traces.states import encode_state
+from ...traces.states import encode_state, without_generated
 from .source_files import locate_exception
 
 if TYPE_CHECKING:
@@ -113,6 +113,6 @@ class _GraphBuilder:
             self._numbers[state] = len(self._numbers)
             self._queue.append(state)
             violated = [p.name for p in self._evaluator.broken(state)]
-            attributes = {"state": encode_state(self._system, state), "violates": violated}
+            attributes = {"state": without_generated(encode_state(self._system, state)), "violates": violated}
             self.graph.add_node(self._numbers[state], initial=initial, **attributes)
         return self._numbers[state]

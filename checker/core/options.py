@@ -57,6 +57,8 @@ class Options:
     """Whether the search is too short to benefit from optimised compilation."""
     sharded: bool = False
     """Whether to use the kernels for sharded search."""
+    is_auxiliary: bool = False
+    """Whether the search only adds to another, to which any checkpoint belongs."""
     hash_seed: int = 0
     is_target: Callable[[State], bool] | None = None
     """A test of each state before it is expanded. An exhaustive search reports the path to the first that passes."""

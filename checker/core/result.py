@@ -210,6 +210,8 @@ class Result:
     """Internal: the reasons that the verdict is not *holds*, apart from violations."""
     unexercised: tuple[str, ...] = field(default=(), compare=False, repr=False)
     """Internal: the properties whose witness no visited state satisfied."""
+    literals: tuple[str, ...] = field(default=(), compare=False)
+    """The bounds of the search that are literals in the model, such as `Crash(times=1)`."""
 
     def __bool__(self) -> bool:
         """Return whether the verdict is *holds*, so that `assert check(model)` fails otherwise."""
@@ -221,9 +223,9 @@ class Result:
         recovery = "\n".join(f"recovery: {each}" for each in self.recovery)
         lost = "\n".join(f"fallback: {each}" for each in self.fallbacks if not each.is_warning)
         faults = "\n".join(f"faults: {each}" for each in self.faults if not self.violations)
-        head = "\n".join(
-            filter(None, (self._headline, counted, faults, recovery, lost, str(self.diagnosis or ""), warnings))
-        )
+        limits = "\n".join(f"{label}: {text}" for label, text in self.limit_rows)
+        parts = self._headline, counted, faults, limits, recovery, lost, str(self.diagnosis or ""), warnings
+        head = "\n".join(filter(None, parts))
         head += f"\ntemporal properties: {self.temporal}" if self.temporal else ""
         traces = (*(violation.found for violation in self.violations), self.unconfirmed)
         return "\n\n".join([head, *map(str, filter(None, traces))])
@@ -240,6 +242,7 @@ class Result:
         if self.distinct_states:
             covered = f"; covered: {self.covered}" if self.exhaustive else ""
             details.append(f"{self.distinct_states:,} distinct states, depth {self.depth}{covered}")
+        details += [f"{label}: {text}" for label, text in self.limit_rows]
         details += [f"recovery: {each}" for each in self.recovery]
         verdicts = {name: verdict.value for name, verdict in self.properties.items()}
         parts = [notebook.render_verdict(self.verdict.value, self.reason, details, verdicts)]
@@ -253,6 +256,18 @@ class Result:
     @property
     def _headline(self) -> str:
         return f"{format_keyword_call(self.model, self.parameters.items())} {self.verdict.value}: {self.reason}"
+
+    @property
+    def limit_rows(self) -> list[tuple[str, str]]:
+        """The labelled lines of a summary on the literal bounds and on the work that was left out."""
+        if self.violations:
+            return []
+        rows = []
+        if self.literals:
+            rows.append(("literal", f"{', '.join(self.literals)}: higher values are not checked"))
+        if self.coverage:
+            rows += [("left out", each) for each in self.coverage.left_out]
+        return rows
 
     @property
     def violation(self) -> Violation | None:

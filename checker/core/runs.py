@@ -30,8 +30,6 @@ class Run:
     """Whether a pass needs it. The others use up the time that the user gave."""
     is_trial: bool = False
     """Whether the model may not be meant for these cluster sizes, so that raising an exception is no failure."""
-    tests_quorums: bool = False
-    """Whether it adds voters, so that a property that fails initially may show a bug and not invalid bounds."""
     shortfall: str = ""
     """The warning to report if it uses lower bounds than the plan wanted."""
 
@@ -80,7 +78,10 @@ class Walks(Run):
     replaces: Parameters | None = None
     """The bounds of the search that they stand in for."""
     is_spare: bool = False
-    """Whether they run only while the initial search stalls, and count only if they find a violation."""
+    """Whether they only use a worker that would wait for the initial search, and count only if they find a violation.
+
+    Their bounds must be covered by that search, so that its verdict is the same with or without them.
+    """
     on_cluster: bool = False
 
 
@@ -108,6 +109,10 @@ class Outcome:
     """Further findings, for the plan that asked for the run."""
     capped: Stop = COMPLETED
     """The user's state limit, if the search reached it."""
+    needs_declared: bool = False
+    """Whether a search of shrunk clusters found a violation that does not replay on the declared ones."""
+    share: float = 1.0
+    """The part of the planned walks that the engine could afford."""
 
     @property
     def is_exhaustive(self) -> bool:
@@ -143,6 +148,18 @@ class Scope:
     """The parameters of which a higher value covers a lower one."""
     clusters: Collection[str] = ()
     on_messages: Collection[str] = ()
+    literals: Callable[[Result], tuple[str, ...]] = lambda _: ()
+    """Return the literal bounds that may have limited an exhaustive search."""
+    rounds: str | None = None
+    """The bound on the round number."""
+    planned: Sequence[Parameters] = ()
+    """The bounds of the searches that a default check does if it can afford them."""
+    unplanned: Sequence[str] = ()
+    """The usual work that a fixed parameter or an option removed from the plan."""
+
+    def has_declared_clusters(self, parameters: Parameters) -> bool:
+        """Return whether no cluster is smaller than declared. In a smaller one, a process may be its own quorum."""
+        return all(parameters[name] >= self.given[name] for name in self.clusters)
 
 
 @dataclass(frozen=True)
@@ -186,11 +203,14 @@ def is_within(lower: Parameters, higher: Parameters) -> bool:
     return covers(higher, lower, [name for name, value in higher.items() if type(value) is int])
 
 
-def reached_by(outcomes: Iterable[Outcome]) -> Mapping[object, Parameters]:
-    """Return the bounds of the first run that took each step or watched branch, or broke each unchecked rule."""
+def reached_by(outcomes: Iterable[Outcome], scope: Scope | None = None) -> Mapping[object, Parameters]:
+    """Return the bounds of the first run that took each step or watched branch, or broke each unchecked rule.
+
+    With a `scope`, runs on smaller clusters than it declares do not count.
+    """
     reached: dict[object, Parameters] = {}
     for outcome in outcomes:
-        if outcome.result is not None:
+        if outcome.result is not None and (scope is None or scope.has_declared_clusters(outcome.run.parameters)):
             taken = (name for name, times in outcome.result.actions.items() if times)
             for each in (*taken, *outcome.result.reached):
                 reached.setdefault(each, outcome.run.parameters)

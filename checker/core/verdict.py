@@ -1,42 +1,78 @@
 """The verdict of a result, and its coverage. No other code sets either.
 
-Other code supplies evidence: the violations that an engine found, the log of the runs, and doubts. A doubt stays with
-its result, so deciding again can never restore a pass.
+Other code supplies evidence: the violations that an engine found, whether its search finished, the log of the runs, and
+doubts. A pass needs a finished search. Only the functions here remove a doubt, and none of them can restore a pass
+without other evidence.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from ...traces.show import format_bounds, pluralise
 from ..runtime.stop import COMPLETED, StopReason
 from .claims import build_coverage, merge_usage
+from .omissions import list_fallbacks, list_gaps
 from .result import Doubt, Result, Verdict
 from .runs import Log, Outcome, Scope, Search, covers
-from .warning import TaggedWarning, WarningKind, select_warnings
+from .statistics import Statistics
 
 UNDECIDED = Verdict.INCONCLUSIVE
 """The verdict with which a result is created."""
 
+NO_EVIDENCE = "no search explored all states"
+
 
 def decide(
-    result: Result, doubts: Iterable[Doubt] = (), log: Log | None = None, scope: Scope | None = None, expected: str = ""
+    result: Result,
+    doubts: Iterable[Doubt] = (),
+    log: Log | None = None,
+    scope: Scope | None = None,
+    expected: str = "",
+    *,
+    passes_on_sample: bool = False,
 ) -> Result:
     """Return a result with the verdict that the evidence allows.
 
     With a `log`, the result is that of its main run, and gains the coverage of all runs within their `scope`. A
-    violation outranks every doubt, unless it is the `expected` one.
+    violation outranks every doubt, unless it is the `expected` one. Only a check that `passes_on_sample`, as that of
+    recovery does, can hold without an exhaustive search.
     """
     has_failed = any(each.name != expected for each in result.violations)
     if log is not None and scope is not None:
         result = _with_log(result, log, scope, has_failed=has_failed)
-        doubts = *_doubts_about(log), *doubts
+        doubts = *_doubts_about(log, expected), *doubts
     if has_failed:
         return replace(result, verdict=Verdict.VIOLATED)
     if every := (*result.doubts, *doubts):
         return _withdraw(result, every)
-    return replace(result, verdict=Verdict.VIOLATED if result.violations else Verdict.HOLDS)
+    if result.violations:
+        return replace(result, verdict=Verdict.VIOLATED)
+    if not (result.exhaustive or passes_on_sample):
+        return _withdraw(result, (Doubt(NO_EVIDENCE),))
+    return replace(result, verdict=Verdict.HOLDS)
+
+
+def restate(result: Result, doubts: Sequence[Doubt], expected: str = "") -> Result:
+    """Decide again with other doubts in place of the result's own. There must be one, so it cannot lead to a pass."""
+    assert doubts
+    return decide(replace(result, doubts=()), doubts, expected=expected)
+
+
+def as_sample(result: Result) -> Result:
+    """Return the result of a search that only supplied states to another check, which has a verdict of its own.
+
+    The search's limit and its vacuity say nothing about that check, and neither does its end.
+    """
+    return replace(result, verdict=UNDECIDED, violations=(), doubts=(), exhaustive=False)
+
+
+def as_finished(result: Result, searches: Sequence[Statistics]) -> Result:
+    """Return the merged result of several runs as exhaustive, if there are `searches` among them and all finished."""
+    if not searches or not all(each.complete for each in searches):
+        return result
+    return replace(result, exhaustive=True, stop_reason=StopReason.COMPLETED, doubts=())
 
 
 def _withdraw(result: Result, doubts: tuple[Doubt, ...]) -> Result:
@@ -54,10 +90,10 @@ def _withdraw(result: Result, doubts: tuple[Doubt, ...]) -> Result:
 
 def _with_log(result: Result, log: Log, scope: Scope, *, has_failed: bool) -> Result:
     coverage = build_coverage(log, scope)
-    warnings = list(_fallbacks(log))
+    warnings = list(list_fallbacks(log))
     if not has_failed:
-        result = merge_usage(result, log)
-        warnings += _gaps(log)
+        result = merge_usage(result, log, scope)
+        warnings += list_gaps(log)
         if log.is_timed and (stop := log.shortfall) and not result.doubts:
             warnings.append(f"{stop} before the required searches finished, so this covers less than a default check")
     if log.stop.reason is StopReason.INTERRUPTED:
@@ -67,7 +103,7 @@ def _with_log(result: Result, log: Log, scope: Scope, *, has_failed: bool) -> Re
     return replace(result, coverage=coverage, warnings=tuple(dict.fromkeys((*result.warnings, *warnings))))
 
 
-def _doubts_about(log: Log) -> Iterator[Doubt]:
+def _doubts_about(log: Log, expected: str) -> Iterator[Doubt]:
     """Yield the reasons that these runs are no pass."""
     for number, outcome in enumerate(log.outcomes):
         if outcome.unconfirmed and not any(_refutes(later, outcome) for later in log.outcomes[number:]):
@@ -84,6 +120,11 @@ def _doubts_about(log: Log) -> Iterator[Doubt]:
         yield Doubt(log.stop, log.stop.reason)
     elif (stop := log.shortfall) and not log.is_timed:
         yield Doubt(f"{stop} before the required searches finished", stop.reason)
+    # The caller normally reports such a run itself. If it does not, the violation must still prevent a pass.
+    for result in log.results:
+        for violation in result.violations:
+            if violation.name != expected:
+                yield Doubt(f"{violation.name} is violated with {format_bounds(result.parameters)}")
 
 
 def _refutes(later: Outcome, suspect: Outcome) -> bool:
@@ -104,26 +145,3 @@ def doubt_unconfirmed(outcome: Outcome) -> Doubt:
         "check those bounds with -p, or add --time and a message bound to check that network alone"
     )
     return Doubt(reason, StopReason.STATES, trace=trace)
-
-
-def _fallbacks(log: Log) -> Iterator[str]:
-    """Yield a warning for each run that covered less because it was slower or lost a reduction."""
-    for outcome in log.outcomes:
-        if outcome.result is not None:
-            yield from select_warnings(outcome.result.warnings, WarningKind.ENGINE_FALLBACK)
-        if (reason := outcome.bounded) and isinstance(outcome.run, Search) and not outcome.run.is_initial:
-            place = reason.place if isinstance(reason, TaggedWarning) else None
-            yield TaggedWarning(reason, WarningKind.NETWORK_FALLBACK, str(reason), place)
-
-
-def _gaps(log: Log) -> Iterator[str]:
-    """Yield a warning for each part of the required work that did not run."""
-    skipped: dict[object, str] = {}
-    for number, outcome in enumerate(log.outcomes):
-        raised = outcome.run.raises if isinstance(outcome.run, Search) else ""
-        if outcome.invalid:  # of the values that were tried for one bound, the last is the lowest
-            skipped[raised or number] = outcome.invalid
-    yield from skipped.values()
-    if capped := [each.capped for each in log.outcomes if each.capped and not each.run.is_required]:
-        yield f"{capped[0]} in {len(capped)} of the optional searches at higher bounds; they cover nothing"
-    yield from (each.run.shortfall for each in log.outcomes if each.run.shortfall and not each.lacks_native)

@@ -6,22 +6,26 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from enum import Enum
 
-from ...models.language import Bag, Byzantine, Crash, Fifo, MessageSet, Partition
+from ...models.language import Bag, Byzantine, Crash, Fifo, MessageSet, Partition, Symbol
 from ...models.language.arithmetic import names_in
 from ...models.language.domains import Bound
 from ...models.language.faults import byzantine_parameters
 from ...models.language.fields import StorageClass
 from ...models.language.memo import once_per_check
 from ...models.language.parameters import Derived, dependent_parameters
+from ...models.semantics.timers.timing import is_generated_file
 from .callgraph import reachable_functions
+from .durations import TimeRole, classify_time_parameters
 from .expressions import (
     Arithmetic,
     ArithmeticOp,
     Call,
     Concat,
     Domain,
+    Equal,
     Expr,
     Length,
+    Literal,
     Local,
     Order,
     Parameter,
@@ -36,7 +40,7 @@ from .program import Program
 from .quorums import counted_types, majority_groups
 from .statements import Assign, ToField
 from .types import Int, MapT, SeqT, SymbolT, Type
-from .walk import walk
+from .walk import children, walk
 
 
 class ParameterRole(Enum):
@@ -74,7 +78,7 @@ def classify_parameters(program: Program, indirect: Collection[str] = ()) -> dic
         for name, role in roles.items()
         if role in (ParameterRole.BOUND, ParameterRole.CAPACITY, ParameterRole.FAULTS)
     }
-    read = _reads(reachable_functions(program, *program.steps))
+    read = _reads(reachable_functions(program, *program.steps)) - classify_time_parameters(program).keys()
     constants = (name for name in bounds & read if not _is_search_bound(program, name, roles[name]))
     return roles | dict.fromkeys(constants, ParameterRole.RULE)
 
@@ -95,10 +99,8 @@ def indirect_bounds(program: Program, uses: ParameterUses) -> set[str]:
 @once_per_check
 def time_constants(program: Program) -> frozenset[str]:
     """Return the parameters of durations and clocks, except counters such as the attempts of a backoff."""
-    if program.timing is None:
-        return frozenset()
-    names = program.timing.parameters - length_bounds(program)
-    return frozenset(name for name in names if not _counts_up(program, name))
+    roles = classify_time_parameters(program)
+    return frozenset(name for name, role in roles.items() if role is not TimeRole.COUNTER) - length_bounds(program)
 
 
 @once_per_check
@@ -139,6 +141,18 @@ def counted_groups(program: Program, steps: Collection[str]) -> set[str]:
     members = counted_types(walk(*reachable_functions(program, *steps)))
     sizes = _names(each.cls.size if isinstance(each, SymbolT) else each.hi for each in members)
     return {name for name in sizes - length_bounds(program) if not _counts_up(program, name)}
+
+
+@once_per_check
+def compared_literals(program: Program) -> frozenset[int]:
+    """Return the numbers that steps compare with, divide by or cut a sequence at. A counter may have to pass them."""
+    found = set[int]()
+    for node in walk(*reachable_functions(program, *program.steps)):
+        is_division = isinstance(node, Arithmetic) and node.op in (ArithmeticOp.DIVIDE, ArithmeticOp.REMAINDER)
+        if (is_division or isinstance(node, Equal | Order | Slice)) and not is_generated_file(node.place.file):
+            values = (each.value for each in children(node) if isinstance(each, Literal))
+            found.update(abs(value) for value in values if type(value) is int)
+    return frozenset(found)
 
 
 def _counts_up(program: Program, name: str) -> bool:
@@ -300,9 +314,15 @@ def constrained_parameters(program: Program) -> set[str]:
     return derived | _reads(program.functions[name] for name in program.rules)
 
 
+def symbol_classes(program: Program) -> list[type[Symbol]]:
+    """Return the classes of the symbols that occur in a state, a message or a choice."""
+    classes = {type_.cls for type_ in _types(program) if isinstance(type_, SymbolT)}
+    return sorted(classes, key=lambda cls: cls.__name__)
+
+
 def _roles(program: Program) -> dict[str, ParameterRole]:
     types = set(_types(program))
-    symbols = {type_.cls.size for type_ in types if isinstance(type_, SymbolT)}
+    symbols = {cls.size for cls in symbol_classes(program)}
     named = {
         ParameterRole.RULE: byzantine_thresholds(program),
         ParameterRole.CLUSTER: {cluster.name for cluster in program.clusters},

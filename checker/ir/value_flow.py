@@ -68,9 +68,12 @@ class ValueFlow:
     def origins(self, values: Iterable[Value]) -> Iterator[Value]:
         """Yield the expressions of which these values may be copies, through variables, calls and conditions."""
         for each in BreadthFirst(dict.fromkeys(values), self._copied_from):
-            is_chosen = isinstance(each.expr, ir.Local) and (each.function, each.expr.name) in self._chosen
-            if is_chosen or not self._copied_from(each):
+            if self.is_chosen(each) or not self._copied_from(each):
                 yield each
+
+    def is_chosen(self, value: Value) -> bool:
+        """Return whether a value is an argument of a step or the variable of a loop, which no assignment defines."""
+        return isinstance(value.expr, ir.Local) and (value.function, value.expr.name) in self._chosen
 
     def inputs(self, values: Iterable[Value]) -> Iterable[Value]:
         """Return the expressions from which these numbers are computed, also through fields and messages."""

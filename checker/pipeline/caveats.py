@@ -7,8 +7,7 @@ from collections.abc import Iterable, Iterator
 from ...models.language import Fifo
 from ..core import Result, Verdict
 from ..ir import Program
-from ..ir.callgraph import direct_callees, fields_read, fields_written
-from ..ir.cuts import with_cut_steps
+from ..ir.literal_bounds import literal_bounds
 from ..ir.roles import ParameterRole, classify_parameters
 from ..strategies.bounds import Bounds
 from .commands import exceeds_capacity
@@ -26,7 +25,6 @@ def list_caveats(plan: Plan, program: Program, result: Result, safety: Result) -
         return
     yield from _implied_bounds(plan, program, result)
     yield from _network_fallback(plan, program, safety)
-    yield from _instant_restarts(program)
     probability = max(result.usage.collisions, safety.usage.collisions)
     if probability > COLLISION_THRESHOLD:
         yield (
@@ -35,18 +33,16 @@ def list_caveats(plan: Plan, program: Program, result: Result, safety: Result) -
         )
 
 
-def _instant_restarts(program: Program) -> Iterator[str]:
-    """Warn if a restart uses timers after an interrupted step. Any other crash can be put off until its restart."""
-    if program.timing is None:
-        return
-    timers = {each.name for each in program.timing.fields}
-    interrupted = {each.process for each in with_cut_steps(program)[1] if each.restarts}
-    for process in program.processes:
-        if process.type in interrupted and process.restart and process.epilogue:
-            (own,) = set(direct_callees(*program.functions[process.restart].body)) - {process.epilogue}
-            restart = program.functions[own]
-            if timers & (fields_read(program, restart) | fields_written(program, restart)):
-                yield f"{own} uses timers, and runs at once after a crash at a sync point; downtime is not checked"
+def list_literals(program: Program, result: Result) -> tuple[str, ...]:
+    """Return the literal bounds that apply to the search or the walks of a result."""
+    has_walks = result.coverage is not None and result.coverage.walked and not result.coverage.is_final
+    listed = []
+    for each in literal_bounds(program):
+        if not (each.is_on_messages and result.any_messages):
+            listed.append(str(each))
+        elif has_walks and each.keyword != "copies":
+            listed.append(f"{each} in random walks")
+    return tuple(listed)
 
 
 def _implied_bounds(plan: Plan, program: Program, result: Result) -> Iterator[str]:

@@ -10,7 +10,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 
-from ..core import INTERRUPTED, Doubt, Result, Stop, StopReason, Verdict, Violation, decide
+from ..core import INTERRUPTED, Doubt, Result, Stop, StopReason, Verdict, Violation
+from ..core.verdict import restate
 from .phases import Phase, PhaseKind, PhaseResult
 from .plan import choose_bounds
 from .request import BoundsMode
@@ -153,13 +154,12 @@ def _require_decided(result: Result, ranking: Ranking) -> Result:
     is_own = bool(undecided) and undecided[0] is ranking.lead and ranking.lead.phase.kind in _SAFETY
     result = replace(
         result,
-        doubts=(),
         stop_reason=stop.reason,
         exhaustive=result.exhaustive and is_exhaustive,
         violations=ranking.lead.result.violations if is_own else (),
     )
     trace = next((each.result.unconfirmed for each in undecided if each.result.unconfirmed), None)
-    return decide(result, [Doubt(str(stop), is_partial=True, trace=trace)], expected=ranking.expected)
+    return restate(result, [Doubt(str(stop), is_partial=True, trace=trace)], ranking.expected)
 
 
 def _is_decided(each: PhaseResult) -> bool:

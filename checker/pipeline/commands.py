@@ -78,7 +78,7 @@ def follow_up_arguments(plan: Plan, result: Result) -> tuple[str, ...]:
         waive=given.waive,
         waive_rules=given.waive_rules,
         never=given.never,
-        without=given.without,
+        without=result.without or given.without,  # a run may have avoided a step that fails at its bounds
         deadlock=given.deadlock,
     )
     messages = set(message_parameters(plan.protocol))

@@ -20,6 +20,7 @@ from ..core.dead_candidates import require_progress
 from ..core.runs import Outcome, Run, Search
 from ..engines.native.dialect import reusing_compiler
 from ..frontend import compile_model
+from ..frontend.caveats import model_caveats
 from ..runtime.cache import caching_on_disk
 from ..runtime.deadline import Deadline
 from ..strategies.auto_bounds.driver import AutomaticCheck, count_workers, search_with_automatic_bounds
@@ -39,7 +40,7 @@ from ..strategies.unbounded_network import check_unbounded_with_fallback
 from ..strategies.witnesses import confirm_precondition
 from .assumptions import require_fair_assumptions
 from .budget import explicit_seconds
-from .caveats import list_caveats
+from .caveats import list_caveats, list_literals
 from .combine import Ranking, combine
 from .commands import follow_up_arguments
 from .diagnosis.explosion import diagnose
@@ -163,7 +164,8 @@ def _check_safety(
         result = require_fair_assumptions(plan, compiled, result)
         result = warn_about_idle_faults(result, compiled.program, plan.protocol)
     warnings = (*result.warnings, *list_caveats(plan, compiled.program, result, widest))
-    return PhaseResult(phase, replace(result, warnings=warnings, follow_up=follow_up_arguments(plan, result)), compiled)
+    result = replace(result, warnings=warnings, literals=list_literals(compiled.program, result))
+    return PhaseResult(phase, replace(result, follow_up=follow_up_arguments(plan, result)), compiled)
 
 
 class _GoalCheck:
@@ -226,6 +228,8 @@ class _GoalCheck:
         if result.violations and result.recovery:
             unlimited, begin = replace(options, limits=Limits()), TracePrefix.of(planned.request.begin)
             result = describe_stuck(shrink_result(result, self._protocol.parameters, unlimited, begin))
+        literals = list_literals(self._compiled.program, result)
+        result = replace(result, warnings=(*result.warnings, *model_caveats(self._compiled.program)), literals=literals)
         if self._compiled.program.timing:
             caveat = "recovery ignores durations: timers expire in any order, so it can miss a stall that they cause"
             result = replace(result, warnings=(*result.warnings, caveat))
@@ -310,8 +314,7 @@ def _search_automatically(
     request, seed = plan.request, plan.request.seed
     budget = None if search.seconds is None else Deadline.after(search.seconds, query.options.limits.since)
     is_repeated = plan.safety is not None and search is not plan.safety
-    # A start state or a reachability query asks about other behaviours.
-    walks_far = not (request.begin or request.never or is_repeated)
+    walks_far = not (request.begin or is_repeated)  # long walks need bounds that a start state may not suit
     try:
         return search_with_automatic_bounds(scheduler, compiled, query, budget, seed, lead=lead, walks_far=walks_far)
     except ModelFailed as error:
@@ -340,7 +343,7 @@ def _explore(search: SearchPlan, compiled: CompiledProblem, options: Options) ->
     if search.unbounded_network:
         return check_unbounded_with_fallback(
             compiled,
-            lambda problem, _: explore(search.engine, problem, options),
+            lambda problem, given, _: explore(search.engine, problem, given),
             options,
             native=search.engine != "reference",
         )

@@ -1,7 +1,7 @@
 """The treatment of counterexamples for which no real times exist.
 
 Margins allow some orders of expiry that cannot happen. After one, the check is repeated with exact time, which has many
-more states.
+more states, and decides the check if it finishes.
 """
 
 from __future__ import annotations
@@ -15,6 +15,7 @@ from ...models.language.protocol import as_instance_of, with_extension
 from ...models.semantics import Outcome, State, System
 from ...models.semantics.timers.timing import ExactTime
 from ...traces import Moment, Trace
+from ...traces.missing_expiries import add_missing_expiries
 from ...traces.times import NO_TIMES
 from ...traces.verify import retake
 from ..core import (
@@ -26,9 +27,9 @@ from ..core import (
     StopReason,
     Verdict,
     Violation,
-    decide,
     verify_and_explain,
 )
+from ..core.verdict import restate
 from ..strategies.exhaustive import aborted_run
 from ..strategies.problem import compile_problem
 from .budget import explicit_seconds
@@ -38,39 +39,45 @@ from .request import BoundsMode, CheckRequest
 EXACT_STATES = 200_000
 """The default limit of a search with exact time and fixed bounds."""
 
-EXACT_SECONDS = 30.0
-"""The default budget of a check with exact time and automatic bounds."""
-
 Check = Callable[[Protocol, CheckRequest], Result]
 
 
 def describe_impossible(trace: Trace) -> str:
     """Say that a counterexample is none, and how to avoid it."""
-    return (
-        f"{trace.violated or 'a step'} fails in a run in which {NO_TIMES}; "
-        "if a process waits several times in a row, start one timer for the sum"
-    )
+    text = f"{trace.violated or 'a step'} fails in a run in which {trace.objection}"
+    if trace.objection == NO_TIMES:
+        text += "; if a process waits several times in a row, start one timer for the sum"
+    return text
 
 
 def _is_impossible(violation: Violation) -> bool:
     return violation.found is not None and violation.found.is_impossible
 
 
+def repair(violation: Violation) -> Violation:
+    """Return the violation with the expiries that real clocks need, if its counterexample only lacks those."""
+    trace = violation.found and add_missing_expiries(violation.found)
+    if trace is None:
+        return violation
+    return replace(violation, found=verify_and_explain(trace), shortest=False)
+
+
 def without_impossible(result: Result, expected: str = "") -> Result:
     """Return a result in which each counterexample without times is a doubt."""
+    result = replace(result, violations=tuple(map(repair, result.violations)))
     dropped = list(filter(_is_impossible, result.violations))
     if not dropped:
         return result
     doubts = [Doubt(describe_impossible(each.trace), is_partial=True, trace=each.trace) for each in dropped]
     kept = tuple(each for each in result.violations if not _is_impossible(each))
     properties = {**result.properties, **{each.name: Verdict.INCONCLUSIVE for each in dropped}}
-    result = replace(result, violations=kept, properties=properties, guarantees=None, doubts=())
+    result = replace(result, violations=kept, properties=properties, guarantees=None)
     if kept:
         warnings = (*result.warnings, *(each.reason for each in doubts))
         result = replace(result, reason=f"{kept[0].name} is violated", warnings=warnings)
     else:
         result = replace(result, follow_up=())
-    return decide(result, doubts, expected=expected)
+    return restate(result, doubts, expected)
 
 
 def check_in_real_time(check: Check, protocol: Protocol, request: CheckRequest) -> Result:
@@ -78,6 +85,7 @@ def check_in_real_time(check: Check, protocol: Protocol, request: CheckRequest) 
     try:
         result = without_impossible(check(protocol, request), request.expected)
     except ModelFailed as error:
+        error.found = error.found and (add_missing_expiries(error.found) or error.found)
         if error.found is None or not error.found.is_impossible:
             raise
         result = _as_undecided(protocol, request, error.found)
@@ -90,8 +98,9 @@ def check_in_real_time(check: Check, protocol: Protocol, request: CheckRequest) 
         error.found = error.found and _without_zones(error.found, model)
         raise
     seconds = result.elapsed_seconds + exact.elapsed_seconds
-    if all(each.name == request.expected for each in exact.violations):
-        return replace(result, interrupted=exact.interrupted, elapsed_seconds=seconds)
+    if exact.verdict is Verdict.INCONCLUSIVE:
+        reason = f"{result.reason}; with exact time, {exact.reason}"
+        return replace(result, reason=reason, interrupted=exact.interrupted, elapsed_seconds=seconds)
     found = tuple(replace(each, found=each.found and _without_zones(each.found, model)) for each in exact.violations)
     return without_impossible(replace(exact, violations=found, elapsed_seconds=seconds), request.expected)
 
@@ -102,10 +111,9 @@ def _limited(request: CheckRequest) -> CheckRequest:
     request = replace(request, checkpoint=None, resume=False, disk=None, cluster=None, shards=None)
     if choose_bounds(request) is not bounds:
         request = replace(request, bounds=bounds)
-    if request.walks or request.max_states or request.state_limit or explicit_seconds(request):
+    has_limit = request.walks or request.max_states or request.state_limit or explicit_seconds(request)
+    if has_limit or bounds is BoundsMode.AUTOMATIC:
         return request
-    if bounds is BoundsMode.AUTOMATIC:
-        return replace(request, seconds=EXACT_SECONDS, since=None)
     return replace(request, state_limit=EXACT_STATES)
 
 
@@ -114,7 +122,7 @@ def _as_undecided(protocol: Protocol, request: CheckRequest, trace: Trace) -> Re
     run = aborted_run(
         request.engine, compile_problem(protocol, None), LimitExceeded(Stop(reason, StopReason.VIOLATION))
     )
-    return decide(replace(run.result(), doubts=()), [Doubt(reason, trace=trace)])
+    return restate(run.result(), [Doubt(reason, trace=trace)])
 
 
 def _without_zones(trace: Trace, model: type[Protocol]) -> Trace:

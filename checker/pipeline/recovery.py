@@ -92,7 +92,7 @@ def plan_budget(protocol: Protocol, program: Program, request: CheckRequest, sha
 
 
 def _widen(protocol: Protocol, program: Program, *, is_long: bool) -> Iterator[Parameters]:
-    """Yield wider bounds, each also with two voters: these behave like three with one down, and are far cheaper."""
+    """Yield wider bounds, each also with two voters, whose states are far cheaper to check."""
     bounds = Bounds.of(program, protocol)
     symbols = {name: bounds.given[name] for name, role in bounds.roles.items() if role is ParameterRole.SYMBOLS}
     for by in (1, 2) if is_long else (1,):

@@ -16,7 +16,7 @@ from ..strategies.bounds import Bounds
 from ..strategies.idle_faults import warn_about_idle_faults
 from ..strategies.problem import build_problem
 from .budget import temporal_budget
-from .caveats import list_caveats
+from .caveats import list_caveats, list_literals
 from .commands import follow_up_arguments
 from .plan import Plan
 from .request import BoundsMode, CheckRequest
@@ -59,7 +59,7 @@ def check_temporal_properties(
         result = decide(result, [Doubt("every property is vacuous")])
     result = warn_about_idle_faults(result, program, planned.protocol)
     caveats = list_caveats(replace(planned, safety=None), program, result, result)
-    return replace(result, warnings=(*result.warnings, *caveats))
+    return replace(result, warnings=(*result.warnings, *caveats), literals=list_literals(program, result))
 
 
 def _check(planned: Plan, program: ir.Program, names: Sequence[str], share: float, progress: Progress) -> Result:

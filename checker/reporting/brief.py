@@ -89,6 +89,7 @@ def _coverage_rows(result: Result) -> Rows:
         yield "fairness", "; ".join(result.temporal.fairness) or "none"
     if result.coverage and not is_simulation:
         yield from _larger_bounds_rows(result, result.coverage)
+    yield from result.limit_rows
     yield from ((label, row) for label, row in shards.rows(result) if label != "disk")
 
 
@@ -123,7 +124,7 @@ def _describe_recovery(recovery: RecoveryResult, safety: Parameters) -> str:
 def _larger_bounds_rows(result: Result, coverage: Coverage) -> Rows:
     if coverage.complete:
         yield "bounds", "complete: raising them would add no states"
-    elif coverage.walked:
+    elif coverage.walked and (coverage.unraised or not coverage.is_final):
         yield "simulated", f"{pluralise(coverage.walked, 'step')} at larger bounds (not exhaustive)"
     if unraised := dict.fromkeys([*coverage.fixed, *coverage.unraised]):
         yield "not raised", ", ".join(unraised)

@@ -36,6 +36,7 @@ def _header(result: Result) -> dict[str, Any]:
         "without": list(result.without),
         "assumptions": list(result.assumptions),
         "faults": list(result.faults),
+        "literals": list(result.literals),
         "from": result.beginning and _start_state(result.beginning),
     }
 
@@ -104,6 +105,7 @@ def _coverage(coverage: Coverage) -> dict[str, Any]:
         "untried": list(coverage.untried),
         "fixed": list(coverage.fixed),
         "unraised": list(coverage.unraised),
+        "left_out": list(coverage.left_out),
         "complete": coverage.complete,
         "cluster_sizes": {name: list(sizes) for name, sizes in coverage.cluster_sizes.items()},
         "up_to": list(coverage.up_to),

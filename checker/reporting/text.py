@@ -171,12 +171,14 @@ def _symbolic_rows(result: Result) -> Iterator[tuple[str, str]]:
     searched = f"every run of at most {pluralise(result.depth - 1, 'step')}" if result.depth else "no runs"
     yield "searched", f"{searched} within the bounds"
     yield from (("faults", each) for each in result.faults)
+    yield from result.limit_rows
     yield "time", f"{result.elapsed_seconds:.2f} s, symbolic engine"
 
 
 def _search_rows(result: Result) -> Iterator[tuple[str, str]]:
     yield "covered", result.covered
     yield from (("faults", each) for each in result.faults)
+    yield from result.limit_rows
     if result.beginning:
         yield "from", f"{result.beginning}; only states reachable from there are checked"
     yield from fallback_rows(result)

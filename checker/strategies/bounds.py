@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property, reduce
 from random import Random
@@ -15,6 +15,7 @@ from ...models.language.protocol import explicit_parameters, try_parameters
 from .. import ir
 from ..core import ANY, Parameters, Result
 from ..core.runs import Frontier, Scope
+from ..ir.literal_bounds import LiteralBound, literal_bounds
 from ..ir.parameter_uses import IN_STEPS, SILENT, ParameterUses, Use
 from ..ir.quorums import majority_groups
 from ..ir.roles import (
@@ -28,6 +29,7 @@ from ..ir.roles import (
     length_bounds,
     message_only_bounds,
     round_bound,
+    time_constants,
 )
 from .resilience import Resilience, find_resilience
 
@@ -36,9 +38,9 @@ from .resilience import Resilience, find_resilience
 class Bounds:
     """A protocol's parameters and the role of each.
 
-    Protocol constants and single-process clusters never change, and a value that the user set is never lowered. With
-    `any_messages`, parameters that only bound messages are ignored. Cluster sizes change only if `grows` is set, which
-    it cannot be when a start state fixes the set of processes.
+    Protocol constants and single-process clusters never change. A bound is lowered only if it merely prunes, and the
+    user did not set it. With `any_messages`, parameters that only bound messages are ignored. Cluster sizes change only
+    if `grows` is set, which it cannot be when a start state fixes the set of processes.
     """
 
     protocol: Protocol
@@ -63,6 +65,13 @@ class Bounds:
     """The bounds on a count of the items that were added to sequences."""
     byzantine: Mapping[str, Resilience] = field(default_factory=dict)
     """The clusters with Byzantine members that can grow."""
+    literals: Sequence[LiteralBound] = ()
+    times: Collection[str] = ()
+    """The durations of timers, and the accuracy of clocks."""
+    fixed_rounds: str | None = None
+    """The bound on the round number, if it counts as a protocol constant."""
+    deadlock: bool = False
+    """Whether deadlocks are checked, so that even a guard's limit does more than prune."""
 
     @classmethod
     @once_per_check
@@ -85,7 +94,11 @@ class Bounds:
         on_messages, lengths = message_only_bounds(program), length_bounds(program)
         counts = counter_bounds(program), history_only_bounds(program), item_count_bounds(program)
         groups = majorities, lengths, rounds, followers
-        return cls(protocol, roles, uses, on_messages, False, grows, *groups, *counts, byzantine)
+        bounds = cls(protocol, roles, uses, on_messages, False, grows, *groups, *counts, byzantine)
+        fixed_rounds = None if rounds else round_bound(program, bounds.fixed)
+        return replace(
+            bounds, literals=literal_bounds(program), times=time_constants(program), fixed_rounds=fixed_rounds
+        )
 
     @property
     def given(self) -> Parameters:
@@ -149,8 +162,22 @@ class Bounds:
     @property
     def computed(self) -> list[str]:
         """The bounds that steps compute with, such as the size of a ring. A higher value covers no lower one."""
-        in_steps = {each.parameter for each in self.uses.all if each.use in IN_STEPS and not each.widens}
-        return [name for name in self.order if name in in_steps and name not in self.clusters]
+        return [name for name in self.order if name in self._in_steps and name not in self.clusters]
+
+    @property
+    def thresholds(self) -> list[str]:
+        """The protocol constants that steps compute with and that a counter may pass, such as the size of a queue."""
+        sizes = self.uses.used_as([Use.SIZE, Use.FAULTS])
+        return [name for name in self.fixed if name in self._in_steps and name not in (*sizes, *self.times)]
+
+    @cached_property
+    def _in_steps(self) -> frozenset[str]:
+        return frozenset(each.parameter for each in self.uses.all if each.use in IN_STEPS and not each.widens)
+
+    @cached_property
+    def only_pruning(self) -> frozenset[str]:
+        """The parameters of which a higher value has every behaviour, and every violation, of a lower one."""
+        return self.uses.only_pruning(deadlock=self.deadlock)
 
     def keeping(self, names: Collection[str]) -> Bounds:
         """Return these bounds with some treated as protocol constants."""
@@ -216,10 +243,20 @@ class Bounds:
         except ModelError:
             return current
 
-    def scope(self, *, deadlock: bool = False) -> Scope:
+    def scope(self) -> Scope:
         """Return the facts that turn the runs of a check into coverage."""
-        only_pruning = self.uses.only_pruning(deadlock=deadlock)
-        return Scope(self.given, self.fixed, self.frontier, only_pruning, self.clusters, self.on_messages)
+        scope = Scope(self.given, self.fixed, self.frontier, self.only_pruning, self.clusters, self.on_messages)
+        return replace(scope, literals=self._limiting_literals)
+
+    def _limiting_literals(self, search: Result) -> tuple[str, ...]:
+        """Return the literal bounds of which a higher value could add states to an exhaustive search."""
+        limiting = []
+        for each in self.literals:
+            is_ignored = each.is_on_messages and search.any_messages
+            is_roomy = each.keyword == "capacity" and not search.cut.get("capacity")
+            if not (is_ignored or is_roomy):
+                limiting.append(str(each))
+        return tuple(limiting)
 
     def frontier(self, search: Result, rejected: Collection[str] = ()) -> Frontier:
         """Return the next value of each bound that could add states to an exhaustive search, except the `rejected`."""
@@ -336,8 +373,10 @@ class Bounds:
 
     def _kept(self, names: Collection[str]) -> Collection[str]:
         """Return the parameters that must not be lowered."""
-        # a start state may need the initial bounds, just as it needs the initial processes
-        return explicit_parameters(self.protocol) if self.grows else names
+        if not self.grows:  # a start state may need the initial bounds, just as it needs the initial processes
+            return names
+        # A lower value of any other parameter would be a design that the user did not write.
+        return explicit_parameters(self.protocol) | (set(names) - self.only_pruning)
 
     def add_capacity(self, current: Parameters) -> Parameters:
         """Return `current` with enough room in the network for random walks."""

@@ -7,12 +7,10 @@ from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 
-from ...models.language.protocol import try_parameters
 from ...models.semantics import Outcome as Taken
 from ...models.semantics import System
 from ...models.semantics.walks import candidate_steps
 from ...traces import Trace
-from ...traces.partial_replay import PartialReplayer
 from ..core import (
     Doubt,
     LimitExceeded,
@@ -30,17 +28,18 @@ from ..core import (
     decide,
     verify_and_explain,
 )
+from ..core.omissions import REFERENCE_SLOWDOWN
 from ..core.runs import WALK_STEPS, Outcome, Run, Search, Walks
 from ..engines.native.engine import NativeExplorer, NativeWalker
 from ..engines.reference import Walker
 from ..runtime.deadline import Deadline
+from .declared_clusters import replay_with_sizes
 from .exhaustive import make_reference_explorer, run_on_engine
 from .problem import CompiledProblem
 from .query import InvalidBounds, SearchQuery
+from .scheduler import is_violation
 from .unbounded_network import SpuriousTrace, UnconfirmedTrace, check_unbounded, with_room
-
-REFERENCE_SLOWDOWN = 100
-"""The divisor of a search's limits on the reference engine, which is about that much slower."""
+from .unsupported_bounds import find_size_assertion, list_remainders
 
 REFERENCE_WALK_SLOWDOWN = 512
 """The divisor of the steps of walks on the reference engine, where a walk computes every successor of each state."""
@@ -82,8 +81,35 @@ def perform(query: SearchQuery, run: Run, end: float) -> Outcome:
 
 
 def _perform(query: SearchQuery, run: Run, end: float) -> Outcome:
+    """Do a run. If the model does not support its bounds, check what can be checked there."""
+    outcome = _attempt(query, run, end)
+    if isinstance(outcome, Outcome):
+        return outcome
+    for rest in list_remainders(query, run, outcome):
+        other = _perform(rest.query, rest.run, end)
+        if other.bounded and isinstance(rest.run, Search):
+            bounded = replace(rest.run, any_messages=False, limit=rest.run.bounded_limit, capacity=other.needs)
+            other = _perform(rest.query, bounded, end)
+        if is_violation(other, query.ignored) or other.unfinished or other.is_untraced:
+            return replace(other, run=run)
+    return Outcome(run, invalid=outcome.warning)
+
+
+def _attempt(query: SearchQuery, run: Run, end: float) -> Outcome | InvalidBounds:
+    share = 1.0
+
+    def check(problem: CompiledProblem) -> Result:
+        nonlocal share
+        left = Deadline.until(end)
+        limits = replace(query.options.limits, seconds=left.seconds, since=left.since)
+        options = replace(query.options, limits=limits, brief=not isinstance(run, Search) or bool(run.limit))
+        if isinstance(run, Search):
+            return _search(run, problem, options)
+        result, share = _walk(run, problem, options)
+        return result
+
     try:
-        result = _evaluate(query, run, end)
+        result = query.evaluate(run.parameters, check)
     except SpuriousTrace as spurious:
         return spurious.outcome(run)
     except UnconfirmedTrace as stopped:
@@ -93,15 +119,15 @@ def _perform(query: SearchQuery, run: Run, end: float) -> Outcome:
     except _NeedsReference:
         return Outcome(run, lacks_native=True)
     except ModelFailed as error:
-        if not run.is_trial or (error.found and _replay_on_declared_clusters(query, run, error.found)):
+        if not run.is_trial or (error.found and _replay_on_declared_clusters(run, error.found)):
             raise
-        return Outcome(run, invalid=f"skipped these bounds: {error.what}")
+        return InvalidBounds.after(error)
     if isinstance(result, InvalidBounds):
-        return Outcome(run, invalid=result.warning)
+        return result
+    if unsupported := find_size_assertion(query, run, result):
+        return unsupported
     if isinstance(run, Search) and run.stands_for is not None and result.violations:
         return _confirm_on_declared_clusters(query, run, result)
-    if run.is_trial and any(each.kind == "assertion" and each.name != query.ignored for each in result.violations):
-        return Outcome(run, invalid=f"skipped these bounds: an assertion fails{query.describe_changes(run.parameters)}")
     if (
         isinstance(run, Search)
         and result.exhaustive
@@ -110,51 +136,28 @@ def _perform(query: SearchQuery, run: Run, end: float) -> Outcome:
     ):
         # Limits are polled, so whether such a search finishes depends on the machine.
         result = decide(result, [Doubt(stop := _at_limit(run.limit), stop.reason)])
-    return Outcome(run, result, is_untraced=not all(each.found for each in result.violations))
+    return Outcome(run, result, is_untraced=not all(each.found for each in result.violations), share=share)
 
 
-def _replay_on_declared_clusters(query: SearchQuery, run: Run, trace: Trace) -> Trace | None:
+def _replay_on_declared_clusters(run: Run, trace: Trace) -> Trace | None:
     """Return a counterexample on the clusters that a search `stands_for`, if the same steps give one."""
     if not isinstance(run, Search) or run.stands_for is None:
         return None
     sizes = {name: value for name, value in run.stands_for.items() if value != run.parameters[name]}
-    protocol = try_parameters(trace.system.protocol, sizes)
-    return None if protocol is None else PartialReplayer(System(protocol, query.without), trace).follow(trace)
+    return replay_with_sizes(trace, sizes)
 
 
 def _confirm_on_declared_clusters(query: SearchQuery, run: Search, result: Result) -> Outcome:
     violation = result.violations[0]
     if violation.found is None:
         return Outcome(run, UnconfirmedTrace(result).result, is_untraced=True)
-    trace = _replay_on_declared_clusters(query, run, violation.found)
+    trace = _replay_on_declared_clusters(run, violation.found)
     if not trace:
         what = f"{violation.name} fails, but not by the same steps with the declared clusters"
-        return Outcome(run, invalid=f"skipped these bounds: {what}{query.describe_changes(run.parameters)}")
+        warning = f"skipped these bounds: {what}{query.describe_changes(run.parameters)}"
+        return Outcome(run, invalid=warning, needs_declared=True)
     violation = replace(violation, found=verify_and_explain(trace), shortest=False)
     return Outcome(run, replace(result, parameters=trace.system.protocol.parameters, violations=(violation,)))
-
-
-def _evaluate(query: SearchQuery, run: Run, end: float) -> Result | InvalidBounds:
-    """Do the run. If it `tests_quorums`, set aside the properties that fail initially and check the others."""
-    results: list[Result] = []
-
-    def check(problem: CompiledProblem) -> Result:
-        left = Deadline.until(end)
-        limits = replace(query.options.limits, seconds=left.seconds, since=left.since)
-        options = replace(query.options, limits=limits, brief=not isinstance(run, Search) or bool(run.limit))
-        results.append(_search(run, problem, options) if isinstance(run, Search) else _walk(run, problem, options))
-        return results[-1]
-
-    outcome = query.evaluate(run.parameters, check)
-    if isinstance(outcome, Result) or not (run.tests_quorums and results):
-        return outcome
-    failed = [violation.name for violation in results[0].violations]
-    others = tuple(name for name in results[0].properties if name not in failed)
-    if len(others) < len(results[0].properties):
-        rest = _evaluate(replace(query, properties=others), run, end)
-        if isinstance(rest, Result) and (rest.violations or Outcome(run, rest).unfinished):
-            return rest
-    return outcome
 
 
 def _search(run: Search, problem: CompiledProblem, options: Options) -> Result:
@@ -165,17 +168,18 @@ def _search(run: Search, problem: CompiledProblem, options: Options) -> Result:
             model, replace(given, limits=replace(given.limits, states=math.ceil(run.states / slowdown) or None))
         )
 
-    def explore(compiled: CompiledProblem) -> Result:
+    def explore(compiled: CompiledProblem, options: Options) -> Result:
         reference = partial(start, make_reference_explorer, REFERENCE_SLOWDOWN)
         return run_on_engine("auto", compiled, options, reference, partial(start, NativeExplorer, 1)).result()
 
     if not run.any_messages:
-        return explore(with_room(problem, run.capacity))
+        return explore(with_room(problem, run.capacity), options)
     moves = MOVES_PER_STATE * run.limit if run.limit and not run.is_thorough else None
     return check_unbounded(problem, explore, options, moves=moves, any_crashes=run.any_crashes)
 
 
-def _walk(run: Run, problem: CompiledProblem, options: Options) -> Result:
+def _walk(run: Run, problem: CompiledProblem, options: Options) -> tuple[Result, float]:
+    """Return the result of the walks, and the part of them that the engine could afford."""
     assert isinstance(run, Walks)
     count = run.count if run.focus is None else math.ceil(run.count * _affordable_share(problem.problem.system))
     few = math.ceil(count * min(1.0, WALK_STEPS / run.steps) / REFERENCE_WALK_SLOWDOWN)
@@ -186,7 +190,9 @@ def _walk(run: Run, problem: CompiledProblem, options: Options) -> Result:
         return Walker(given, options, WalkOptions(few, run.steps, run.seed))
 
     native = partial(NativeWalker, walks=WalkOptions(count, run.steps, run.seed))
-    return run_on_engine("auto", problem, options, reference, native, walks=True).result()
+    result = run_on_engine("auto", problem, options, reference, native, walks=True).result()
+    taken = few if result.engine == "reference" else count
+    return result, taken / max(1, run.count)
 
 
 def _affordable_share(system: System) -> float:

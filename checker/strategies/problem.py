@@ -9,13 +9,13 @@ from ...models.language import ModelError, Protocol
 from ...models.language.errors import suggest_names
 from ...models.language.memo import unchanging_models
 from ...models.language.never import NeverInvariant
-from ...models.language.protocol import reject_assignments, with_never
+from ...models.language.protocol import as_instance_of, reject_assignments, with_never
 from ...models.language.temporal import temporal_declarations
 from ...models.semantics import PropertyEvaluator, System
 from ...models.semantics.properties import properties
 from ..core import Problem, Symmetry, TracePrefix, symmetry_of
-from ..frontend import check_unused, compile_model
-from ..frontend.overrides import specification_warnings
+from ..frontend import compile_model
+from ..frontend.caveats import model_caveats
 from ..ir import Assert, Program, walk
 
 
@@ -59,9 +59,9 @@ def add_never_property(
     known = None if names is None else tuple(names)
     if never is None:
         return protocol, known
-    reject_assignments(protocol)  # The new instance has only the parameters.
+    reject_assignments(protocol)
     condition = NeverInvariant.parse(never)
-    return with_never(type(protocol), condition)(**protocol.parameters), (str(condition), *(known or ()))
+    return as_instance_of(with_never(type(protocol), condition), protocol), (str(condition), *(known or ()))
 
 
 @unchanging_models()
@@ -84,7 +84,7 @@ def build_problem(
     Raises: `ModelError` if a name is unknown; if there is no property, assertion or deadlock to check; if `deadlock` is
     combined with `without`; or if the protocol cannot replay `begin`.
     """
-    warnings = *check_unused(program), *specification_warnings(program)
+    warnings = model_caveats(program)
     beginning = begin.on(protocol) if begin else None
     system = disable_steps(
         System(protocol, first=beginning.state if beginning else None), tuple(dict.fromkeys(without)), deadlock

@@ -7,6 +7,8 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from ...models.language import ModelError, Protocol
+from ...models.language.never import NEVER_PREFIX
+from ...traces import Trace
 from .. import ir
 from ..core import ModelFailed, Options, Parameters, Result, TracePrefix
 from .problem import CompiledProblem, build_problem
@@ -20,6 +22,13 @@ class InvalidBounds(NamedTuple):
     """
 
     warning: str
+    traces: tuple[Trace, ...] = ()
+    """The runs in which a step or property fails."""
+
+    @classmethod
+    def after(cls, error: ModelFailed) -> InvalidBounds:
+        """Return the outcome for bounds at which the model raises an error."""
+        return cls(f"skipped these bounds: {error.what}", (error.found,) if error.found else ())
 
 
 @dataclass(frozen=True)
@@ -42,6 +51,11 @@ class SearchQuery:
     ignored: str = ""
     """A known violation at which the search does not stop."""
 
+    @property
+    def asks_reachability(self) -> bool:
+        """Whether it has an expression from `--never`, for which a smaller cluster would be a degenerate example."""
+        return any(name.startswith(NEVER_PREFIX) for name in self.properties or ())
+
     def problem_at(self, parameters: Parameters) -> CompiledProblem:
         """Return the problem for the given parameters. Raises: `ModelError`."""
         return build_problem(
@@ -59,8 +73,9 @@ class SearchQuery:
         result = evaluate_at(self.protocol, parameters, lambda: run(self.problem_at(parameters)))
         changed = self.describe_changes(parameters)
         violations = result.violations if isinstance(result, Result) and changed else ()
-        if failed := [each.name for each in violations if each.found and not each.length]:
-            return InvalidBounds(f"skipped these bounds: {', '.join(failed)} fails in an initial state{changed}")
+        if failed := [each for each in violations if each.found and not each.length]:
+            warning = f"skipped these bounds: {', '.join(each.name for each in failed)} fails in an initial state"
+            return InvalidBounds(warning + changed, tuple(each.trace for each in failed))
         return result
 
     def describe_changes(self, parameters: Parameters) -> str:
@@ -79,7 +94,7 @@ def evaluate_at(protocol: Protocol, parameters: Parameters, check: Callable[[], 
     except ModelFailed as error:
         error.what += changed
         if changed and error.is_overflow:
-            return InvalidBounds(f"skipped these bounds: {error.what}")
+            return InvalidBounds.after(error)
         raise
     except ModelError as error:
         if changed:

@@ -33,9 +33,6 @@ GRACE_SECONDS = 3.0
 TRACE_SECONDS = 8.0
 """Time to rebuild the trace of a violation that was found just before a limit. It may extend the budget."""
 
-STALLED_SECONDS = 12.0
-"""Time after which an unfinished initial search lets spare walks begin."""
-
 INITIAL_WAIT_SECONDS = 8.0
 """Time for which a violation waits for the initial search, whose counterexample would need no raised bounds."""
 
@@ -247,12 +244,20 @@ class Scheduler:
                 waiting = [each for each in self._of(work) if not (each.source or each.is_spare)]
                 if not waiting or not self._start(min(waiting, key=self._priority)):
                     break
-        own = self._of(awaited)
-        patience = STALLED_SECONDS if awaited.budget is None else min(STALLED_SECONDS, awaited.budget.seconds / 2)
-        is_stalled = any(each.is_initial and time.monotonic() - each.started > patience for each in own)
-        for task in own:
-            if task.source is None and (task.is_remote or (task.is_spare and is_stalled)) and task in self._tasks:
+        for task in self._of(awaited):
+            if task.is_spare:
+                self._fill_idle_worker(task)
+            elif task.is_remote and task.source is None and task in self._tasks:
                 self._start(task)
+
+    def _fill_idle_worker(self, spare: _Task) -> None:
+        """Run spare walks for as long as the other workers have nothing to do but wait for the initial search."""
+        if spare not in self._tasks:
+            return
+        if not any(each.is_initial for each in self._of(spare.branch.work)):
+            self._remove(spare)
+        elif spare.source is None and self._workers and self._has_idle_worker():
+            self._start(spare)
 
     def _has_idle_worker(self) -> bool:
         busy = [each for each in self._tasks if each.source and not (each.is_spare or each.is_remote)]

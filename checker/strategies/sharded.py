@@ -33,17 +33,20 @@ def explore_sharded(
     options = replace(options, sharded=True, brief=bool(scale.cluster))
     with _open_checkpoints(scale, original, options, any_messages) as checkpoints:
 
-        def run(compiled: CompiledProblem, bounded: str = "") -> Result:
+        def run(compiled: CompiledProblem, options: Options, bounded: str = "") -> Result:
             def native(model: NativeModel, options: Options) -> ShardedExplorer:
-                if checkpoints:
-                    checkpoints.bounded, checkpoints.layout = bounded, layout_identity(compiled.program, model)
-                return ShardedExplorer(model, options, factory, checkpoints, disk)
+                own = None if options.is_auxiliary else checkpoints
+                if own:
+                    own.bounded, own.layout = bounded, layout_identity(compiled.program, model)
+                return ShardedExplorer(model, options, factory, own, disk)
 
             result = run_on_engine("native", compiled, options, make_reference_explorer, native).result()
             return replace(result, warnings=(*result.warnings, *_migration_warnings(checkpoints)))
 
         fallback_reason = checkpoints.bounded if checkpoints else ""
-        return check_unbounded_with_fallback(original, run, options, fallback_reason) if any_messages else run(original)
+        if any_messages:
+            return check_unbounded_with_fallback(original, run, options, fallback_reason)
+        return run(original, options)
 
 
 def _prepare_disk(scale: Scale) -> Path | None:

@@ -13,6 +13,7 @@ from random import Random
 
 from ..core import Doubt, Result, Stop, StopReason, WalkOptions, decide, explain_no_transitions
 from ..core.runs import Outcome, Run, Walks
+from ..core.verdict import restate
 from ..engines.native.engine import NativeWalker
 from ..engines.reference import Walker
 from ..runtime.deadline import Deadline
@@ -66,10 +67,11 @@ def _merge(query: SearchQuery, walks: WalkOptions, results: Sequence[Result]) ->
     """Return the last result with the statistics of all."""
     last = results[-1]
     is_finished = last.stop_reason is StopReason.WALKS and max(result.depth for result in results) > 1
+    if is_finished and last.doubts:
+        last = restate(last, [Doubt(walks.found_nothing, StopReason.WALKS)])
     return replace(
         last,
         parameters=last.parameters if last.violations else query.protocol.parameters,
-        doubts=(Doubt(walks.found_nothing, StopReason.WALKS),) if is_finished and last.doubts else last.doubts,
         distinct_states=sum(result.distinct_states for result in results),
         generated_states=sum(result.generated_states for result in results),
         depth=max(result.depth for result in results),

@@ -27,13 +27,14 @@ from ..core import (
     Stop,
     StopReason,
     Verdict,
+    assertion_place,
     decide,
     state_graph,
     symmetry_of,
 )
 from ..core.reduction import LocalAnalysis, LocalStateLimit, Mispredicted, Sampling
 from ..core.runs import Outcome, Run, Search
-from ..core.verdict import doubt_unconfirmed
+from ..core.verdict import doubt_unconfirmed, restate
 from ..engines.native.contract import FallbackRequired
 from ..engines.native.running import FALLBACK_CODES
 from ..engines.native.tabulation import tabulate
@@ -46,7 +47,7 @@ from ..reduction.crashes import uncounted_faults, with_crashes_of
 from ..reduction.local_state_limit import explain_limit
 from .exhaustive import aborted_run
 from .idle_handlers import count_idle_handlers
-from .problem import CompiledProblem
+from .problem import CompiledProblem, has_safety_properties
 from .witnesses import confirm_witnesses
 
 CAPACITY_FACTOR = 3
@@ -57,6 +58,8 @@ CHEAP_SEARCH = 100_000
 
 MAX_SAMPLES = 40
 """The number of times that a search may start again with a better sample of local states."""
+
+Explore = Callable[[CompiledProblem, Options], Result]
 
 
 class UnconfirmedTrace(NotReducible):
@@ -69,24 +72,26 @@ class UnconfirmedTrace(NotReducible):
         super().__init__("the violation on the unbounded network has no trace")
         reason = f"on an unbounded network, which the protocol may not allow, {result.reason}"
         undecided = dict.fromkeys(result.properties, Verdict.INCONCLUSIVE)
-        result = replace(result, properties=undecided, violations=(), exhaustive=False, doubts=())
-        self.result = decide(result, [Doubt(reason, result.stop_reason)])
+        result = replace(result, properties=undecided, violations=(), exhaustive=False)
+        self.result = restate(result, [Doubt(reason, result.stop_reason)])
 
 
 class SpuriousTrace(NotReducible):
     """A counterexample that the protocol's own network does not allow. It `needs` that many messages in flight.
 
-    Another trace to the same violation may be allowed, so only a search of that network settles it.
+    Another trace to the same violation may be allowed, so only a search of that network settles it. `real` is the
+    result with the violations of other properties that the network does allow, if there are any.
     """
 
     def __init__(self, trace: Trace, protocol: Protocol) -> None:
         super().__init__("the counterexample on the unbounded network needs a delivery that the network forbids")
         self.trace, self.protocol, self.needs = trace, protocol, count_in_flight(trace, protocol)
+        self.real: Result | None = None
 
     def outcome(self, run: Run) -> Outcome:
         """Return the outcome of the search that found it."""
         run = replace(run, parameters=self.protocol.parameters)  # it may have more crashes than the search counted
-        return Outcome(run, bounded=str(self), unconfirmed=self.trace, needs=self.needs)
+        return Outcome(run, self.real, bounded=str(self), unconfirmed=self.trace, needs=self.needs)
 
 
 def has_messages(program: Program) -> bool:
@@ -96,7 +101,7 @@ def has_messages(program: Program) -> bool:
 
 def check_unbounded_with_fallback(
     compiled: CompiledProblem,
-    run: Callable[[CompiledProblem, str], Result],
+    run: Callable[[CompiledProblem, Options, str], Result],
     options: Options,
     known_reason: str = "",
     *,
@@ -108,20 +113,34 @@ def check_unbounded_with_fallback(
     """
     if has_messages(compiled.program) and not known_reason:
         try:
-            return check_unbounded(compiled, lambda unbounded: run(unbounded, ""), options, native=native)
+            return check_unbounded(compiled, lambda problem, given: run(problem, given, ""), options, native=native)
         except UnconfirmedTrace as stopped:
             return stopped.result  # respect the limit or interrupt: a bounded search might even pass
         except SpuriousTrace as spurious:
+            if spurious.real is not None and not options.go_on:
+                return spurious.real
             if not options.is_target:
-                return _search_own_network(compiled, run, options, spurious)
+                return _with_real(_search_own_network(compiled, run, options, spurious), spurious.real)
             known_reason = str(spurious)
         except NotReducible as cause:
             known_reason = str(cause)
-    return replace(run(compiled, known_reason), bounded=known_reason)
+    return replace(run(compiled, options, known_reason), bounded=known_reason)
+
+
+def _with_real(own: Result, real: Result | None) -> Result:
+    """Add to a search of the protocol's own network the violations that need more room than it had."""
+    if real is None or {each.name for each in real.violations} <= {each.name for each in own.violations}:
+        return own
+    properties = dict(own.properties) | {each.name: Verdict.VIOLATED for each in real.violations}
+    result = replace(real, properties=properties, exhaustive=own.exhaustive, interrupted=own.interrupted)
+    return result.with_violations(own.violations)
 
 
 def _search_own_network(
-    compiled: CompiledProblem, run: Callable[[CompiledProblem, str], Result], options: Options, spurious: SpuriousTrace
+    compiled: CompiledProblem,
+    run: Callable[[CompiledProblem, Options, str], Result],
+    options: Options,
+    spurious: SpuriousTrace,
 ) -> Result:
     """Search the same bounds with room for as many messages as a spurious trace has."""
     roomy, reason = with_room(compiled, spurious.needs), str(spurious)
@@ -129,7 +148,7 @@ def _search_own_network(
         stop = Stop(f"a sharded search keeps its capacity, but needs {spurious.needs}", StopReason.STATES)
         result = FinishedRun("native", compiled.problem, Statistics(), (), stop).result()
     else:
-        result = run(roomy, reason)
+        result = run(roomy, options, reason)
     result = replace(result, bounded=reason)
     if not result.exhaustive:
         return decide(result, [doubt_unconfirmed(spurious.outcome(Search({}, "fixed bounds")))])
@@ -139,7 +158,7 @@ def _search_own_network(
         if options.sharded or result.violations or not last.exhaustive or last.generated_states > CHEAP_SEARCH:
             break
         if (larger := with_room(compiled, capacity)) is not compiled:
-            last = run(larger, reason)
+            last = run(larger, options, reason)
         is_capped = options.state_limit is not None and last.stop_reason is StopReason.STATES
         if last.violations or last.interrupted or is_capped:
             return replace(last, bounded=reason)
@@ -162,7 +181,7 @@ def with_room(compiled: CompiledProblem, messages: int) -> CompiledProblem:
 
 def check_unbounded(
     compiled: CompiledProblem,
-    run: Callable[[CompiledProblem], Result],
+    run: Explore,
     options: Options,
     *,
     native: bool = True,
@@ -181,9 +200,75 @@ def check_unbounded(
     """
     if options.deadlock:
         raise NotReducible("deadlock detection depends on the exact messages in flight")
-    protocol = compiled.problem.system.protocol
     uncounted = uncounted_faults(compiled.program, compiled.problem.system) if any_crashes else {}
-    abstract = partial(_abstract_problem, compiled, options, native, moves, uncounted)
+
+    def search(problem: CompiledProblem, given: Options) -> tuple[Result, list[SpuriousTrace]]:
+        abstract = partial(_abstract_problem, problem, given, native, moves, uncounted)
+        return _search_and_concretise(problem, lambda each: run(each, given), given, abstract, native)
+
+    result, spurious = search(compiled, options)
+    if not spurious:
+        return result
+    if not (options.go_on or options.is_target):
+        result = _search_other_properties(search, compiled, options, result, spurious)
+    largest = max(spurious, key=lambda each: each.needs)
+    if result.violations:
+        undecided = {each.name: Verdict.INCONCLUSIVE for each in compiled.problem.evaluator.properties}
+        largest.real = replace(result, properties=undecided | dict(result.properties), exhaustive=False)
+    raise largest
+
+
+def _search_other_properties(
+    search: Callable[[CompiledProblem, Options], tuple[Result, list[SpuriousTrace]]],
+    compiled: CompiledProblem,
+    options: Options,
+    result: Result,
+    spurious: list[SpuriousTrace],
+) -> Result:
+    """Search on past each spurious counterexample, and add further ones to the list. Return the last result.
+
+    The protocol's own network has a capacity, so its search would miss what the other properties need more room for.
+    """
+    problem = compiled.problem
+    names = [each.name for each in problem.evaluator.properties]
+    found = list(spurious)
+    while found and not (result.violations or options.go_on):
+        trace = found[0].trace
+        if trace.kind == "assertion":  # it cannot be left out, so the search tells it from the others
+            options = replace(options, go_on=True, known_assertion=assertion_place(trace))
+        else:
+            names.remove(trace.violated)
+        if not has_safety_properties(compiled.program, tuple(names)):
+            break
+        rest = replace(problem, evaluator=PropertyEvaluator(problem.system, names))
+        try:
+            result, found = search(compiled._replace(problem=rest), replace(options, is_auxiliary=True))
+        except UnconfirmedTrace:
+            raise
+        except NotReducible:  # a spurious error ends any search, so the protocol's own network has to decide
+            break
+        if result.interrupted and not result.violations:
+            raise UnconfirmedTrace(result)
+        spurious += found
+    if result.violation is None:
+        return result
+    violation = result.violation
+    if violation.kind == "assertion":  # it is named by its line, which the caller did not ask for
+        renamed = violation.found and replace(violation.found, violated="assertion")
+        violation = replace(violation, name="assertion", found=renamed)
+    properties = {violation.name: Verdict.VIOLATED}
+    return replace(result, violations=(violation,), properties=properties, reason=f"{violation.name} is violated")
+
+
+def _search_and_concretise(
+    compiled: CompiledProblem,
+    run: Callable[[CompiledProblem], Result],
+    options: Options,
+    abstract: Callable[[Sampling | None], CompiledProblem],
+    native: bool,
+) -> tuple[Result, list[SpuriousTrace]]:
+    """Return the result with the counterexamples that the protocol's own network allows, and the others."""
+    protocol = compiled.problem.system.protocol
     try:
         result = _run_until_predicted(compiled, run, options, abstract, native)
     except ModelFailed as error:
@@ -194,17 +279,28 @@ def check_unbounded(
         raise ModelFailed(trace, _cause(error), trace.violated if trace else "") from error.__cause__
     if not all(violation.found for violation in result.violations) and not _has_raisable_bounds(protocol):
         raise UnconfirmedTrace(result)
-    traces = _concretise_all(protocol, [violation.found for violation in result.violations])
+    real, spurious, traces = list(result.violations), [], None
+    while traces is None:
+        try:
+            traces = _concretise_all(protocol, [violation.found for violation in real])
+        except SpuriousTrace as error:
+            real = [each for each in real if each.found is not error.trace]
+            spurious.append(error)
+    if spurious:
+        undecided = {each.name: Verdict.INCONCLUSIVE for each in result.violations if each not in real}
+        properties = {name: undecided.get(name, verdict) for name, verdict in result.properties.items()}
+        reason = f"{real[0].name} is violated" if real else result.reason
+        result = replace(result, properties=properties, reason=reason)
     concrete = next((trace.system.protocol for trace in traces if trace), None)
-    return replace(
+    parameters = concrete.parameters if concrete else with_any(result.parameters, message_only_bounds(compiled.program))
+    result = replace(
         result,
-        parameters=concrete.parameters
-        if concrete
-        else with_any(result.parameters, message_only_bounds(compiled.program)),
+        parameters=parameters,
         any_messages=True,
-        violations=tuple(replace(v, found=t) for v, t in zip(result.violations, traces, strict=True)),
+        violations=tuple(replace(v, found=t) for v, t in zip(real, traces, strict=True)),
         draw=partial(state_graph, concrete or protocol, compiled.problem.system.without),
     )
+    return result, spurious
 
 
 def with_any(parameters: Mapping[str, Any], names: Sequence[str]) -> dict[str, Any]:

@@ -44,6 +44,17 @@ def _names_in(bound: str) -> tuple[str, ...]:
     return tuple(node.id for node in ast.walk(_parse(bound)) if isinstance(node, ast.Name))
 
 
+def divisors_in(bound: Bound) -> list[str]:
+    """Return the parts of a well-formed bound that must not be zero, each before any that contains it."""
+    divisors = []
+    for node in ast.walk(_parse(str(bound).strip())):
+        if not isinstance(node, ast.BinOp) or not isinstance(node.op, ast.FloorDiv | ast.Mod):
+            continue
+        if not (isinstance(node.right, ast.Constant) and node.right.value):
+            divisors.append(ast.unparse(node.right))
+    return divisors[::-1]
+
+
 @lru_cache(1024)
 def rises_with(bound: str, name: str) -> bool:
     """Return whether a well-formed bound cannot fall when a parameter rises, if no parameter is negative."""

@@ -88,8 +88,8 @@ class Broken(Fair):
 
 
 def checked(protocol, engine="reference", any_crashes=True):
-    def run(problem):
-        return explore(engine, problem, Options())
+    def run(problem, options):
+        return explore(engine, problem, options)
 
     compiled = compile_problem(protocol, None)
     return check_unbounded(compiled, run, Options(), native=engine == "native", any_crashes=any_crashes)

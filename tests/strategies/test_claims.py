@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from dataclasses import replace
 from typing import Annotated
 
 import pytest
@@ -132,7 +133,7 @@ def test_a_higher_value_covers_a_lower_one_only_if_it_only_prunes(model, only_pr
 
 
 def test_a_guard_covers_no_lower_value_in_a_search_for_deadlocks():
-    assert set(bounds_of(Guarded()).scope(deadlock=True).only_pruning) == {"jobs"}
+    assert set(replace(bounds_of(Guarded()), deadlock=True).scope().only_pruning) == {"jobs"}
 
 
 @pytest.mark.parametrize("model", [Wraps, Saturates, InProperty])

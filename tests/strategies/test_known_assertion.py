@@ -97,7 +97,7 @@ def _interned(compiled, options):
 
 
 def _unbounded(engine, compiled, options):
-    return check_unbounded(compiled, lambda each: explore(engine, each, options), options, native=engine == "native")
+    return check_unbounded(compiled, partial(explore, engine), options, native=engine == "native")
 
 
 def _walk(engine, compiled, options):

@@ -11,6 +11,7 @@ from quorate.checker import check_for
 from quorate.checker.core.runs import Outcome, Search, Walks
 from quorate.checker.reporting.coverage_text import label_raised, summarise_others
 from quorate.checker.strategies import scheduler
+from quorate.checker.strategies.auto_bounds import driver
 from quorate.checker.strategies.auto_bounds.required import lowest_walks
 from quorate.checker.strategies.auto_bounds.series import follow
 from quorate.models.language import (
@@ -28,6 +29,7 @@ from quorate.models.language import (
     require,
 )
 
+from ..budgets import nothing
 from .plans import bounds_of, ended, intercept, keep_only, plan, runs_of
 
 Reign = Annotated[int, Range(0, "reigns")]
@@ -119,7 +121,7 @@ def followed(reigns, answer):
 def searches_only(monkeypatch):
     """Run only the searches that any model gets."""
     keep_only(monkeypatch, lambda run: isinstance(run, Search) and run.purpose != "next sizes")
-    monkeypatch.setattr(scheduler, "STALLED_SECONDS", 600.0)
+    monkeypatch.setattr(driver, "lowest_walks", nothing)
 
 
 @pytest.mark.parametrize(
@@ -189,9 +191,11 @@ class Stalls(Realm):
 
 
 def test_a_spare_worker_walks_while_the_initial_search_stalls(monkeypatch):
-    monkeypatch.setattr(scheduler, "STALLED_SECONDS", 0.1)
     monkeypatch.setattr(scheduler, "INITIAL_WAIT_SECONDS", 0.0)
-    intercept(monkeypatch, lambda run, do: signal.pause() if run.is_required else do())
+    intercept(
+        monkeypatch,
+        lambda run, do: signal.pause() if isinstance(run, Search) else do() if run.is_spare else Outcome(run),
+    )
     result = check_for(Stalls(), threads=2)
     assert (result.verdict, label_raised(result.coverage)) == ("violated", "found with")
 

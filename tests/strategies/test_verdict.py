@@ -9,8 +9,9 @@ import pytest
 
 import quorate.checker
 from quorate.checker import check
-from quorate.checker.core import Doubt, Stop, StopReason, decide
+from quorate.checker.core import Doubt, Limits, Statistics, Stop, StopReason, decide
 from quorate.checker.core.runs import Log, Outcome, Search, Walks
+from quorate.checker.core.verdict import as_finished, as_sample, restate
 
 from .models import Climb, Endless
 from .plans import NO_MEMORY, bounds_of
@@ -36,6 +37,31 @@ def test_no_other_file_sets_a_verdict_or_builds_coverage():
         if name == "Coverage":
             coverage.add(file)
     assert (verdicts, results, coverage) == ({"core/verdict.py"}, {"core/report.py"}, {"core/claims.py"})
+
+
+def test_no_other_package_removes_a_doubt_or_declares_a_search_finished():
+    files = set()
+    for file, _, call in calls():
+        given = {each.arg: ast.unparse(each.value) for each in call.keywords}
+        if "doubts" in given or given.get("exhaustive") == "True":
+            files.add(file)
+    # The reference engine says that of its own survey, which is no result.
+    assert files == {"core/verdict.py", "engines/reference/sampling.py"}
+
+
+def test_a_search_that_did_not_finish_is_no_pass_even_without_its_doubt():
+    stopped = check(Endless(height=9), engine="reference", exactly=True, limits=Limits(states=3))
+    assert decide(replace(stopped, doubts=())).verdict == "inconclusive"
+    assert decide(as_sample(explored(2))).verdict == "inconclusive"
+    assert decide(as_sample(stopped), passes_on_sample=True).verdict == "holds"
+    assert [decide(as_finished(stopped, each)).verdict for each in ([], [Statistics()])] == 2 * ["inconclusive"]
+    assert restate(stopped, [Doubt("other")]).reason == "other"
+
+
+def test_a_violation_in_any_run_prevents_a_pass():
+    found = check(Climb(height=6), engine="reference")
+    result = decided(Outcome(Walks(explored(2).parameters, "walks"), found))
+    assert (result.verdict, found.violation.name in result.reason) == ("inconclusive", True)
 
 
 @cache

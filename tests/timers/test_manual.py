@@ -11,7 +11,7 @@ from click.testing import CliRunner
 from ..test_docs import assert_console_examples, blocks, main, run
 
 PAGE = "docs/timers.md"
-CACHE, LATE = blocks(PAGE, "python")
+CACHE, LATE, DEADLINE, DELAY = blocks(PAGE, "python")
 BUG = "cache.py", "--with", "late.py"
 SMALL = "-p", "caches=1", "--engine", "reference"
 
@@ -33,7 +33,9 @@ def saved():
 
 
 def test_console_examples_match():
-    assert_console_examples(PAGE, count=2)
+    Path("deadline.py").write_text(DEADLINE)
+    Path("delay.py").write_text(DELAY)
+    assert_console_examples(PAGE, count=6)
 
 
 @pytest.mark.parametrize(("lease", "drift", "status"), [(9, 11, 0), (9, 12, 1), (10, 0, 0), (11, 0, 1), (5, 100, 0)])
@@ -54,7 +56,7 @@ def test_exports_have_times_and_no_generated_fields(saved):
         assert run("export", saved, "--model", *BUG, "--format", form, "--output", form)[0] == 0
     for form in ("text", "svg", "mermaid", "dot"):
         assert "t=2.1" in Path(form).read_text()
-    for form in ("text", "svg", "mermaid", "dot", "itf", "script"):
+    for form in ("text", "svg", "mermaid", "dot", "itf", "script", "graphml"):
         assert "_timing_" not in Path(form).read_text(), form
     assert [time for _, time in networkx.read_graphml("graphml").nodes(data="time")] == [0, 0, 1, 2.1, 11, 12]
 
@@ -96,3 +98,13 @@ def test_logs_are_rejected_with_the_line_of_a_timer():
 def test_own_module_keeps_the_name_of_a_new_bundled_model():
     Path("lease_lock.py").write_text(CACHE)
     assert run("check", "lease_lock:Caching", *SMALL)[0] == 0
+
+
+def test_ci_replays_a_trace_on_a_change_that_imports_another(saved):
+    fetch = "def fetch(self) -> None:\n        super().fetch()"
+    Path("later.py").write_text(f"from late import LateCache\n\n\nclass LaterCache(LateCache):\n    {fetch}\n")
+    Path("traces/later").mkdir(parents=True)
+    Path(saved).rename("traces/later/bug.json")
+    Path("quorate.toml").write_text('[[check]]\nname = "later"\nmodel = "cache.py"\nwith = "later.py"\n')
+    status, output = run("ci")
+    assert (status, "reproduced" in output) == (1, True)

@@ -94,7 +94,7 @@ class Walker:
         """Return the transitions within the constraints, or no transitions and a finding if one fails."""
         choices: list[Choice] = []
         for step, tried in self._problem.system.attempts(before):
-            if isinstance(tried, StepFailed):
+            if isinstance(tried, StepFailed) and not self._options.focus.skips_errors:
                 if not is_known_failure(tried, self._options.known_assertion):
                     return [], failed_step(tried, before)
                 self._known = self._known or self._with_path(failed_step(tried, before))

@@ -15,6 +15,11 @@ from ..functions import FunctionCompiler
 from ..scope import Notes
 from ..symbols import defining_class
 
+_IN_MESSAGE = (
+    "if the real receiver counts from the arrival, send an int and start Timer(m.duration) there; if it compares a "
+    "timestamp with its own clock, see the recipe for a stored deadline in docs/timers.md"
+)
+
 
 def _holds_timer(type_: ir.Type) -> bool:
     """Return whether a type contains a timer, other than in a record, which is reported where it is declared."""
@@ -44,7 +49,7 @@ def _misplaced(program: ir.Program, compiler: FunctionCompiler) -> Iterator[tupl
         for name in (name for name, item in zip(record.names, record.items, strict=True) if _holds_timer(item)):
             place = compiler.sources.attribute(record.cls, name)
             if record.is_message:
-                yield place, "a message", "send the duration as an int, and let the receiver start Timer(m.duration)"
+                yield place, "a message", _IN_MESSAGE
             else:
                 yield place, "a record", own_field
     for name in (*program.steps, *(each.function for each in program.temporal)):

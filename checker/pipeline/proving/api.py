@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
+from dataclasses import replace
 
 from ....models.language import Protocol
 from ....models.language.memo import unchanging_models
 from ...core import FinishedRun, Progress, Result
 from ...core.proof import Obligation, Proof
 from ...strategies.problem import compile_problem
+from ..caveats import list_literals
 from ..real_time import without_impossible
 from .request import ProofRequest
 
@@ -88,4 +90,5 @@ def bmc(
     search = BmcSearch(protocol, program, problem.evaluator, seed)
     ended = search.run(depth, time_limit, progress)
     run = FinishedRun("symbolic", problem, search.statistics, search.findings, ended, warnings=warnings)
-    return without_impossible(run.result())
+    result = without_impossible(run.result())
+    return replace(result, literals=list_literals(program, result))

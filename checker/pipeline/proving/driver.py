@@ -14,10 +14,10 @@ from ....models.language.proofs import declared_proof, proof_ghosts
 from ...core import ModelFailed, SelfCheckFailed, Violation
 from ...core.proof import Answer, Proof
 from ...engines.symbolic.prove import Progress, ProofOptions, Prover
-from ...frontend.overrides import specification_warnings
+from ...frontend.caveats import model_caveats
 from ...ir import Broadcast, Send, Sent, walk
 from ...runtime.resources import available_cpus
-from ..real_time import describe_impossible
+from ..real_time import describe_impossible, repair
 from .goal import ProofModel, choose_goal, describe_error, has_own_lemmas, left_out
 from .induction import ProofAttempt
 from .inference import Inferred, infer_lemmas
@@ -243,6 +243,7 @@ class ProofDriver:
     def _describe(self, result: _Result) -> Proof:
         """Complete the proof's description of its scope."""
         model, proof = self._goal.plain, result.proof
+        proof = replace(proof, violation=proof.violation and repair(proof.violation))
         if proof.violation and proof.violation.found and proof.violation.trace.is_impossible:
             self._warnings.append(f"{describe_impossible(proof.violation.trace)}; quorate check searches further")
             proof = replace(proof, violation=None)
@@ -258,7 +259,7 @@ class ProofDriver:
             unbounded=(*result.scope, *derived),
             limits=tuple(fixed_limits(model.program, free)),
             disabled=tuple(dict.fromkeys(disabled_faults(model, free))),
-            warnings=(*self._warnings, *proof.warnings, *result.notes, *specification_warnings(model.program)),
+            warnings=(*self._warnings, *proof.warnings, *result.notes, *model_caveats(model.program)),
             elapsed_seconds=time.monotonic() - self._started,
         )
 

@@ -5,16 +5,16 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 from itertools import chain, combinations, islice
 
-from ....models.language import Bag, Byzantine, Fifo, Protocol
+from ....models.language import Bag, Byzantine, Protocol
 from ....models.language.arithmetic import evaluate_bound, names_in
-from ....models.language.domains import Bound
 from ....models.language.errors import ModelError, place_of_attribute
-from ....models.language.faults import Fault, byzantine_parameters
+from ....models.language.faults import byzantine_parameters
 from ....models.language.parameters import Derived, dependent_parameters
 from ....models.language.proofs import declared_proof
 from ....models.language.protocol import explicit_parameters, with_explicit
 from ...frontend import compile_model
 from ...ir import Program
+from ...ir.literal_bounds import fault_budget, literal_bounds
 from ...ir.roles import ParameterRole, classify_parameters, constrained_parameters
 from ...loading.model import ModelSpec
 from ...strategies.bounds import Bounds
@@ -105,40 +105,24 @@ def without_presets(protocol: Protocol, spec: ModelSpec) -> Protocol:
 
 
 def fixed_limits(program: Program, free: Collection[str]) -> Iterator[str]:
-    """Describe the bounds that are not parameters: literal budgets and capacities, and state constraints."""
+    """Describe the bounds that are not parameters: literal ones, and state constraints."""
     network = program.network
-    for fault in program.faults:
-        keyword, bound = _budget(fault)
-        if _is_literal(bound):
-            yield f"{type(fault).__name__}({keyword}={bound})"
-    if isinstance(network, Bag | Fifo) and _is_literal(network.capacity):
-        yield f"{type(network).__name__}(capacity={network.capacity})"
-    if isinstance(network, Bag):
-        if network.duplicates and _is_literal(network.duplicates):
-            yield f"Bag(duplicates={network.duplicates})"
-        # Unlimited duplicates can take the place of every dropped copy.
-        if _is_literal(network.copies) and set(free).isdisjoint(names_in(network.duplicates)):
-            yield f"Bag(copies={network.copies})"
+    # Unlimited duplicates can take the place of every dropped copy.
+    has_any_copies = isinstance(network, Bag) and not set(free).isdisjoint(names_in(network.duplicates))
+    for each in literal_bounds(program):
+        if not (each.keyword == "copies" and has_any_copies):
+            yield str(each)
     yield from (f"@constraint {name.rpartition('.')[2]}" for name in program.constraints)
-
-
-def _budget(fault: Fault) -> tuple[str, Bound]:
-    """Return the name and the value of the argument that limits a fault."""
-    return ("at_most", fault.at_most) if isinstance(fault, Byzantine) else ("times", fault.times)
-
-
-def _is_literal(bound: Bound | None) -> bool:
-    return bound is not None and not names_in(bound)
 
 
 def disabled_faults(model: ProofModel, free: Collection[str]) -> Iterator[str]:
     """Describe each declared fault whose budget is zero, such as `no crash (crashes=0)`."""
     network = model.program.network
     budgets = [
-        ("Byzantine process" if isinstance(fault, Byzantine) else fault.title.replace("_", " "), *_budget(fault))
+        ("Byzantine process" if isinstance(fault, Byzantine) else fault.title.replace("_", " "), *fault_budget(fault))
         for fault in model.program.faults
     ]
-    if isinstance(network, Bag) and not _is_literal(network.duplicates):
+    if isinstance(network, Bag) and names_in(network.duplicates):
         budgets.append(("duplicate", "duplicates", network.duplicates))
     for title, keyword, bound in budgets:
         is_bounded = set(free).isdisjoint(names_in(bound))

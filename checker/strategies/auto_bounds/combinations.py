@@ -12,7 +12,7 @@ from ...core.runs import Outcome, Run, Search, is_within
 from ...ir.roles import ParameterRole
 from ..bounds import Bounds
 from ..scheduler import Series
-from .series import Known, Point, least_bounds, on_network_of, search
+from .series import CONFIRMING_LIMIT, Known, Point, least_bounds, on_network_of, search
 
 LARGE_CLUSTER = 5
 """The least number of voters with which an entry can be on two of them and still be lost."""
@@ -56,6 +56,9 @@ def search_affordable(attempts: Sequence[Run], bounds: Bounds, known: Known) -> 
         if known.answer(run) or spent + predict_states(run, bounds, earlier) >= run.limit:
             continue
         outcome: Outcome = yield from search(replace(run, limit=run.limit - spent))
+        if outcome.needs_declared and run.stands_for is not None:
+            declared = replace(run, parameters=run.stands_for, stands_for=None, is_trial=False)
+            outcome = yield from search(replace(declared, limit=CONFIRMING_LIMIT, bounded_limit=CONFIRMING_LIMIT))
         if outcome.result is not None:
             if not outcome.is_exhaustive:
                 return

@@ -14,6 +14,7 @@ from ...core import (
     FinishedRun,
     NotSymmetric,
     Options,
+    Parameters,
     Result,
     Statistics,
     Stop,
@@ -23,8 +24,10 @@ from ...core import (
 )
 from ...core.claims import build_coverage, main_search
 from ...core.fault_model import describe_faults
-from ...core.runs import Log, Outcome, Run, Search, Walks
+from ...core.runs import Log, Outcome, Run, Scope, Search, Walks
 from ...core.warning import TaggedWarning, WarningKind
+from ...ir import Program
+from ...ir.durations import TimeRole, classify_time_parameters
 from ...runtime.deadline import Deadline
 from ...runtime.resources import divide_memory
 from ..bounds import Bounds
@@ -38,7 +41,15 @@ from .combinations import search_affordable
 from .long_walks import LongWalks
 from .preparation import prepare_for_runs
 from .raising import STATE_BUDGET, TIME_SHARE, highest_outcome, keep_declared, raise_bounds, random_walks
-from .required import change_leader, count_nodes, has_costly_steps, is_small, lowest_walks, plan_required
+from .required import (
+    change_leader,
+    count_nodes,
+    has_costly_steps,
+    is_small,
+    list_unplanned,
+    lowest_walks,
+    plan_required,
+)
 from .series import Known, follow, on_network_of, search_bounded
 
 MAX_UNBOUNDED_STATES = 500_000
@@ -133,7 +144,7 @@ class AutomaticCheck:
             return [on_network_of(initial, each) for each in runs if is_resized or not is_final]
 
         earlier = initial if has_costly_steps(program) else None
-        required, only_pruning = self._required, bounds.scope(deadlock=self._query.options.deadlock).only_pruning
+        required, only_pruning = self._required, bounds.only_pruning
         outcomes = [initial]
         outcomes += yield [
             change_leader(needed(required.leader_change)),
@@ -145,7 +156,7 @@ class AutomaticCheck:
         last = [search_affordable(needed(each), bounds, known) for each in required.combinations]
         highest, nodes = highest_outcome(outcomes), count_nodes(program)
         # A higher value of these covers no lower one. The series and the walks keep the clusters of a large model.
-        names = [name for name in bounds.order if name not in (*bounds.scope().only_pruning, *bounds.clusters)]
+        names = [name for name in bounds.order if name not in (*bounds.only_pruning, *bounds.clusters)]
         if is_small(program):
             names += [name for name in bounds.clusters if highest.run.parameters[name] != bounds.given[name]]
         if not self._budget:
@@ -222,14 +233,15 @@ class AutomaticCheck:
 
     def result(self, compiled: CompiledProblem, log: Log) -> Result:
         """Return the result of the plan's runs."""
-        query, bounds, result = self._query, self._bounds, self.violated(log)
+        query, result = self._query, self.violated(log)
         result = main_search(log.outcomes) if result is None else result
         if result is None:
             stop = log.shortfall or log.stop or Stop("the initial search did not finish", StopReason.MEMORY)
             result = FinishedRun("native", compiled.problem, Statistics(), (), stop).result()
-        may_pass = self._walks_far and result.exhaustive and not result.doubts
+        # A reachability query makes no claim that the steps of a change work.
+        may_pass = self._walks_far and result.exhaustive and not result.doubts and not query.asks_reachability
         doubts = list(self._long.doubts(log.outcomes)) if may_pass else []
-        result = decide(result, doubts, log, bounds.scope(deadlock=query.options.deadlock), query.ignored)
+        result = decide(result, doubts, log, self._scope(), query.ignored)
         warnings = list(self._warnings(result))
         if result and may_pass and result.engine == "native":
             warnings += self._long.warnings(log.outcomes)
@@ -239,6 +251,16 @@ class AutomaticCheck:
         initial = [each for each in log.outcomes if isinstance(each.run, Search) and each.run.is_initial]
         bounded = (initial[0].bounded or TOO_MANY_STATES) if len(initial) > 1 else ""
         return replace(result, warnings=(*result.warnings, *warnings), bounded=bounded)
+
+    def _scope(self) -> Scope:
+        bounds = self._bounds
+        searches = [each for each in self._required.runs if isinstance(each, Search) and each.stands_for is None]
+        return replace(
+            bounds.scope(),
+            rounds=bounds.rounds or bounds.fixed_rounds,
+            planned=[each.parameters for each in searches],
+            unplanned=tuple(list_unplanned(self._query, bounds)),
+        )
 
     def _warnings(self, result: Result) -> Iterator[str]:
         coverage = result.coverage
@@ -252,6 +274,7 @@ class AutomaticCheck:
             if result.parameters[name] < self._bounds.given[name]:
                 size = f"{name}={result.parameters[name]}"
                 yield f"the violation has {size}; if the model needs more, declare that with @fits"
+        yield from _describe_durations(self._query.program, result, self._bounds.given)
         if self._query.cluster and not (result.violations or coverage.is_final or coverage.on_cluster):
             yield "the cluster ran no simulation: it needs more time, or disconnected"
 
@@ -271,6 +294,7 @@ def search_with_automatic_bounds(
         swarm.validate_swarm(query.cluster, query.protocol)
     since = query.options.limits.since or time.monotonic()
     bounds = Bounds.of(compiled.program, query.protocol, grows=query.begin is None)
+    bounds = replace(bounds, deadlock=query.options.deadlock)
 
     def check(query: SearchQuery) -> Result:
         automatic = AutomaticCheck(query, bounds, seed, budget, lead=lead, walks_far=walks_far)
@@ -284,6 +308,21 @@ def search_with_automatic_bounds(
         result = check(replace(query, symmetry=False))
         result = replace(result, warnings=(*result.warnings, warning))
     return replace(result, elapsed_seconds=time.monotonic() - since)
+
+
+def _describe_durations(program: Program, result: Result, given: Parameters) -> Iterator[str]:
+    """Yield a warning for each bound that affects a timer, if the verdict may depend on how it was read."""
+    for name, role in classify_time_parameters(program).items():
+        if role is TimeRole.UNCLEAR and not result.violations:
+            yield (
+                f"{name} stays at {given[name]}, because it may limit the duration of a timer; if it only bounds the "
+                "search, give it a higher value in one of the model's sizes"
+            )
+        elif role is TimeRole.COUNTER and result.violations and result.parameters[name] != given[name]:
+            yield (
+                f"the violation has {name}={result.parameters[name]}, which allows longer timers; if the design has "
+                "a limit, declare that with @fits"
+            )
 
 
 def _rank(outcome: Outcome) -> tuple[bool, bool]:

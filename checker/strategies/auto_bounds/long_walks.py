@@ -22,7 +22,7 @@ from ....traces.show import format_bounds, format_source_path
 from ...core import Doubt, Parameters
 from ...core.focus import Focus
 from ...core.runs import Outcome, Walks, covers, reached_by
-from ...ir.roles import ParameterRole
+from ...ir.roles import ParameterRole, compared_literals
 from ..bounds import Bounds
 from ..changes import Change
 from ..query import SearchQuery
@@ -51,6 +51,9 @@ RAISES = (6, 16)
 
 MAX_OVERTAKEN = 64
 """The highest declared value that the other bounds are raised above. A walk would need thousands of steps for more."""
+
+LEAST_THRESHOLD = 3
+"""The lowest literal that gets walks of its own. The other runs already count beyond lower ones."""
 
 STEPS_PER_RAISE = 25
 """The steps that a walk needs to use up one more round or entry."""
@@ -98,9 +101,7 @@ class LongWalks:
             runs.append(self._deep(large, LONG_WALKS, focus))
             others = {tuple(each.values()): each for each in sizes if each != large}
             runs += (self._deep(each, LONG_WALKS // 4, focus) for each in others.values())
-        for kept in keep_declared(bounds, bounds.computed):
-            if (run := self._far(bounds.given, self.focus(), kept)).parameters != bounds.given:
-                runs.append(replace(run, purpose=f"declared {', '.join(kept)}"))
+        runs += (each for each in self._overtaking() if each.parameters != bounds.given)
         seeking = replace(focus, seeks_values=True)
         combined = [
             replace(self._run(parameters, math.ceil(share * LONG_WALKS), LONG_STEPS, seeking), purpose="combination")
@@ -114,8 +115,8 @@ class LongWalks:
         reached, large, usual = reached_by(earlier), self._with_voters(LARGE_CLUSTER), self._with_voters(3)
         if large != usual and (self._lead or any(name in reached for name in self._guides)):
             run = replace(self._deep(large, LONG_WALKS, self._phased(reached)), purpose="harm of a broken rule")
-            reached = reached_by([*earlier, *(yield self._together(HARM_RUNS * [run]))])
-        if missing := self._missing(reached):
+            earlier = [*earlier, *(yield self._together(HARM_RUNS * [run]))]
+        if missing := self._missing(reached_by(earlier, self._bounds.scope())):
             yield self._together(self._far(base, self.focus(missing)) for base in (usual, self._with_larger_clusters()))
 
     def avoid_errors(self) -> Series:
@@ -124,7 +125,7 @@ class LongWalks:
         yield self._together([*self._from_lead(focus), self._deep(self._with_voters(3), LONG_WALKS // 2, focus)])
 
     def doubts(self, outcomes: Iterable[Outcome]) -> Iterator[Doubt]:
-        """Yield a doubt if no run took a step that the change adds."""
+        """Yield a doubt if no run took a step that the change adds. One that needs a smaller cluster is a warning."""
         if steps := [each for each in self._missing(reached_by(outcomes)) if isinstance(each, str)]:
             yield Doubt(
                 f"the change adds {', '.join(steps)}, but no search took {'it' if len(steps) == 1 else 'them'}, "
@@ -134,11 +135,23 @@ class LongWalks:
 
     def warnings(self, outcomes: Iterable[Outcome]) -> Iterator[str]:
         """Yield a warning for each branch of the change that no run took. Only machine code reports them."""
-        for arm in self._missing(reached_by(outcomes)):
+        for arm in self._missing(reached_by(outcomes, self._bounds.scope())):
             if isinstance(arm, Arm):
                 place = f"{format_source_path(arm.file)}:{arm.line}"
                 what = f"{arm.condition} was never {str(arm.holds).lower()}"
                 yield f"a branch of the change was never taken: {what}, at {place}"
+
+    def _overtaking(self) -> Iterator[Walks]:
+        """Yield walks in which the other bounds rise above a number that steps compute with, such as a queue's size."""
+        bounds, highest = self._bounds, 0
+        for kept in keep_declared(bounds, bounds.computed):
+            highest = max(bounds.given[name] for name in kept)
+            yield replace(self._far(bounds.given, self.focus(), kept, highest), purpose=f"declared {', '.join(kept)}")
+        constants = [bounds.given[name] for name in bounds.thresholds]
+        constants += [each for each in compared_literals(self._query.program) if each >= LEAST_THRESHOLD]
+        threshold = max((each for each in constants if each <= MAX_OVERTAKEN), default=0)
+        if threshold > highest and bounds.counters:
+            yield replace(self._far(bounds.given, self.focus(), (), threshold), purpose=f"counts above {threshold}")
 
     def _together(self, runs: Iterable[Walks]) -> list[Series]:
         return [self._walk(replace(each, seed=next(self._seeds))) for each in runs]
@@ -149,9 +162,6 @@ class LongWalks:
             outcome: Outcome = yield run
             if not outcome.lacks_native:
                 break
-        # An error at bounds that the model may not support must not hide a violation there.
-        if outcome.invalid and run.focus and not run.focus.skips_errors:
-            yield replace(run, focus=replace(run.focus, skips_errors=True))
 
     def _with_lower_ranges(self, run: Walks) -> Iterator[Walks]:
         """Yield the run, and then the same with its ranges ever closer to the initial ones."""
@@ -195,7 +205,7 @@ class LongWalks:
         if program.timing is None or not self.combined_bounds:
             return
         searched = [each.result.parameters for each in earlier if each.result is not None and each.is_exhaustive]
-        only_pruning = bounds.scope().only_pruning
+        only_pruning = bounds.only_pruning
         focus = replace(self._phased(reached_by(earlier)), seeks_values=True)
         by_faults = {faults: handover_bounds(program, bounds, faults) for faults in set(HANDOVER_FAULTS)}
         for faults in HANDOVER_FAULTS:
@@ -214,14 +224,13 @@ class LongWalks:
         deep = deep_bounds(self._query.program, self._bounds, base, is_varied=is_small)
         return self._run(deep.parameters, math.ceil(deep.share * walks), LONG_STEPS, focus)
 
-    def _far(self, base: Parameters, focus: Focus, kept: Sequence[str] = ()) -> Walks:
+    def _far(self, base: Parameters, focus: Focus, kept: Sequence[str] = (), overtaken: int = 0) -> Walks:
         bounds = self._bounds
-        declared = max((bounds.given[name] for name in kept), default=0)  # another bound may have to overtake it
-        by = min(max(RAISES[0], self._change.largest_number + 2), RAISES[1]) + min(declared, MAX_OVERTAKEN)
+        by = min(max(RAISES[0], self._change.largest_number + 2), RAISES[1]) + min(overtaken, MAX_OVERTAKEN)
         parameters = far_bounds(self._query.program, bounds.keeping(kept), base, by)
         return self._run(parameters, LONG_WALKS // 8 * RAISES[1] // max(by, RAISES[1]), STEPS_PER_RAISE * by, focus)
 
     def _run(self, parameters: Parameters, walks: int, steps: int, focus: Focus) -> Walks:
         added = [parameters[name] - self._bounds.given[name] for name in self._bounds.clusters]
         run = Walks(parameters, "long walks", count=walks, steps=steps, focus=focus)
-        return replace(run, is_trial=any(not 0 <= each <= 1 for each in added), tests_quorums=any(added))
+        return replace(run, is_trial=any(not 0 <= each <= 1 for each in added))

@@ -48,7 +48,7 @@ def raise_bounds(
 
     `nodes` is the size of the program. With an infinite `budget`, the searches are optional and limited by time.
     """
-    only_pruning, is_timed = bounds.scope().only_pruning, math.isinf(budget)
+    only_pruning, is_timed = bounds.only_pruning, math.isinf(budget)
     too_large = Known([each for each in earlier if not each.is_exhaustive])
     dropped, careful = set(kept), set[str]()
     for name in cycle(bounds.order):

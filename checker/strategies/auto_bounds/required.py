@@ -9,7 +9,6 @@ from typing import NamedTuple
 
 from ....models.language import Byzantine, Fifo
 from ....models.language.memo import once_per_check
-from ....models.language.never import NEVER_PREFIX
 from ....models.language.protocol import explicit_parameters
 from ...core import Parameters
 from ...core.claims import LEADER_CHANGE
@@ -90,6 +89,18 @@ def plan_required(query: SearchQuery, bounds: Bounds, seed: int) -> Required:
     return Required(seeded_walks, leader_change, list(filter(None, others)), together, combined)
 
 
+def list_unplanned(query: SearchQuery, bounds: Bounds) -> Iterator[str]:
+    """Yield the usual work that a fixed parameter or an option removes from the plan."""
+    if query.begin is not None:
+        yield "other cluster sizes and long walks, because the check starts from a trace"
+        return
+    voters = [name for name in bounds.majorities if name in bounds.given and name not in bounds.byzantine]
+    if fixed := sorted(name for name in voters if name not in bounds.resizable and bounds.given[name] < LARGE_CLUSTER):
+        yield f"the runs with up to five voters, because the size of {' and '.join(fixed)} is fixed"
+    if query.asks_reachability and bounds.resizable:
+        yield "clusters below the declared size, which --never does not try"
+
+
 def change_leader(attempts: Sequence[Run]) -> Series:
     """Try each way to cover a change of leader until one does. Only the last search is worth a bounded network."""
     for number, run in enumerate(attempts):
@@ -103,7 +114,8 @@ def change_leader(attempts: Sequence[Run]) -> Series:
 def lowest_walks(bounds: Bounds, seed: int) -> Series:
     """Take ever more walks at the initial bounds and below, for a model whose state space explodes.
 
-    Most steps of such a model do not lead to its bug, so the walks are long and have as few choices as possible.
+    Most steps of such a model do not lead to its bug, so the walks are long and have as few choices as possible. Only
+    bounds that merely prune are lowered, so the walks find nothing that the initial search would not.
     """
     lowest = {tuple(each.values()): each for each in (bounds.lowest(0), bounds.lowest(1), bounds.given)}
     seeds = count((seed << 32) + 2**15)
@@ -159,8 +171,7 @@ def _walks_at_sizes(query: SearchQuery, bounds: Bounds) -> Iterator[Walks]:
         resized = bounds.resize(base, bounds.resizable, size)
         if not any(resized[name] == size for name in bounds.resizable):  # the model or the user rules it out
             return []
-        is_larger = size > 3 and all(size > bounds.given[name] for name in bounds.resizable)
-        return [replace(walks(resized, number), is_trial=_is_unusual(bounds, size), tests_quorums=is_larger)]
+        return [replace(walks(resized, number), is_trial=_is_unusual(bounds, size))]
 
     yield walks(wide, WALKS if bounds.rounds is None else WALKS // 4)  # the balanced series has the rest
     four = at_size(narrow, 4, WALKS // 2)
@@ -171,9 +182,8 @@ def _walks_at_sizes(query: SearchQuery, bounds: Bounds) -> Iterator[Walks]:
             even = bounds.resize(even, [name], even[name] + even[name] % 2)
         yield walks(even, WALKS // 2)
     yield walks(bounds.widen(by=2), WALKS)
-    # a smaller cluster would answer a reachability query with a degenerate example
-    if not any(name.startswith(NEVER_PREFIX) for name in query.properties or ()):
-        for size in (1, 2, 3):
+    for size in (1, 2, 3):
+        if not query.asks_reachability or all(size >= bounds.given[name] for name in bounds.resizable):
             yield from at_size(wide, size, WALKS // 4)
     yield from at_size(narrow, 5, WALKS // 4)
     for name in filter(bounds.byzantine.__contains__, bounds.clusters):
@@ -196,7 +206,7 @@ def _leader_change(query: SearchQuery, bounds: Bounds) -> Iterator[Run]:
 
 def _series(query: SearchQuery, bounds: Bounds, points: Iterable[Point], *, leads: bool) -> list[Run]:
     """Return the runs at the points that the initial search does not cover."""
-    purpose, only_pruning = "bounds together" if leads else "one bound at a time", bounds.scope().only_pruning
+    purpose, only_pruning = "bounds together" if leads else "one bound at a time", bounds.only_pruning
     runs: dict[tuple[object, ...], Run] = {}
     for point in points:
         run: Run = replace(

@@ -176,7 +176,7 @@ def search_bounded(first: Outcome) -> Series:
 
 def follow(runs: Sequence[Run], bounds: Bounds, earlier: Outcome | None = None, known: Known = NOTHING_KNOWN) -> Series:
     """Do the runs of a series in order, except those that an earlier search covers or shows to be too large."""
-    only_pruning, rest = bounds.scope().only_pruning, [each for each in runs if not known.rules_out(each)]
+    only_pruning, rest = bounds.only_pruning, [each for each in runs if not known.rules_out(each)]
     while rest := [each for each in rest if earlier is None or _is_open(each, earlier, only_pruning)]:
         run = rest.pop(0)
         earlier = (yield from search(run, known)) if isinstance(run, Search) else (yield run)

@@ -26,6 +26,7 @@ from ...core import (
 from ...core.claims import highest
 from ...core.runs import Frontier, Log, Outcome, Run, Scope, Search, Walks
 from ...core.vacuity import ALL_VACUOUS, describe_idle, describe_vacuous
+from ...core.verdict import as_finished
 from ...engines.external.activity import Activity, descriptions_of
 from .bounds import bound_names, raise_bounds, used_at_start
 from .jobs import Counterexample, Selection, Status
@@ -151,7 +152,7 @@ class Evidence:
             name: Verdict.INCONCLUSIVE if objection or name in vacuous else Verdict.HOLDS for name in result.properties
         }
         verdicts |= {each.name: Verdict.VIOLATED for each in findings}
-        result = replace(result, exhaustive=True, properties=verdicts, stop_reason=StopReason.COMPLETED, doubts=())
+        result = replace(as_finished(result, [each.statistics for each in finished]), properties=verdicts)
         if findings:
             return decide(replace(result, reason=f"{findings[0].name} is violated"), (), log, scope)
         if objection:

@@ -2,18 +2,22 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Sequence
 from contextlib import suppress
+from dataclasses import replace
 from itertools import cycle, islice
 from random import Random
 from typing import NamedTuple
 
 from ....models.language import ModelError, Protocol
 from ....models.language.recovery import RecoveryGoal
-from ....models.semantics import Outcome, System
-from ....models.semantics.recovery import RecoveryChecker, RecoveryScope
+from ....models.semantics import Outcome, PropertyFailed, System
+from ....models.semantics.recovery import RecoveryChecker, RecoveryScope, Undecided
 from ....traces import Moment, Trace
+from ....traces.partial_replay import PartialReplayer
 from ...core import COMPLETED, Limits, ModelFailed, Statistics, Stop, run_until_stopped
+from ..declared_clusters import replay_with_sizes
 from .detector import Effort, StuckDetector
 from .walks import take_walk
 
@@ -24,6 +28,9 @@ CHECK_EVERY = 8
 """The distance between the states of a walk that are checked."""
 
 MAX_INITIAL_STATES = 1000
+
+MAX_REFUTED = 8
+"""The stuck states of a shrunk cluster that the declared one may refute, before only the declared one is sampled."""
 
 
 class Sample(NamedTuple):
@@ -41,10 +48,11 @@ class Sample(NamedTuple):
 
 
 class Sampler:
-    """Seeded walks on each of the `wider` protocols in turn."""
+    """Seeded walks on each of the `wider` protocols in turn. Some may have smaller clusters than the `declared` one."""
 
     def __init__(
         self,
+        declared: Protocol,
         wider: Sequence[Protocol],
         goal: RecoveryGoal,
         scope: RecoveryScope,
@@ -52,13 +60,18 @@ class Sampler:
         limits: Limits,
         seed: int,
     ) -> None:
+        self._declared, self._goal, self._scope = declared, goal, scope
         self._checkers: list[RecoveryChecker] = []
         for each in wider:
+            # A process that a cluster lacks behaves like one that is down.
+            missing = sum(size - each.parameters[name] for name, size in self._shrunk(each).items())
+            own = replace(goal, down=max(0, goal.down - missing))
             with suppress(ModelError):  # an argument may have too many values at these bounds
-                self._checkers.append(RecoveryChecker(System(each, scope.without), goal, scope))
+                self._checkers.append(RecoveryChecker(System(each, scope.without), own, scope))
         self._name, self._effort, self._limits, self._random = goal.name, effort, limits, Random(seed)
         self._detector = StuckDetector()
         self._found: Trace | None = None
+        self._refuted: Counter[RecoveryChecker] = Counter()
         self._is_short = False
 
     def run(self) -> Sample:
@@ -76,6 +89,9 @@ class Sampler:
         for checker in cycle(self._checkers):
             if self._found or idle >= len(self._checkers):
                 return
+            if self._refuted[checker] >= MAX_REFUTED:
+                idle += 1
+                continue
             if self._effort.is_spent(work):
                 self._is_short = work < self._effort.minimum
                 return
@@ -95,5 +111,27 @@ class Sampler:
             states = [moment.state for moment in walk if moment.state]
             if any(is_stuck(checker, state) for state in states[::-CHECK_EVERY]):
                 length = next(number for number, state in enumerate(states) if is_stuck(checker, state))
-                self._found = Trace(system, tuple(walk[: length + 1]))
+                self._found = self._confirm(Trace(system, tuple(walk[: length + 1])))
+                if self._found is None:
+                    self._refuted[checker] += 1
+                    break
         return checker.work - first + steps if initial else SLICE_WORK
+
+    def _shrunk(self, protocol: Protocol) -> dict[str, int]:
+        """Return the declared size of each cluster that is smaller in this protocol."""
+        declared = self._declared.parameters
+        return {name: declared[name] for name in protocol._clusters if protocol.parameters[name] < declared[name]}
+
+    def _confirm(self, trace: Trace) -> Trace | None:
+        """Return the run to a stuck state on the declared clusters, or None if they can recover after its steps."""
+        sizes = self._shrunk(trace.system.protocol)
+        if not sizes or self._detector.failure is not None:
+            return trace
+        declared = replay_with_sizes(trace, sizes, PartialReplayer.follow_to_end)
+        if declared is None or (state := declared.moments[-1].state) is None:
+            return trace
+        try:
+            stuck = RecoveryChecker(declared.system, self._goal, self._scope).find_stuck(state)
+        except (Undecided, PropertyFailed):  # nothing refutes the stuck state
+            return trace
+        return declared if stuck is not None else None

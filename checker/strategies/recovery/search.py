@@ -19,6 +19,7 @@ from ...core import (
     LimitExceeded,
     ModelFailed,
     Options,
+    Parameters,
     Problem,
     Result,
     Statistics,
@@ -32,6 +33,7 @@ from ...core import (
 from ...core.claims import highest
 from ...core.recovery import RecoveryResult
 from ...core.runs import Log, Outcome, Run, Search, Walks
+from ...core.verdict import as_sample
 from ...core.warning import WarningKind, select_warnings
 from ...runtime.deadline import Deadline
 from ..scheduler import Series, alone
@@ -109,8 +111,9 @@ class StuckSearch:
             return
         work = (GUARDED_SAMPLING_WORK if self._given.counts_guards else SAMPLING_WORK) // (1 + self._goal.idle)
         effort, wider = Effort(work, self._budget.deadline), self._budget.wider or ()
+        declared, scope = self._problem.system.protocol, self._given.scope
         try:
-            sample = Sampler(wider, self._goal, self._given.scope, effort, options.limits, self._budget.seed).run()
+            sample = Sampler(declared, wider, self._goal, scope, effort, options.limits, self._budget.seed).run()
         except ModelFailed as error:  # the enumeration takes precedence, whichever of the two is faster
             yield Outcome(run, detail=error)
         else:
@@ -163,13 +166,13 @@ class StuckSearch:
         report = RecoveryResult(name, result.parameters, states, is_exhaustive, sample.states, undecided)
         is_shortest = bool(result.violations) and result.violations[0].shortest
         fallbacks = tuple(select_warnings(result.warnings, WarningKind.ENGINE_FALLBACK))
-        # The enumeration's own limit and vacuity say nothing about the goal.
-        result = replace(result, violations=(), doubts=(), exhaustive=False, warnings=fallbacks, recovery=(report,))
+        result = replace(as_sample(result), warnings=fallbacks, recovery=(report,))
         result = replace(result, stop_reason=stop.reason, interrupted=stop.reason is StopReason.INTERRUPTED)
         if sample.found is not None:
             trace = verify_and_explain(replace(sample.found, kind="stuck", violated=name, recovery=self._given.scope))
             result = replace(result, parameters=dict(trace.system.protocol.parameters), reason=f"{name} is violated")
             result = replace(result, properties={}, stop_reason=StopReason.VIOLATION, interrupted=False)
+            result = replace(result, warnings=(*fallbacks, *self._describe_shrunk(result.parameters)))
             return decide(result.with_violations([Violation(name, "stuck", trace, is_shortest)]))
         result = replace(result, properties={name: Verdict.HOLDS})
         if undecided:
@@ -182,7 +185,15 @@ class StuckSearch:
         if not (states or sample.states):
             return decide(result, [Doubt(f"no reachable state meets the precondition of {name}")])
         warnings = (*fallbacks, *self._list_caveats(enumerated, sample))
-        return decide(replace(result, reason=str(report), exhaustive=is_exhaustive, warnings=warnings))
+        result = replace(result, reason=str(report), exhaustive=is_exhaustive, warnings=warnings)
+        return decide(result, passes_on_sample=self._budget.wider is not None)
+
+    def _describe_shrunk(self, found: Parameters) -> Iterator[str]:
+        """Yield a warning if a stuck state could be neither confirmed nor refuted on the declared clusters."""
+        declared = self._problem.system.protocol
+        for name in declared._clusters:
+            if found[name] < declared.parameters[name]:
+                yield f"the stuck state has {name}={found[name]}; with the declared size, the same steps are undecided"
 
     def _list_caveats(self, enumerated: _Enumerated, sample: Sample) -> Iterator[str]:
         """Yield the warnings for a pass."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import Any, NamedTuple
 
 from ...language import Ref
@@ -20,6 +20,7 @@ class Running(NamedTuple):
     tag: int
     duration: int
     keeps_time: bool
+    has_failed_clock: bool
 
     def expires_in(self, step: Step) -> bool:
         """Return whether a step is the expiry of this field."""
@@ -34,8 +35,20 @@ def running_timers(system: System, state: State | None) -> Iterator[Running]:
     shared = {each.name: value for each, value in zip(shape.fields, state.shared, strict=True)}
     for ref, stored in zip(system.refs, state.processes, strict=True):
         values = {each.name: value for each, value in zip(shape.shapes[ref.cluster].fields, stored, strict=True)}
-        keeps_time = ref not in shared.get(FAILED, ()) and not system.is_down(state, ref)
+        has_failed_clock = ref in shared.get(FAILED, ())
+        keeps_time = not has_failed_clock and not system.is_down(state, ref)
         for field in shape.timing.of(ref.cluster):
             if values[field.name] is not None:
                 duration = field.durations.decode(values[field.code], system.protocol.parameters)
-                yield Running(ref, field, values[field.tag], duration, keeps_time)
+                yield Running(ref, field, values[field.tag], duration, keeps_time, has_failed_clock)
+
+
+def without_timers(system: System, state: State, timers: Iterable[Running]) -> State:
+    """Return the state as a property sees it after these timers have expired."""
+    processes = list(state.processes)
+    for timer in timers:
+        number, fields = system.number(timer.process), system.shape.shapes[timer.process.cluster].fields
+        values = list(processes[number])
+        values[[each.name for each in fields].index(timer.field.name)] = None
+        processes[number] = tuple(values)
+    return state._replace(processes=tuple(processes))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Any
 
@@ -24,10 +24,13 @@ class FieldTimer(Timer):
         self._call = partial(_call, timing, "")
         self._number = timing.fields.index(field)
         self.protocol, self.process, self.field, self.slot = protocol, process, field, field.slot
+        self.also_outlasts: Callable[[FieldTimer, FieldTimer], bool] | None = None
+        """A test for what the margins do not show."""
 
     def _outlasts(self, other: Timer) -> bool:
         assert isinstance(other, FieldTimer)
-        return bool(self._call(f"outlasts_{self._number}_{other._number}", self.protocol, self.process, other.process))
+        has_margin = self._call(f"outlasts_{self._number}_{other._number}", self.protocol, self.process, other.process)
+        return bool(has_margin) or (self.also_outlasts is not None and self.also_outlasts(self, other))
 
     def __repr__(self) -> str:
         return f"Timer({self._call(f'duration_{self._number}', self.process)})"

@@ -20,6 +20,7 @@ from types import FunctionType
 from typing import Any
 
 from ...language import Process, Protocol, Ref, is_down, require
+from ...language.arithmetic import divisors_in
 from ...language.domains import Bound
 from ...language.parsing import parse_python, register_source
 from ...language.timers import MAX_DURATION, MAX_TIMERS, RunningTimer
@@ -27,6 +28,7 @@ from .timing import (
     ASSUMPTION,
     EARLY,
     FAILED,
+    FILE_PREFIX,
     HISTORY,
     PREFIX,
     RESTART,
@@ -50,7 +52,7 @@ def generated_code(timing: Timing, cluster: str = "") -> Mapping[str, FunctionTy
     """Return the functions for the processes of a cluster, or else for the protocol. Methods take `self`."""
     writer = _Writer(timing)
     text = "\n".join([*writer.accessors(), *(writer.process(cluster) if cluster else writer.protocol())]) + "\n"
-    file = f"<timers-{hashlib.sha256(text.encode()).hexdigest()[:12]}>"
+    file = f"{FILE_PREFIX}{hashlib.sha256(text.encode()).hexdigest()[:12]}>"
     tree = parse_python(text, file)
     register_source(file, text, tree)
     used = Process, Protocol, Ref, RunningTimer, is_down, require
@@ -61,8 +63,19 @@ def generated_code(timing: Timing, cluster: str = "") -> Mapping[str, FunctionTy
 
 
 def _read(bound: Bound, process: str = "p") -> str:
-    """Return an expression over parameters as a process evaluates it."""
-    return "(" + _NAME.sub(lambda name: f"{process}.{PREFIX}parameter_{name[0]}", str(bound)) + ")"
+    """Return an expression over parameters as a process evaluates it.
+
+    Every duration is evaluated, also one that the model guards against a division by zero. It is then 0, which no timer
+    can have.
+    """
+
+    def rename(text: str) -> str:
+        return "(" + _NAME.sub(lambda name: f"{process}.{PREFIX}parameter_{name[0]}", text) + ")"
+
+    tests = [f"{rename(each)} != 0" for each in divisors_in(bound)]
+    if not tests:
+        return rename(str(bound))
+    return f"({rename(str(bound))} if {' and '.join(tests)} else 0)"
 
 
 def _coding(name: object, durations: Durations) -> Iterator[str]:

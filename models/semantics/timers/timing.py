@@ -18,6 +18,8 @@ T = TypeVar("T")
 PREFIX = "_timing_"
 """The start of the names of generated fields and methods, which reports leave out."""
 
+FILE_PREFIX = "<timers-"
+
 START, SETTLE, RESTART = f"{PREFIX}start", f"{PREFIX}settle", f"{PREFIX}restart"
 HISTORY, ASSUMPTION = f"{PREFIX}history", f"{PREFIX}assumption"
 STARTED, FAILED, EARLY = f"{PREFIX}started", f"{PREFIX}failed", f"{PREFIX}early"
@@ -31,6 +33,11 @@ STOPPED = -1
 
 WHOLE = 7
 """The code of a margin that is the whole difference of two durations. A lower code counts periods of the shorter."""
+
+
+def is_generated_file(name: str) -> bool:
+    """Return whether a file name is that of the generated code of timers."""
+    return name.startswith(FILE_PREFIX)
 
 
 def declared_only(fields: Mapping[str, T]) -> dict[str, T]:

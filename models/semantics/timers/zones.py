@@ -1,8 +1,8 @@
 """The generated code that keeps exact time, in a difference bound matrix.
 
 See Bengtsson and Yi, "Timed Automata: Semantics, Algorithms and Tools", 2004. Entry (i, j) bounds the age of timer i
-less that of j, and entry (j, j) the negated age of j. A bound is 2 c for "< c" and 2 c + 1 for "<= c". Zones only guide
-the search for a counterexample: no pass depends on them.
+less that of j, and entry (j, j) the negated age of j. A bound is 2 c for "< c" and 2 c + 1 for "<= c". A check uses
+zones only after the margins have allowed a counterexample that has no times.
 """
 
 from .timing import EARLY, ZONE

@@ -110,8 +110,8 @@ def any_crashes(case, bounds, engine="reference"):
     problem = build_problem(compile_model(case.model), case.model(**bounds), None)
 
     def run(limited):
-        search = partial(explore, engine, options=options if limited else Options(threads=2))
-        return check_unbounded(problem, search, options, native=engine == "native", any_crashes=True)
+        given = options if limited else Options(threads=2)
+        return check_unbounded(problem, partial(explore, engine), given, native=engine == "native", any_crashes=True)
 
     try:
         result = run(limited=True)

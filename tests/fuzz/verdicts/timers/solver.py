@@ -11,22 +11,25 @@ from quorate.models.semantics.timers.running import running_timers
 from quorate.models.semantics.timers.timing import FAILED, ExactTime
 from quorate.traces import Moment, Trace
 from quorate.traces.states import encode_state
+from quorate.traces.times import find_times
 
 from ..oracle.language import Timer
 from .case import agrees
 from .system import FreeSystem
 
 
-def _constraints(oracle, state, step, number):
-    """Yield the conditions on the time of a step. Here the age of a timer counts steps."""
+def _constraints(oracle, state, step, number, rates=None):
+    """Yield the conditions on the time of a step, with free clocks or at fixed rates. A timer's age counts steps."""
     now, last, starts = z3.Real(number), z3.Real(number - 1), oracle.starts_timer(step.result)
     yield now > last if starts else now >= last
     for owner, timer in oracle.timers(state):
         if oracle.keeps_time(state, owner):
-            elapsed, most = now - z3.Real(number - timer.age), z3.RealVal(str(oracle.rate * timer.duration))
+            factors = (rates[owner], rates[owner]) if rates else (1, oracle.rate)
+            least, most = (z3.RealVal(str(each * timer.duration)) for each in factors)
+            elapsed = now - z3.Real(number - timer.age)
             yield elapsed < most if starts else elapsed <= most
             if step.marks.get("expiry") == (owner, timer):
-                yield elapsed >= timer.duration
+                yield elapsed >= least
 
 
 def _expected(oracle, step):
@@ -74,8 +77,9 @@ def compare_runs(case, seed, runs, length=14):
     """
     random, counts, oracle = Random(seed), Counter(), FreeSystem(case.plain, {})
     followers = [_Follower(case.model), _Follower(with_extension(case.model, ExactTime()))]
-    for _ in range(runs):
-        state, solver = oracle.initial, z3.SimpleSolver()
+    for run in range(runs):
+        state, solver, steady = oracle.initial, z3.SimpleSolver(), z3.SimpleSolver()
+        rates = [Random(f"{seed} {run} {each}").choice([1, oracle.rate]) for each in oracle.refs]
         for each in followers:
             each.moments, each.ages = each.moments[:1], {}
         for number in range(1, length):
@@ -90,7 +94,7 @@ def compare_runs(case, seed, runs, length=14):
                 where = case.source, [each.step for each in followers[0].moments], wanted
                 assert loose or not is_possible, where
                 assert bool(exact) == is_possible, where
-                assert not loose or bool(Trace(followers[0].system, tuple(loose[0])).times) == is_possible, where
+                assert not loose or bool(find_times(followers[0].system, loose[0])) == is_possible, where
                 counts[is_possible, bool(loose)] += 1
                 if is_possible:
                     choices += [(step, needs, (loose, exact))] * (4 if step.marks.keys() & {"action", "receive"} else 1)
@@ -98,6 +102,10 @@ def compare_runs(case, seed, runs, length=14):
                 break
             step, needs, matches = random.choice(choices)
             solver.add(needs)
+            steady.add(*_constraints(oracle, state, step, number, rates))
+            # A run in which each clock keeps one rate is real, so no further test may rule it out.
+            if steady.check() == z3.sat:
+                assert not Trace(followers[0].system, tuple(matches[0][0])).is_impossible, where
             state = oracle.aged(step.result, 1)
             for follower, match in zip(followers, matches, strict=True):
                 follower.moments, follower.ages = match

@@ -1,0 +1,127 @@
+"""Tell the parameters that limit the duration of a timer from the bounds of counters that a duration depends on.
+
+In `Timer(10 * self.term)`, a higher bound on terms gives a larger instance of the same design. In
+`Timer(min(self.wanted, self.longest))`, a higher `longest` gives another design.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from enum import Enum, auto
+
+from ...models.language.arithmetic import names_in
+from ...models.language.memo import once_per_check
+from ...models.language.parameters import dependent_parameters
+from ...models.semantics.timers.timing import START, is_generated_file
+from .expressions import Arithmetic, ArithmeticOp, Call, Equal, Expr, Literal, Order, Parameter
+from .frozen import Node
+from .program import Program
+from .statements import Require
+from .types import Int, OptionalT, Type
+from .value_flow import Value, ValueFlow
+from .walk import walk
+
+
+class TimeRole(Enum):
+    """The meaning of a parameter that a duration depends on."""
+
+    DURATION = auto()
+    COUNTER = auto()
+    UNCLEAR = auto()
+    """It limits a duration, but also a number that may count something."""
+
+
+@once_per_check
+def classify_time_parameters(program: Program) -> dict[str, TimeRole]:
+    """Return the role of each parameter that determines a duration or the accuracy of clocks."""
+    if program.timing is None:
+        return {}
+    analysis = _Analysis(program)
+    return {name: analysis.classify(name) for name in sorted(program.timing.parameters)}
+
+
+class _Analysis:
+    """The flow of numbers into durations, in the model's own code."""
+
+    def __init__(self, program: Program) -> None:
+        self._program = program
+        starts = {name for name in program.functions if name.endswith(START)}
+        self._flow = ValueFlow(program, starts)
+        self._nodes: list[Node] = []
+        durations = []
+        for name, function in program.functions.items():
+            if name in program.rules:  # `@fits` only relates the parameters
+                continue
+            for node in walk(*function.body):
+                if not is_generated_file(node.place.file):
+                    self._nodes.append(node)
+                    if isinstance(node, Call) and node.functions[0] in starts:
+                        durations.append(Value(name, node.arguments[0]))
+        self._inputs = list(self._flow.inputs(durations))
+
+    def classify(self, name: str) -> TimeRole:
+        """Return the role of one parameter."""
+        names = dependent_parameters(self._program.cls, [name])
+        numbers = [each for each in self._inputs if _is_bounded_by(each.expr.type, names)]
+        if not numbers:
+            return TimeRole.DURATION
+        has_other_use = self._is_compared(names)
+        if self._sets_duration(names, numbers):
+            is_unclear = has_other_use
+        elif has_other_use or (self._counts_by_one(numbers) and self._only_ends_runs(names)):
+            return TimeRole.COUNTER
+        else:
+            is_unclear = self._grows(numbers)
+        if not is_unclear:
+            return TimeRole.DURATION
+        return TimeRole.COUNTER if self._is_raised_by_preset(name) else TimeRole.UNCLEAR
+
+    def _sets_duration(self, names: frozenset[str], numbers: Iterable[Value]) -> bool:
+        """Return whether a duration is computed from the parameter, or from an argument that is chosen up to it."""
+        if any(isinstance(expr, Parameter) and expr.name in names for _, expr in self._inputs):
+            return True
+        handlers = {each.function for process in self._program.processes for each in process.handlers}
+        return any(self._flow.is_chosen(each) and each.function not in handlers for each in numbers)
+
+    def _is_compared(self, names: frozenset[str]) -> bool:
+        """Return whether two numbers within the bound are compared, so that they matter without any timer."""
+        pairs = ((each.left, each.right) for each in self._nodes if isinstance(each, Equal | Order))
+        return any(all(_is_bounded_by(side.type, names) for side in pair) for pair in pairs)
+
+    def _only_ends_runs(self, names: frozenset[str]) -> bool:
+        """Return whether the code reads the parameter only in `require`."""
+        guards = [each for each in self._nodes if isinstance(each, Require)]
+        in_guards = {id(each) for each in walk(*guards)}
+        return all(id(each) in in_guards for each in self._nodes if isinstance(each, Parameter) and each.name in names)
+
+    def _counts_by_one(self, numbers: Iterable[Value]) -> bool:
+        updates = list(self._updates(numbers))
+        return bool(updates) and all(_adds_one(each) for each in updates if each.op is not ArithmeticOp.SUBTRACT)
+
+    def _grows(self, numbers: Iterable[Value]) -> bool:
+        return any(each.op in (ArithmeticOp.ADD, ArithmeticOp.MULTIPLY) for each in self._updates(numbers))
+
+    def _updates(self, numbers: Iterable[Value]) -> Iterator[Arithmetic]:
+        """Yield the arithmetic from which these numbers get their values, also through helpers and messages."""
+        for _, expr in self._flow.inputs(numbers):
+            if isinstance(expr, Arithmetic):
+                yield expr
+
+    def _is_raised_by_preset(self, name: str) -> bool:
+        """Return whether one of the model's `sizes` raises the parameter, and leaves the other times as they are."""
+        model, timing = self._program.cls, self._program.timing
+        assert timing is not None
+        default = model._defaults.get(name)
+        own = [each for each in model.sizes if timing.parameters.intersection(each.parameters) == {name}]
+        return isinstance(default, int) and any(each.parameters[name] > default for each in own)
+
+
+def _is_bounded_by(type_: Type, names: frozenset[str]) -> bool:
+    if isinstance(type_, OptionalT):
+        return _is_bounded_by(type_.item, names)
+    return isinstance(type_, Int) and type_.hi is not None and not names.isdisjoint(names_in(type_.hi))
+
+
+def _adds_one(expr: Arithmetic) -> bool:
+    operands: tuple[Expr, Expr] = expr.left, expr.right
+    return expr.op is ArithmeticOp.ADD and any(isinstance(each, Literal) and each.value == 1 for each in operands)

@@ -1,0 +1,30 @@
+"""Replay of a run of shrunk clusters on the sizes that the model declares."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from ...models.language.protocol import try_parameters
+from ...models.semantics import System
+from ...traces import Trace
+from ...traces.network_usage import peak_in_flight
+from ...traces.partial_replay import PartialReplayer
+from ..core import Parameters
+from ..reduction.abstraction import with_capacity
+
+Follow = Callable[[PartialReplayer, Trace], Trace | None]
+
+
+def replay_with_sizes(trace: Trace, sizes: Parameters, follow: Follow = PartialReplayer.follow) -> Trace | None:
+    """Take the steps of a trace with other cluster sizes, on a network with enough room. The added processes idle."""
+    protocol = try_parameters(trace.system.protocol, sizes)
+    if protocol is None:
+        return None
+
+    def replay(capacity: int) -> Trace | None:
+        system = System(with_capacity(protocol, capacity), trace.system.without)
+        return follow(PartialReplayer(system, trace), trace)
+
+    # They get broadcasts too, and nothing takes those messages out of the network.
+    roomy = replay(sum(len(each.sent) + 1 for each in trace.moments) * len(System(protocol).refs))
+    return roomy and replay(peak_in_flight(roomy))
