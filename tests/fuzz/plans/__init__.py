@@ -1,0 +1,1 @@
+"""Twins of the whole default check, with its real workers and limits."""

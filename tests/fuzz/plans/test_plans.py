@@ -1,0 +1,47 @@
+"""A seeded sample of the twins of a default check, and a test that the comparison notices a lost violation."""
+
+import pytest
+
+from .campaign import compare
+from .checking import Check, Checked
+from .generator import TRAPS, generate
+
+
+def source_of(trap):
+    return generate([each.__name__ for each in TRAPS].index(trap))
+
+
+@pytest.mark.parametrize(
+    ("trap", "expected"),
+    [
+        ("voters", {"assertion: exit 1": 1, "never: exit 1": 1}),
+        ("rounds", {"timer: exit 1": 1, "property: exit 1": 1}),
+        ("crashes", {"literal: passes, and shows its limit": 1}),
+        ("queue", {"literal: passes, and shows its limit": 1}),
+        ("symbols", {"literal: passes, and shows its limit": 1}),
+        ("overtaking", {"property: exit 1": 2, "property: no violation": 2}),
+        ("window", {"pause: no violation": 2}),
+    ],
+)
+def test_no_twin_turns_a_violation_into_a_pass(trap, expected):
+    counts, failures = compare(source_of(trap), dict.fromkeys(name.partition(":")[0] for name in expected))
+    assert (failures, counts) == ({}, {"models": 1, **expected})
+
+
+@pytest.mark.parametrize(
+    ("twin", "summary", "is_complete", "kind"),
+    [
+        ("assertion", "", False, "a violation became a pass"),
+        ("literal", "", False, "a violation became a pass"),
+        ("literal", "Crash(times=1) Crash(times=2)", True, "untrue complete"),
+        ("timer", "", False, "a violation became a pass"),
+        ("pause", "", False, "a violation became a pass"),
+    ],
+)
+def test_a_lost_violation_is_noticed(twin, summary, is_complete, kind):
+    source = source_of("crashes")
+
+    def run(check):
+        return Checked(int(check == Check(source)), summary, {"coverage": {"complete": is_complete}})
+
+    assert list(compare(source, [twin], run)[1]) == [f"{twin}: {kind}"]
