@@ -57,30 +57,32 @@ def list_left_out(log: Log, scope: Scope, *, is_final: bool) -> Iterator[str]:
     if not explored:
         return
     if scope.rounds is not None and all(each[scope.rounds] < 2 for each in explored):
-        cause = "is fixed" if scope.rounds in scope.fixed else "has too many states"
-        if not is_final or scope.rounds in scope.fixed:
-            yield f"a second round: no exhaustive search had {scope.rounds}=2, which {cause}"
+        if scope.rounds in scope.fixed:
+            yield f"a second round, because {scope.rounds} is fixed"
+        elif not is_final:
+            yield f"a second round: no exhaustive search had {scope.rounds}=2"
     yield from scope.unplanned
     if is_final:
         return
-    if missing := _unexplored(scope, explored):
+    if missing := _unexplored(log, scope, explored):
         listed = "; ".join(missing[:MAX_LISTED])
         if len(missing) > MAX_LISTED:
             listed += f"; and {len(missing) - MAX_LISTED} more"
-        yield f"exhaustive searches at {listed} (too many states)"
+        yield f"exhaustive searches at {listed} (too large for this check)"
     yield from _list_reduced_runs(log)
 
 
-def _unexplored(scope: Scope, explored: Sequence[Parameters]) -> list[str]:
+def _unexplored(log: Log, scope: Scope, explored: Sequence[Parameters]) -> list[str]:
     """Return the lowest planned searches beyond every explored one, each by the bounds that it raises."""
     missing: dict[str, Parameters] = {}
+    skipped = [each.run.parameters for each in log.outcomes if each.invalid]  # these have a warning
     for planned in scope.planned:
         raised = {
             name: value
             for name, value in planned.items()
             if type(value) is int and value > scope.given[name] and name not in scope.on_messages
         }
-        if raised and not any(_reaches(each, raised) for each in explored):
+        if raised and planned not in skipped and not any(_reaches(each, raised) for each in explored):
             missing[format_bounds(raised)] = {**scope.given, **raised}
     lowest = []
     for text, bounds in missing.items():

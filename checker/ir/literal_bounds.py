@@ -45,6 +45,8 @@ def fault_budget(fault: Fault) -> tuple[str, Bound]:
 def _declared(program: Program) -> Iterator[tuple[str, str, Bound | None]]:
     for fault in program.faults:
         yield type(fault).__name__, *fault_budget(fault)
+    if program.timing is not None:
+        yield "Clocks", "faulty", program.timing.clocks.faulty or None
     network = program.network
     if isinstance(network, Bag | Fifo):
         yield type(network).__name__, "capacity", network.capacity

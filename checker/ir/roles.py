@@ -78,7 +78,7 @@ def classify_parameters(program: Program, indirect: Collection[str] = ()) -> dic
         for name, role in roles.items()
         if role in (ParameterRole.BOUND, ParameterRole.CAPACITY, ParameterRole.FAULTS)
     }
-    read = _reads(reachable_functions(program, *program.steps)) - classify_time_parameters(program).keys()
+    read = _own_reads(reachable_functions(program, *program.steps))
     constants = (name for name in bounds & read if not _is_search_bound(program, name, roles[name]))
     return roles | dict.fromkeys(constants, ParameterRole.RULE)
 
@@ -147,9 +147,9 @@ def counted_groups(program: Program, steps: Collection[str]) -> set[str]:
 def compared_literals(program: Program) -> frozenset[int]:
     """Return the numbers that steps compare with, divide by or cut a sequence at. A counter may have to pass them."""
     found = set[int]()
-    for node in walk(*reachable_functions(program, *program.steps)):
+    for node in _own_nodes(reachable_functions(program, *program.steps)):
         is_division = isinstance(node, Arithmetic) and node.op in (ArithmeticOp.DIVIDE, ArithmeticOp.REMAINDER)
-        if (is_division or isinstance(node, Equal | Order | Slice)) and not is_generated_file(node.place.file):
+        if is_division or isinstance(node, Equal | Order | Slice):
             values = (each.value for each in children(node) if isinstance(each, Literal))
             found.update(abs(value) for value in values if type(value) is int)
     return frozenset(found)
@@ -226,7 +226,7 @@ def _is_search_bound(program: Program, name: str, role: ParameterRole) -> bool:
             if _frees_capacity(value):
                 shrinking.add(field)
             elif _operators(value) & {ArithmeticOp.ADD, Concat}:
-                if not names & _reads(functions):
+                if not names & _own_reads(functions):
                     return True  # Only pruning keeps the field in range.
                 growing.add(field)
     # `require(self.term < self.terms)` on a counter that never goes back only limits the length of a run.
@@ -235,7 +235,7 @@ def _is_search_bound(program: Program, name: str, role: ParameterRole) -> bool:
 
 def _assignments(functions: Iterable[Node], bounds: frozenset[str]) -> Iterator[tuple[str, Expr]]:
     """Yield the name and new value of each assigned field whose type mentions one of the bounds."""
-    for node in walk(*functions):
+    for node in _own_nodes(functions):
         for target, value in zip(node.targets, node.values, strict=True) if isinstance(node, Assign) else ():
             if isinstance(target, ToField) and any(
                 bounds & _names(_bounds(each)) for each in _walk_types([target.type])
@@ -258,6 +258,15 @@ def _operators(value: Expr) -> set[object]:
 
 def _reads(nodes: Iterable[Node]) -> set[str]:
     return {node.name for node in walk(*nodes) if isinstance(node, Parameter)}
+
+
+def _own_nodes(nodes: Iterable[Node]) -> Iterator[Node]:
+    """Walk these nodes without the generated code of timers, which reads every bound that a duration depends on."""
+    return (node for node in walk(*nodes) if not is_generated_file(node.place.file))
+
+
+def _own_reads(nodes: Iterable[Node]) -> set[str]:
+    return {node.name for node in _own_nodes(nodes) if isinstance(node, Parameter)}
 
 
 def network_bound_names(network: MessageSet | Bag | Fifo) -> set[str]:

@@ -251,12 +251,13 @@ class Scheduler:
                 self._start(task)
 
     def _fill_idle_worker(self, spare: _Task) -> None:
-        """Run spare walks for as long as the other workers have nothing to do but wait for the initial search."""
+        """Run spare walks while the initial search is unfinished, once the other required runs leave a worker idle."""
         if spare not in self._tasks:
             return
+        required = [each for each in self._tasks if each.run.is_required]
         if not any(each.is_initial for each in self._of(spare.branch.work)):
             self._remove(spare)
-        elif spare.source is None and self._workers and self._has_idle_worker():
+        elif spare.source is None and len(required) < self._workers:
             self._start(spare)
 
     def _has_idle_worker(self) -> bool:
@@ -354,7 +355,7 @@ class Scheduler:
     def _record(self, task: _Task, outcome: Outcome) -> None:
         outcomes, key = task.branch.work.outcomes, task.branch.key
         earlier = outcomes.get(key)
-        if earlier and earlier.is_untraced and not (is_violation(outcome) or outcome.bounded):
+        if earlier and earlier.is_untraced and not (is_violation(outcome) or outcome.bounded or outcome.invalid):
             return  # the violation counts even if the second attempt misses it
         if is_violation(outcome) or not (task.is_spare or (task.is_remote and not outcome.stop)):
             outcomes[key] = outcome

@@ -42,19 +42,20 @@ def _fails_size_assertion(query: SearchQuery, trace: Trace) -> bool:
 
 def list_remainders(query: SearchQuery, run: Run, invalid: InvalidBounds) -> Iterator[Remainder]:
     """Yield the runs that check the other properties at unsupported bounds, wherever the steps succeed."""
+    if not invalid.traces:
+        return
     failed_steps = {each.moments[-1].step.title for each in invalid.traces if each.moments[-1].state is None}
     failed_properties = {each.violated for each in invalid.traces if each.moments[-1].state is not None}
     # A step that is skipped could resolve a deadlock.
     query = replace(query, options=replace(query.options, deadlock=False))
-    run = replace(run, is_trial=run.is_trial or bool(failed_steps))
-    for system in [each.system for each in invalid.traces[:1]]:
-        checked = query.properties
-        if checked is None:
-            checked = tuple(each.name for each in properties(system.shape) if not each.lemma)
-        others = tuple(name for name in checked if name not in failed_properties)
-        steps = tuple(title for title in system.titles() if title in failed_steps and title not in query.without)
-        if steps or others != checked:
-            yield Remainder(replace(query, properties=others, without=(*query.without, *steps)), run)
+    run = replace(run, is_trial=True)
+    system, checked = invalid.traces[0].system, query.properties
+    if checked is None:
+        checked = tuple(each.name for each in properties(system.shape) if not each.lemma)
+    others = tuple(name for name in checked if name not in failed_properties)
+    steps = tuple(title for title in system.titles() if title in failed_steps and title not in query.without)
+    if steps or others != checked:
+        yield Remainder(replace(query, properties=others, without=(*query.without, *steps)), run)
     # These walks keep the failing step where it succeeds. They skip every failure, so they check no assertion.
     if failed_steps and not query.options.focus.skips_errors:
         focus = replace(query.options.focus, skips_errors=True)

@@ -69,7 +69,7 @@ class Stage:
         for module, name in ((translations, "translation_of"), (instance, "Shape")):
             monkeypatch.setattr(module, name, cache(getattr(module, name)))
         monkeypatch.setattr(plan, "declared_retransmissions", lambda model: [])
-        monkeypatch.setattr(problem, "check_unused", lambda program: ())
+        monkeypatch.setattr(problem, "model_caveats", lambda program: ())
         monkeypatch.setattr(temporal, "Bounds", SimpleNamespace(of=lambda *_, **__: None))
         monkeypatch.setattr(execute, "plan_budget", lambda *_: None)
         monkeypatch.setattr(execute, "recovery_bounds", lambda *_: ())

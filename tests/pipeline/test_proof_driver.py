@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from types import SimpleNamespace
 from typing import Annotated, Any
 
@@ -50,7 +51,13 @@ SAFE = ("had_a_lease",)
 
 
 def proof(protocol: Protocol, invariants: tuple[str, ...] | None = None, **options: Any) -> Proof:
-    return prove(protocol, invariants, **{"jobs": 1, "infer": False, "time_limit": 600, **options})
+    """Return a proof without the warnings about the changes that `proof_models` keeps for other tests."""
+    found = prove(protocol, invariants, **{"jobs": 1, "infer": False, "time_limit": 600, **options})
+    return replace(found, warnings=tuple(each for each in found.warnings if "is in no cluster" not in each))
+
+
+def test_a_proof_warns_of_a_change_that_is_in_no_cluster() -> None:
+    assert "Late is in no cluster, so its code never runs" in prove(Declared(), jobs=1, infer=False).warnings
 
 
 class Tolerant(Fencing):

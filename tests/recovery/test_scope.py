@@ -232,7 +232,12 @@ class SourceInGuard(DerivedRange):
 def test_running_out_of_a_bound_is_not_being_stuck(model, named):
     result = recover(model)
     assert result.verdict == "holds"
-    assert [f"headroom=('{named}',)" in warning for warning in result.warnings] == ([True] if named else [])
+    assert [f"headroom=('{named}',)" in warning for warning in own_warnings(result)] == ([True] if named else [])
+
+
+def own_warnings(result):
+    """Return the warnings without those about the changes that a module keeps for other tests."""
+    return [each for each in result.warnings if "is in no cluster" not in each]
 
 
 def test_declared_headroom_needs_no_warning():
@@ -360,4 +365,4 @@ def test_partial_check_of_the_initial_bounds_warns_also_if_they_are_bundled(mode
     monkeypatch.setattr(search, "EXHAUSTIVE_WORK", 1)
     monkeypatch.setattr(search, "SAMPLING_WORK", 1)
     result = check_for(model(), properties=[goal])
-    assert (result.verdict, result.recovery[0].exhaustive, len(result.warnings)) == ("holds", False, 1)
+    assert (result.verdict, result.recovery[0].exhaustive, len(own_warnings(result))) == ("holds", False, 1)

@@ -24,6 +24,7 @@ from quorate.traces import EXPORTERS
 from ..pipeline.test_entry_points import failing, quorate
 from . import mirror
 from .mirror import Mirroring
+from .test_scope import own_warnings
 
 PAUSING = "mirror.py:Mirroring --with mirror.py:Pausing"
 
@@ -140,7 +141,7 @@ def test_candidate_that_changes_a_goal_gets_a_warning_and_is_a_reported_change()
 
 def test_short_time_budget_still_checks_some_states_and_warns():
     result = check_for(Mirroring(), 0.001, properties=["catches_up"])
-    assert (result.verdict, result.recovery[0].states > 0, len(result.warnings)) == ("holds", True, 1)
+    assert (result.verdict, result.recovery[0].states > 0, len(own_warnings(result))) == ("holds", True, 1)
 
 
 def test_broken_design_rule_does_not_hide_a_stuck_state(with_recovery):

@@ -120,7 +120,9 @@ def test_a_violation_on_a_shrunk_cluster_counts_only_if_it_replays_on_the_declar
     assert replay(found.violation.trace.export("json"), Announced).outcome is Replay.REPRODUCED
     spared = check_for(NeedsTwoHeralds())
     assert spared.verdict == "holds"
-    assert any("heralds=1" in each for each in spared.warnings)
+    shrunk, declared = (each for each in spared.coverage.runs if each.purpose == "combination")
+    assert "heralds=1" in shrunk.outcome
+    assert (declared.parameters["heralds"], declared.outcome.startswith("all"), spared.warnings) == (2, True, ())
 
 
 class AssertingBaron(Baron):

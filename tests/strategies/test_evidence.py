@@ -247,4 +247,4 @@ def test_a_pass_lists_the_lowest_searches_that_had_too_many_states(variant, monk
     keep_only(monkeypatch, lambda run: isinstance(run, Search) and run.purpose != "next sizes")
     intercept(monkeypatch, limit_epochs)
     result = check_for(variant("rounds", ("not self.has_old_answer", "True"))())
-    assert result.coverage.left_out == ("exhaustive searches at epochs=3; nodes=5 epochs=2 (too many states)",)
+    assert result.coverage.left_out == ("exhaustive searches at epochs=3; nodes=5 epochs=2 (too large for this check)",)

@@ -93,7 +93,7 @@ def test_memory_exhaustion_falls_back_to_bounded_messages(monkeypatch: pytest.Mo
     result = check_for(Hearing.with_network(Bag(capacity=1))(), 600.0)
     assert (result.verdict, result.any_messages) == (Verdict.HOLDS, False)
     assert result.coverage is not None
-    assert result.coverage.complete
+    assert (result.coverage.is_final, result.coverage.literals) == (True, ("Bag(capacity=1)",))
     assert result.bounded == driver.TOO_MANY_STATES
 
 

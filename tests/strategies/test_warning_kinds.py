@@ -12,6 +12,7 @@ from quorate.checker.core.warning import WarningKind, select_warnings
 from quorate.checker.runtime.serialisation import serialise
 
 from ..pipeline.test_rules import Counter
+from .plans import bounds_of
 
 
 def test_kind_survives_the_return_from_a_worker():
@@ -28,4 +29,4 @@ def test_earlier_search_withdraws_only_the_warnings_that_it_refutes():
     warnings = (describe_idle("taken"), *kept, describe_vacuous("exercised"))
     later = replace(result, properties=dict.fromkeys(properties, Verdict.INCONCLUSIVE), warnings=warnings)
     log = Log([Outcome(Search(result.parameters, ""), earlier)])
-    assert merge_usage(later, log).warnings == kept
+    assert merge_usage(later, log, bounds_of(Counter(most=1)).scope()).warnings == kept

@@ -221,3 +221,10 @@ def test_a_preset_declares_that_an_unclear_parameter_is_a_bound(sizes, is_raised
         result = check_for(oven(process, f"most: int = 3\n{sizes}" + every_oven("o.count < 4")))
     assert result.verdict == ("violated" if is_raised else "holds")
     assert any(("longer timers" if is_raised else "most stays at 3") in each for each in result.warnings)
+
+
+def test_a_limit_that_the_protocol_enforces_stays_fixed_as_without_the_timer(oven):
+    body = "require(self.count < self.most); self.count += 1; self.bake = Timer(self.count)"
+    reset = "\n@action\ndef reset(self) -> None:\n    self.count = 0"
+    protocol = oven(LIMITED.format(argument="", body=body) + reset, "most: int = 4\n" + every_oven("True"))
+    assert bounds_of(protocol).fixed == ("most",)

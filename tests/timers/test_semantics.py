@@ -6,6 +6,7 @@ import pytest
 
 from quorate.checker import bmc, check, check_for, prove, replay, simulate
 from quorate.checker.core import ModelFailed
+from quorate.checker.pipeline import real_time
 from quorate.checker.strategies import shrinking
 from quorate.models.language import ModelError
 from quorate.traces import read
@@ -124,12 +125,19 @@ def test_class_in_two_clusters(engine, build):
     """
     step = "self.short, self.long = Timer(4), Timer(5)"
     assert verdict(build(step, protocol=protocol), engine) == "holds"
-    assert verdict(build(step, protocol=protocol, faults="Clocks(30)"), engine) == "violated"
+    # With this drift there is no margin, but on one clock the order still holds.
+    assert verdict(build(step, protocol=protocol, faults="Clocks(30)"), engine) == "inconclusive"
+    assert verdict(build(step.replace("Timer(5)", "Timer(3)"), protocol=protocol), engine) == "violated"
 
 
-def test_counterexample_without_times_is_no_violation(build):
+def test_counterexample_without_times_is_no_violation(build, monkeypatch):
     model = two_waits(build, 9, never=OUTLIVES_BOTH)
-    for result in (check(model), check(model, engine="reference"), bmc(model, 6), simulate(model, walks=200)):
+    assert [check(model, engine=each).verdict for each in ("auto", "reference")] == ["holds", "holds"]
+    with monkeypatch.context() as patch:
+        patch.setattr(real_time, "EXACT_STATES", 2)
+        unfinished = check(model, engine="reference")
+    assert "with exact time, the limit of 2 states" in unfinished.reason
+    for result in (unfinished, bmc(model, 6), simulate(model, walks=200)):
         assert (result.verdict, result.violations, result.properties["avoided"]) == ("inconclusive", (), "inconclusive")
         assert result.unconfirmed.is_impossible
         assert "one timer for the sum" in result.reason
@@ -137,9 +145,9 @@ def test_counterexample_without_times_is_no_violation(build):
     assert (proof.outcome.value, proof.violation) == ("not proved", None)
 
 
-def test_error_without_times_is_inconclusive(build):
+def test_error_without_times_is_ruled_out_by_exact_time(build):
     fails = "require(self.short is None and self.long is not None); self.stage = 10"
-    assert verdict(two_waits(build, 9, fails, never="n.stage > 9")) == "inconclusive"
+    assert verdict(two_waits(build, 9, fails, never="n.stage > 9")) == "holds"
     with pytest.raises(ModelFailed):
         verdict(two_waits(build, 11, fails, never="n.stage > 9"))
 
