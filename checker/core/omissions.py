@@ -32,13 +32,16 @@ def list_fallbacks(log: Log) -> Iterator[str]:
 
 def list_gaps(log: Log) -> Iterator[str]:
     """Yield a warning for each part of the required work that did not run."""
-    skipped: dict[object, str] = {}
+    skipped: dict[object, Outcome] = {}
     for number, outcome in enumerate(log.outcomes):
+        if not outcome.invalid or _is_settled(outcome, log):
+            continue
+        # Of the values that were tried for one bound, the lowest says most.
         raised = outcome.run.raises if isinstance(outcome.run, Search) else ""
-        if outcome.invalid and not _is_settled(outcome, log):
-            # Of the values that were tried for one bound, the last is the lowest.
-            skipped[raised or number] = outcome.invalid
-    yield from skipped.values()
+        earlier = skipped.get(raised)
+        if earlier is None or outcome.run.parameters[raised] <= earlier.run.parameters[raised]:
+            skipped[raised or number] = outcome
+    yield from (each.invalid for each in skipped.values())
     if capped := [each.capped for each in log.outcomes if each.capped and not each.run.is_required]:
         yield f"{capped[0]} in {len(capped)} of the optional searches at higher bounds; they cover nothing"
     yield from (each.run.shortfall for each in log.outcomes if each.run.shortfall and not each.lacks_native)

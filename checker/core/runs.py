@@ -109,6 +109,8 @@ class Outcome:
     """Further findings, for the plan that asked for the run."""
     capped: Stop = COMPLETED
     """The user's state limit, if the search reached it."""
+    has_checked_rest: bool = False
+    """Whether only a property ruled out the bounds, and a search of the others finished."""
     needs_declared: bool = False
     """Whether a search of shrunk clusters found a violation that does not replay on the declared ones."""
     share: float = 1.0

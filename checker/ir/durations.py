@@ -13,11 +13,12 @@ from ...models.language.arithmetic import names_in
 from ...models.language.memo import once_per_check
 from ...models.language.parameters import dependent_parameters
 from ...models.semantics.timers.timing import START, is_generated_file
-from .expressions import Arithmetic, ArithmeticOp, Call, Equal, Expr, Literal, Order, Parameter
+from .expressions import Arithmetic, ArithmeticOp, Call, Equal, Expr, Literal, Order, Parameter, ReadField
 from .frozen import Node
 from .program import Program
 from .statements import Require
-from .types import Int, OptionalT, Type
+from .timers import is_timer
+from .types import Int, MapT, OptionalT, Type
 from .value_flow import Value, ValueFlow
 from .walk import walk
 
@@ -48,7 +49,7 @@ class _Analysis:
         starts = {name for name in program.functions if name.endswith(START)}
         self._flow = ValueFlow(program, starts)
         self._nodes: list[Node] = []
-        durations = []
+        calls = []
         for name, function in program.functions.items():
             if name in program.rules:  # `@fits` only relates the parameters
                 continue
@@ -56,22 +57,38 @@ class _Analysis:
                 if not is_generated_file(node.place.file):
                     self._nodes.append(node)
                     if isinstance(node, Call) and node.functions[0] in starts:
-                        durations.append(Value(name, node.arguments[0]))
-        self._inputs = list(self._flow.inputs(durations))
+                        calls.append((Value(name, node), Value(name, node.arguments[0])))
+        unread = self._find_unread_starts()
+        self._inputs = list(self._flow.inputs(duration for start, duration in calls if start not in unread))
+        self._unread_inputs = list(self._flow.inputs(duration for start, duration in calls if start in unread))
+
+    def _find_unread_starts(self) -> set[Value]:
+        """Return the starts of timers that no code tests, so that their durations make no difference."""
+        read = {each.name for each in self._nodes if isinstance(each, ReadField)}
+        read.update(
+            part for name in self._program.functions if name.startswith("outlasts$") for part in name.split("$")
+        )
+        unread, tested = set[Value](), set[Value]()
+        for (_, field), values in list(self._flow.stored.items()):
+            if any(is_timer(each.expr.type) for each in values):
+                (tested if field in read else unread).update(self._flow.origins(values))
+        return unread - tested
 
     def classify(self, name: str) -> TimeRole:
         """Return the role of one parameter."""
         names = dependent_parameters(self._program.cls, [name])
         numbers = [each for each in self._inputs if _is_bounded_by(each.expr.type, names)]
+        is_direct = self._sets_duration(names, numbers)
         if not numbers:
-            return TimeRole.DURATION
-        has_other_use = self._is_compared(names)
-        if self._sets_duration(names, numbers):
+            is_bound = not is_direct and any(_is_bounded_by(each.expr.type, names) for each in self._unread_inputs)
+            return TimeRole.COUNTER if is_bound else TimeRole.DURATION
+        has_other_use = self._has_other_use(names)
+        if is_direct:
             is_unclear = has_other_use
         elif has_other_use or (self._counts_by_one(numbers) and self._only_ends_runs(names)):
             return TimeRole.COUNTER
         else:
-            is_unclear = self._grows(numbers)
+            is_unclear = self._grows(numbers) or any(map(any, self._list_comparisons(names)))
         if not is_unclear:
             return TimeRole.DURATION
         return TimeRole.COUNTER if self._is_raised_by_preset(name) else TimeRole.UNCLEAR
@@ -83,10 +100,16 @@ class _Analysis:
         handlers = {each.function for process in self._program.processes for each in process.handlers}
         return any(self._flow.is_chosen(each) and each.function not in handlers for each in numbers)
 
-    def _is_compared(self, names: frozenset[str]) -> bool:
-        """Return whether two numbers within the bound are compared, so that they matter without any timer."""
-        pairs = ((each.left, each.right) for each in self._nodes if isinstance(each, Equal | Order))
-        return any(all(_is_bounded_by(side.type, names) for side in pair) for pair in pairs)
+    def _has_other_use(self, names: frozenset[str]) -> bool:
+        """Return whether numbers within the bound matter without any timer: as keys, or compared with each other."""
+        keys = (each.type.key for each in self._nodes if isinstance(each, Expr) and isinstance(each.type, MapT))
+        return any(_is_bounded_by(key, names) for key in keys) or any(map(all, self._list_comparisons(names)))
+
+    def _list_comparisons(self, names: frozenset[str]) -> Iterator[tuple[bool, bool]]:
+        """Yield for each comparison whether its two sides are numbers within the bound."""
+        for each in self._nodes:
+            if isinstance(each, Equal | Order):
+                yield _is_bounded_by(each.left.type, names), _is_bounded_by(each.right.type, names)
 
     def _only_ends_runs(self, names: frozenset[str]) -> bool:
         """Return whether the code reads the parameter only in `require`."""

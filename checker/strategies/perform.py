@@ -85,6 +85,7 @@ def _perform(query: SearchQuery, run: Run, end: float) -> Outcome:
     outcome = _attempt(query, run, end)
     if isinstance(outcome, Outcome):
         return outcome
+    has_checked_rest = False
     for rest in list_remainders(query, run, outcome):
         other = _perform(rest.query, rest.run, end)
         if other.bounded and isinstance(rest.run, Search):
@@ -92,7 +93,8 @@ def _perform(query: SearchQuery, run: Run, end: float) -> Outcome:
             other = _perform(rest.query, bounded, end)
         if is_violation(other, query.ignored) or other.unfinished or other.is_untraced:
             return replace(other, run=run)
-    return Outcome(run, invalid=outcome.warning)
+        has_checked_rest = other.is_exhaustive and rest.query.without == query.without
+    return Outcome(run, invalid=outcome.warning, has_checked_rest=has_checked_rest)
 
 
 def _attempt(query: SearchQuery, run: Run, end: float) -> Outcome | InvalidBounds:

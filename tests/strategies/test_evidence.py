@@ -248,3 +248,9 @@ def test_a_pass_lists_the_lowest_searches_that_had_too_many_states(variant, monk
     intercept(monkeypatch, limit_epochs)
     result = check_for(variant("rounds", ("not self.has_old_answer", "True"))())
     assert result.coverage.left_out == ("exhaustive searches at epochs=3; nodes=5 epochs=2 (too large for this check)",)
+
+
+def test_a_property_that_fails_initially_at_higher_bounds_does_not_stop_the_others(variant, quickly):
+    declared = "    @invariant\n    def is_declared(self) -> bool:\n        return self.crashes < 2\n\n    @invariant"
+    model = variant("crashes", ("    @invariant", declared), ("0, 2)] = durable(2)", "0, 6)] = durable(6)"))
+    assert check_for(model()).violation.name == "nodes_are_sound"

@@ -182,6 +182,7 @@ def store(self, value: int) -> None:
 
 @action
 def step(self, {argument}) -> None:
+    require(self.bake is None)
     {body}
 """
 CHOSEN = 'wanted: Annotated[int, Range(1, "most")]'
@@ -204,6 +205,7 @@ CHOSEN = 'wanted: Annotated[int, Range(1, "most")]'
             "require(self.other <= self.count); self.store(self.count + 2); self.bake = Timer(self.count)",
             TimeRole.COUNTER,
         ),
+        (CHOSEN, "self.count = wanted; self.alarm = Timer(self.count)", TimeRole.COUNTER),
         ("", "self.count = max(1, 2 * self.count); self.bake = Timer(self.count)", TimeRole.UNCLEAR),
         (CHOSEN, "require(wanted > self.count); self.count = wanted; self.bake = Timer(wanted)", TimeRole.UNCLEAR),
     ],

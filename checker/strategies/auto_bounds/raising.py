@@ -28,6 +28,9 @@ TINY_SEARCH = 5_000
 MAX_DOUBLED, MAX_ADDED_SYMBOLS = 32, 2
 """The limits of a default check. Beyond them, layouts and permutations cost time that no count of states shows."""
 
+MAX_RAISES_PAST_PROPERTY = 3
+"""The times that a bound is doubled for the other properties, after one has failed in an initial state."""
+
 TIME_SHARE = 0.35
 """The part of the remaining time for one search, so that one bound that is too large leaves time for the others."""
 
@@ -51,6 +54,7 @@ def raise_bounds(
     only_pruning, is_timed = bounds.only_pruning, math.isinf(budget)
     too_large = Known([each for each in earlier if not each.is_exhaustive])
     dropped, careful = set(kept), set[str]()
+    ruled_out: list[Search] = []
     for name in cycle(bounds.order):
         result = start.result
         assert result is not None
@@ -84,6 +88,22 @@ def raise_bounds(
             careful.add(name)
         else:
             dropped.add(name)
+            if outcome.has_checked_rest and not is_timed and name not in bounds.clusters and not is_symbol:
+                ruled_out.append(on_network_of(start, run))
+    for run in ruled_out:
+        yield from _raise_past_property(bounds, run)
+
+
+def _raise_past_property(bounds: Bounds, run: Search) -> Series:
+    """Go on raising a bound that fails a property initially, so that this property hides no bug of the others."""
+    for _ in range(MAX_RAISES_PAST_PROPERTY):
+        higher = bounds.raise_to(run.parameters, {run.raises: min(2 * run.parameters[run.raises], MAX_DOUBLED)})
+        if higher == run.parameters:
+            return
+        run = replace(run, parameters=higher, leads=False)
+        outcome: Outcome = yield from search(run)
+        if not outcome.has_checked_rest:
+            return
 
 
 def keeps_majorities(bounds: Bounds, lower: Parameters, higher: Parameters) -> bool:

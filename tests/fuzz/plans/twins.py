@@ -93,6 +93,8 @@ def _is_number(node):
 def add_timer(source, _):
     """Start a timer that nothing reads in the first action. Its duration grows with a number, if there is one."""
     tree = ast.parse(source)
+    if not classes(tree, "Process"):
+        return
     cls = classes(tree, "Process")[-1]
     numbers = [each.target.id for each in fields(cls) if ast.unparse(each.value) == "durable(0)"]
     duration = f"10 * (self.{numbers[0]} + 1)" if numbers else "10"
