@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from ...traces.show import format_bounds
-from .coverage import ANY, Parameters
+from .coverage import ANY, Coverage, Parameters
 from .runs import Log, Outcome, Scope, Search, Walks, is_within
 from .warning import TaggedWarning, WarningKind, select_warnings
 
@@ -45,6 +45,18 @@ def list_gaps(log: Log) -> Iterator[str]:
     if capped := [each.capped for each in log.outcomes if each.capped and not each.run.is_required]:
         yield f"{capped[0]} in {len(capped)} of the optional searches at higher bounds; they cover nothing"
     yield from (each.run.shortfall for each in log.outcomes if each.run.shortfall and not each.lacks_native)
+
+
+def list_simulated(coverage: Coverage) -> Iterator[str]:
+    """Yield a warning if random walks took the place of the search for a change of leader."""
+    if not coverage.simulated_only:
+        return
+    changed = [f"{name}={value}" for name, value in coverage.simulated_only.items() if value != coverage.given[name]]
+    bounds = f" (with {', '.join(changed)})" if changed else ""
+    yield (
+        f"a change of leader{bounds} was covered only by simulation; "
+        "to explore it exhaustively, set those bounds with -p"
+    )
 
 
 def _is_settled(shrunk: Outcome, log: Log) -> bool:

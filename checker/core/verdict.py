@@ -13,7 +13,7 @@ from dataclasses import replace
 from ...traces.show import format_bounds, pluralise
 from ..runtime.stop import COMPLETED, StopReason
 from .claims import build_coverage, merge_usage
-from .omissions import list_fallbacks, list_gaps
+from .omissions import list_fallbacks, list_gaps, list_simulated
 from .result import Doubt, Result, Verdict
 from .runs import Log, Outcome, Scope, Search, covers
 from .statistics import Statistics
@@ -96,6 +96,8 @@ def _with_log(result: Result, log: Log, scope: Scope, *, has_failed: bool) -> Re
         warnings += list_gaps(log)
         if log.is_timed and (stop := log.shortfall) and not result.doubts:
             warnings.append(f"{stop} before the required searches finished, so this covers less than a default check")
+    if not result.violations:
+        warnings += list_simulated(coverage)
     if log.stop.reason is StopReason.INTERRUPTED:
         result = replace(result, interrupted=True, stop_reason=StopReason.INTERRUPTED)
     elif log.stop and result.exhaustive and not result.violations and not (coverage.is_final and coverage.minimum_met):

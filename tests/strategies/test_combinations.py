@@ -122,7 +122,8 @@ def test_a_violation_on_a_shrunk_cluster_counts_only_if_it_replays_on_the_declar
     assert spared.verdict == "holds"
     shrunk, declared = (each for each in spared.coverage.runs if each.purpose == "combination")
     assert "heralds=1" in shrunk.outcome
-    assert (declared.parameters["heralds"], declared.outcome.startswith("all"), spared.warnings) == (2, True, ())
+    assert (declared.parameters["heralds"], declared.outcome.startswith("all")) == (2, True)
+    assert not [each for each in spared.warnings if "is in no cluster" not in each]  # this file has other processes
 
 
 class AssertingBaron(Baron):

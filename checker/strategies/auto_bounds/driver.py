@@ -265,11 +265,6 @@ class AutomaticCheck:
     def _warnings(self, result: Result) -> Iterator[str]:
         coverage = result.coverage
         assert coverage is not None
-        if coverage.simulated_only and not result.violations:
-            yield (
-                f"a change of leader{self._query.describe_changes(coverage.simulated_only)} was covered only by "
-                "simulation; to explore it exhaustively, set those bounds with -p"
-            )
         for name in self._bounds.clusters:
             if result.parameters[name] < self._bounds.given[name]:
                 size = f"{name}={result.parameters[name]}"
