@@ -6,7 +6,20 @@ from typing import Annotated
 import pytest
 
 from quorate.checker import Verdict, check, check_for, replay, with_node
-from quorate.models.language import Bag, External, ModelError, Range, action, durable, invariant, require
+from quorate.models.language import (
+    Bag,
+    Cluster,
+    External,
+    MessageSet,
+    ModelError,
+    Protocol,
+    Range,
+    action,
+    cluster,
+    durable,
+    invariant,
+    require,
+)
 from quorate.models.raft.external import ExternalRaft
 from quorate.traces import Replay
 
@@ -222,7 +235,13 @@ def test_an_ignored_crash_fixes_nothing_even_without_a_key():
     assert replay(trace, raft(forgets, NO_CRASH, ('"hidden"', '"other"'))).outcome is Replay.STALE
 
 
-class Unwitnessed(Election):
+class Unwitnessed(Protocol):
+    """`Election` without its witness, which an override would keep."""
+
+    voters: Cluster[Voter] = cluster(2)
+    tries: int = 1
+    network = MessageSet()
+
     @invariant
     def one_winner(self) -> bool:
         return sum(voter.won for voter in self.voters) <= 1
