@@ -1,4 +1,4 @@
-"""The work that a check with automatic bounds left out. No other code reports it.
+"""The work that a check with automatic bounds left out.
 
 What the user can repair is a warning, which fails a strict check. A limit that is normal for a check is a line of its
 summary.
