@@ -200,6 +200,21 @@ def test_a_spare_worker_walks_while_the_initial_search_stalls(monkeypatch):
     assert (result.verdict, label_raised(result.coverage)) == ("violated", "found with")
 
 
+def test_spare_walks_do_not_wait_for_every_required_batch(monkeypatch):
+    quick = plan(Stalls()).walks[: scheduler.STALLED_AFTER_RUNS]
+
+    def stall(run, do):
+        if run in quick:
+            return Outcome(run)
+        if isinstance(run, Search) or not run.is_spare:
+            signal.pause()
+        return do()
+
+    monkeypatch.setattr(scheduler, "INITIAL_WAIT_SECONDS", 0.0)
+    intercept(monkeypatch, stall)
+    assert check_for(Stalls(), threads=1).verdict == "violated"
+
+
 def test_a_cluster_below_three_voters_is_searched_with_more_rounds_and_its_own_lengths():
     declared = Realm(lines=3).parameters
     assert [declared | {"reigns": rounds} in searched(lines=3) for rounds in (2, 3, 4)] == [True] * 3
