@@ -56,6 +56,12 @@ def format_bounds(parameters: Mapping[str, object], format_value: Callable[[Any]
     return " ".join(f"{name}={format_value(value)}" for name, value in parameters.items())
 
 
+def format_changes(parameters: Mapping[str, object], given: Mapping[str, object]) -> str:
+    """Return a suffix such as ` (with terms=3)`, or an empty string if no parameter differs from its `given` value."""
+    changed = [f"{name}={value}" for name, value in parameters.items() if value != given[name]]
+    return f" (with {', '.join(changed)})" if changed else ""
+
+
 def pluralise(number: int, noun: str) -> str:
     """Format a count as `1 step` or `1,234 steps`."""
     return f"{number:,} {noun}{'' if number == 1 else 's'}"

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ...traces.show import format_bounds
+from ...traces.show import format_bounds, format_changes
 from .coverage import ANY, Coverage, Parameters
 from .runs import Log, Outcome, Scope, Search, Walks, is_within
 from .warning import TaggedWarning, WarningKind, select_warnings
@@ -47,12 +47,26 @@ def list_gaps(log: Log) -> Iterator[str]:
     yield from (each.run.shortfall for each in log.outcomes if each.run.shortfall and not each.lacks_native)
 
 
+def list_unfinished(log: Log) -> Iterator[str]:
+    """Yield a warning if the user's time budget ended the required work."""
+    if log.is_timed and log.shortfall:
+        yield f"{log.shortfall} before the required searches finished, so this covers less than a default check"
+
+
+def list_unraised(scope: Scope) -> Iterator[str]:
+    """Yield a warning for each bound that kept its value because it may be part of the design."""
+    for name in scope.possible_durations:
+        yield (
+            f"{name} stays at {scope.given[name]}, because it may limit the duration of a timer; if it only bounds "
+            "the search, give it a higher value in one of the model's sizes"
+        )
+
+
 def list_simulated(coverage: Coverage) -> Iterator[str]:
     """Yield a warning if random walks took the place of the search for a change of leader."""
     if not coverage.simulated_only:
         return
-    changed = [f"{name}={value}" for name, value in coverage.simulated_only.items() if value != coverage.given[name]]
-    bounds = f" (with {', '.join(changed)})" if changed else ""
+    bounds = format_changes(coverage.simulated_only, coverage.given)
     yield (
         f"a change of leader{bounds} was covered only by simulation; "
         "to explore it exhaustively, set those bounds with -p"

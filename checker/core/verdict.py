@@ -13,7 +13,7 @@ from dataclasses import replace
 from ...traces.show import format_bounds, pluralise
 from ..runtime.stop import COMPLETED, StopReason
 from .claims import build_coverage, merge_usage
-from .omissions import list_fallbacks, list_gaps, list_simulated
+from .omissions import list_fallbacks, list_gaps, list_simulated, list_unfinished, list_unraised
 from .result import Doubt, Result, Verdict
 from .runs import Log, Outcome, Scope, Search, covers
 from .statistics import Statistics
@@ -94,10 +94,11 @@ def _with_log(result: Result, log: Log, scope: Scope, *, has_failed: bool) -> Re
     if not has_failed:
         result = merge_usage(result, log, scope)
         warnings += list_gaps(log)
-        if log.is_timed and (stop := log.shortfall) and not result.doubts:
-            warnings.append(f"{stop} before the required searches finished, so this covers less than a default check")
+        if not result.doubts:
+            warnings += list_unfinished(log)
     if not result.violations:
         warnings += list_simulated(coverage)
+        warnings += list_unraised(scope)
     if log.stop.reason is StopReason.INTERRUPTED:
         result = replace(result, interrupted=True, stop_reason=StopReason.INTERRUPTED)
     elif log.stop and result.exhaustive and not result.violations and not (coverage.is_final and coverage.minimum_met):
