@@ -15,7 +15,15 @@ from .unused import check_unused
 @once_per_check
 def model_caveats(program: Program) -> tuple[str, ...]:
     """Return the warnings. Raises: `ModelError` if a candidate change has no effect."""
-    return *check_unused(program), *specification_warnings(program), *_instant_restarts(program)
+    return *check_unused(program), *specification_warnings(program), *_instant_restarts(program), *_doubts(program)
+
+
+def _doubts(program: Program) -> Iterator[str]:
+    for step, place in program.doubtful_guards:
+        yield (
+            f"a lookup in {step}, at line {place.line}, might fail if heard(...) had fewer messages; only the "
+            "reference engine tries that, so test its index or key first"
+        )
 
 
 def _instant_restarts(program: Program) -> Iterator[str]:

@@ -129,7 +129,8 @@ def _as_quantifier(scope: LocalScope, node: ast.Call, owner: ir.Expr, test: ast.
         return None
     items = lower_generator(scope, given)
     is_ordered = not any(isinstance(each, ir.Generator) and is_unordered(each.iterable) for each in ir.walk(items))
-    if is_ordered or not may_fail(with_callees(functions, *deferred_parts(items))):
+    is_nested = isinstance(given.generators[0].iter, ast.GeneratorExp)  # its items are computed one by one too
+    if is_ordered or not may_fail(with_callees(functions, *([items] if is_nested else deferred_parts(items)))):
         return None
     if scope.has_effects(owner):
         raise unsupported_error(scope, node, "a generator before an operand with a side effect")

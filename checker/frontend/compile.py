@@ -52,6 +52,7 @@ from .guard_rule import check_guard_rule
 from .guards import check_guards
 from .identities import symmetric_names
 from .iteration_order.analysis import check_order_free
+from .iteration_order.probing import probe_skipped_items
 from .nesting import too_deep
 from .placement import check_guards_before_sync, check_placement
 from .proofs import check_premises, check_proof_histories
@@ -59,7 +60,7 @@ from .scope import CompilationAborted
 from .signatures import check_messages
 from .source import SourceIndex, is_bundled_file, name_place
 from .symbols import SymbolTable, defining_class, find_method
-from .symmetry import check_identities, check_skips, record_asymmetries
+from .symmetry import check_identities, find_hiding_skips, record_asymmetries
 from .timers.lowering import lower_timers
 from .timers.rules import check_timers
 from .types import Annotations, origin_of
@@ -128,6 +129,9 @@ def _check(program: ir.Program, compiler: FunctionCompiler) -> ir.Program:
     # The program lacks what had errors, so these checks can only miss further ones.
     for check in CHECKS:
         compiler.errors += check(program)
+    if skips := list(find_hiding_skips(program)):
+        program, refusals = probe_skipped_items(program, skips, sources)
+        compiler.errors += refusals
     _raise_first(compiler, sources.file(program.cls))
     program = lower_timers(program, compiler)
     verify(program)
@@ -136,9 +140,9 @@ def _check(program: ir.Program, compiler: FunctionCompiler) -> ir.Program:
 
 def check_step_rules(program: ir.Program) -> tuple[ir.Program, list[ModelError]]:
     """Check `heard`, `sync` and signatures, which no engine may run unchecked. Return the program with its limits."""
-    errors, limits = check_guard_rule(program)
+    checked, errors = check_guard_rule(program)
     errors += [*check_placement(program), *check_guards_before_sync(program), *check_messages(program)]
-    return program.replaced(limits=limits), errors
+    return checked, errors
 
 
 def _check_notes(program: ir.Program, compiler: FunctionCompiler) -> Iterator[ModelError]:
@@ -165,7 +169,7 @@ CHECKS = (
         check_quorums,
         check_parameter_constraints,
     ),
-    *(check_members, check_ghosts, check_guards, check_identities, check_order_free, check_skips),
+    *(check_members, check_ghosts, check_guards, check_identities, check_order_free),
     *(check_flags, check_proof_histories, check_premises),
 )
 """Whole-program checks, which run on the functions that have been type-checked."""

@@ -27,8 +27,9 @@ from .iteration_order.skipping import find_failures
 from .totality import Totality
 
 
-def check_guard_rule(program: ir.Program) -> tuple[list[ModelError], tuple[Limit, ...]]:
-    """Return the uses of `heard` that break the rule, and the limits on parameters that the others rely on."""
+def check_guard_rule(program: ir.Program) -> tuple[ir.Program, list[ModelError]]:
+    """Return the program with the limits and doubts of its uses of `heard`, and the uses that break the rule."""
+    doubts: dict[str, ir.Place] = {}
     hearing, errors, limits = hearing_functions(program), dict[object, ModelError](), list[Limit]()
     for cluster in program.clusters if hearing else ():
         (process,) = (each for each in program.processes if each.type == cluster.process)
@@ -38,7 +39,10 @@ def check_guard_rule(program: ir.Program) -> tuple[list[ModelError], tuple[Limit
             for error in rule.errors:  # one mistake often has several consequences
                 errors.setdefault(error.place and (error.place.file, error.place.line), error)
             limits += rule.totality.limits
-    return list(errors.values()), tuple(dict.fromkeys(limits))
+            if rule.doubt:
+                doubts[step] = rule.doubt
+    checked = program.replaced(limits=tuple(dict.fromkeys(limits)), doubtful_guards=tuple(doubts.items()))
+    return checked, list(errors.values())
 
 
 class _GuardRule(TrendAnalysis):
@@ -48,6 +52,8 @@ class _GuardRule(TrendAnalysis):
         changed = fields_written(program, *_up_to_last_use(step.body, hearing))
         super().__init__(program, Signs(program, step.name, changed))
         self.errors: list[ModelError] = []
+        self.doubt: ir.Place | None = None
+        """A lookup whose failure more messages may hide, which only the search can rule out."""
         self.totality = Totality(program, self.signs)
         self._cluster = cluster
         self._senders = cache(partial(sending_clusters, program, receiver=cluster))
@@ -115,14 +121,23 @@ class _GuardRule(TrendAnalysis):
             deciding = [operands[0].outline(), operands[1]]
         if not control and not any(deciding):
             return
+        is_likely = self._may_fail(function, node, is_strict=False) or isinstance(node, ir.Nth)
         # A failure that more messages can prevent would go unnoticed, so even an unlikely one counts.
-        is_strict = any(deciding) or not control.rises() or isinstance(node, ir.SeqItem)
+        can_be_hidden = any(deciding) or not control.rises()
+        if not is_likely and not (can_be_hidden and self._may_fail(function, node, is_strict=True)):
+            return
+        if not any(deciding) and self.totality.shows(function, node, join(operands).clusters):
+            return
+        if is_likely:
+            self.errors.append(make_error("heard-may-fail", node.place, use=_quote(node)))
+        elif self.doubt is None:
+            self.doubt = node.place
+
+    def _may_fail(self, function: ir.Function, node: ir.Expr, *, is_strict: bool) -> bool:
         key = function.name, is_strict
         if key not in self._partial:
             self._partial[key] = set(map(id, find_failures(self.program, function, self.signs if is_strict else None)))
-        is_partial = id(node) in self._partial[key] or isinstance(node, ir.Nth)
-        if is_partial and (any(deciding) or not self.totality.shows(function, node, join(operands).clusters)):
-            self.errors.append(make_error("heard-may-fail", node.place, use=_quote(node)))
+        return id(node) in self._partial[key]
 
 
 def _up_to_last_use(body: Sequence[ir.Stmt], hearing: frozenset[str]) -> Sequence[ir.Stmt]:

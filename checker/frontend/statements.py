@@ -9,7 +9,7 @@ from types import MappingProxyType
 from typing import Any, assert_never
 
 from ...models.language import ModelError, require, sync
-from ...models.language.loop_limit import MAX_ITERATIONS
+from ...models.language.loops import MAX_ITERATIONS
 from .. import ir
 from . import build
 from .aliasing.inlining import inline_helper
@@ -294,7 +294,7 @@ def _forget_assigned(scope: LocalScope, loop: ir.For) -> None:
 
 
 def _while(scope: LocalScope, node: ast.While) -> Block:
-    """Translate a loop as one over a range, which fails where `loop_limit` makes Python fail."""
+    """Translate a loop as one over a range, which fails where `prepare_loops` makes Python fail."""
     if node.orelse:
         return _loop_with_else(scope, node)
     count = build.name(build.temporary(node, "count"), node)

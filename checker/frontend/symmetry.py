@@ -10,9 +10,9 @@ from .. import ir
 from .constants import names_in
 from .errors import make_error
 from .identities import possible_names, symmetric_names
-from .iteration_order.analysis import OrderAnalysis, analyse_function, find_dependences, source_text
+from .iteration_order.analysis import OrderAnalysis, analyse_function, find_dependences
 from .iteration_order.orderings import is_unordered
-from .iteration_order.skipping import find_skips
+from .iteration_order.skipping import Skip, find_skips
 
 
 def record_asymmetries(program: ir.Program) -> ir.Program:
@@ -60,8 +60,8 @@ def _find_distinctions(program: ir.Program) -> Iterator[ir.Asymmetry]:
         )
 
 
-def check_skips(program: ir.Program) -> Iterator[ModelError]:
-    """Report the iterations over a set or map whose order decides whether a step or invariant fails."""
+def find_hiding_skips(program: ir.Program) -> Iterator[Skip]:
+    """Yield the iterations over a set or map whose order may hide a failure from the search."""
     analyses: dict[str, OrderAnalysis] = {}
     distinguished = cache(lambda: {each.name for each in _find_distinctions(program)})
     iterations: dict[int, int] = {}
@@ -75,11 +75,7 @@ def check_skips(program: ir.Program) -> Iterator[ModelError]:
             is_second = iterations.setdefault(id(skip.failure), id(source)) != id(source)
             name = _ordering_members(program, source)
             if is_second or not name or name in distinguished():
-                advice = (
-                    "iterate over sorted(...), or check every item in a separate loop first: one item can end this "
-                    f"iteration before another reaches line {skip.failure.place.line}, which may fail"
-                )
-                yield make_error("order-dependent", skip.iterable.place, iterable=source_text(source), advice=advice)
+                yield skip
 
 
 def _ordering_members(program: ir.Program, source: ir.Expr) -> str:

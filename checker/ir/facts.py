@@ -45,6 +45,8 @@ def find_facts(program: Program) -> ModelFacts:
         asks_lost_writes=program.asks_lost_writes,
         assigns_items=program.assigns_items,
         loops=program.loops,
+        reorderings=program.reorderings,
+        doubtful_steps=frozenset(step.rpartition(".")[2] for step, _ in program.doubtful_guards),
         error=program.uncompiled.what if program.uncompiled else "",
         is_without_retransmissions=program.uncompiled is not None,
         limits=program.limits,

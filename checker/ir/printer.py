@@ -107,7 +107,8 @@ def _if(s: ir.If) -> Iterator[str]:
 
 
 def _for(s: ir.For) -> Iterator[str]:
-    yield f"for {_pattern(s.target)} in {show_expr(s.iterable)}"
+    keyword = "for each" if s.is_exhaustive else "for"
+    yield f"{keyword} {_pattern(s.target)} in {show_expr(s.iterable)}"
     yield from _block(s.body, "  ")
 
 

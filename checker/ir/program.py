@@ -8,6 +8,7 @@ from types import FunctionType
 from ...models.language import Bag, Fifo, MessageSet, Place, Process, Protocol
 from ...models.language.faults import Fault
 from ...models.language.fields import StorageClass
+from ...models.language.orders import Reordering
 from ...models.semantics.facts import Limit
 from ...models.semantics.timers.timing import Timing
 from .expressions import Expr
@@ -173,7 +174,11 @@ class Program(Node):
     assigns_items: bool = False
     """Whether the source contains `x[key] = value`."""
     loops: frozenset[FunctionType] = frozenset()
-    """The Python functions that contain a `while` loop."""
+    """The Python functions that contain a `while` loop or one of the `reorderings`."""
+    reorderings: tuple[Reordering, ...] = ()
+    """The source of the iterations that evaluate every item, although they can end early."""
+    doubtful_guards: tuple[tuple[str, Place], ...] = ()
+    """The steps with a lookup that may fail and that more messages can skip or repair, each with its place."""
     widened_ref: Place | None = None
     """The first domain such as `Ref[A | B]`, for which the IR only has the type of all identities."""
     limits: tuple[Limit, ...] = ()

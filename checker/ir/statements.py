@@ -91,11 +91,15 @@ class If(Stmt):
 
 
 class For(Stmt):
-    """`for target in iterable: body`."""
+    """`for target in iterable: body`.
+
+    If it `is_exhaustive`, the loop fails if any item would fail as the first. No guard or exit can then hide a failure.
+    """
 
     target: Pattern
     iterable: Expr
     body: tuple[Stmt, ...]
+    is_exhaustive: bool = False
 
 
 class Return(Stmt):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import copy
 import tokenize
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, is_dataclass
@@ -10,7 +11,7 @@ from functools import wraps
 from types import CodeType, FunctionType
 from typing import Any
 
-from .parsing import parse_python
+from .parsing import parse_python, synthetic_tree
 
 PROPERTY_ADAPTERS: dict[Callable[..., bool], Callable[[type], Callable[..., bool] | None]] = {}
 """For a shared invariant, a function that returns the variant that suits a protocol class, or None to omit it."""
@@ -116,8 +117,7 @@ def rewrite(function: FunctionType, edit: Callable[[ast.FunctionDef], bool]) -> 
     """
     code = function.__code__
     try:
-        with tokenize.open(code.co_filename) as file:
-            module = parse_python(file.read(), code.co_filename)
+        module = _parse_again(code.co_filename)
     except (OSError, SyntaxError, ValueError):
         return  # The front end reports a missing source, if it needs the function.
     for node in ast.walk(module):
@@ -133,6 +133,13 @@ def rewrite(function: FunctionType, edit: Callable[[ast.FunctionDef], bool]) -> 
             by_position = {(each.co_name, each.co_firstlineno): each for each in nested_code(compiled)}
             function.__code__ = by_position[code.co_name, code.co_firstlineno]
             vars(function)["__quorate_definition__"] = node
+
+
+def _parse_again(file: str) -> ast.Module:
+    if generated := synthetic_tree(file):
+        return copy.deepcopy(generated)
+    with tokenize.open(file) as text:
+        return parse_python(text.read(), file)
 
 
 def rewritten_definition(function: FunctionType) -> ast.FunctionDef | None:

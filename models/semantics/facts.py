@@ -14,6 +14,7 @@ from weakref import WeakKeyDictionary
 
 from ..language import ModelError, Place, Protocol
 from ..language.memo import once_per_check
+from ..language.orders import Reordering
 from .lineage import before_network_change, has_only_bundled_code
 from .timers.timing import Timing
 
@@ -53,7 +54,11 @@ class ModelFacts(NamedTuple):
     assigns_items: bool = False
     """Whether the code contains `x[key] = value`, so that a step needs its own copy of each `Map`."""
     loops: frozenset[FunctionType] = frozenset()
-    """The functions that contain a `while` loop."""
+    """The functions that contain a `while` loop or one of the `reorderings`."""
+    reorderings: tuple[Reordering, ...] = ()
+    """The iterations that must try each item first."""
+    doubtful_steps: frozenset[str] = frozenset()
+    """The methods that may fail only if `heard` has fewer messages, so that each subset must be tried."""
     error: str = ""
     """The first compile error, if the facts come from only a part of the model."""
     is_without_retransmissions: bool = False

@@ -11,6 +11,7 @@ from ..language.records import is_signed
 from .cardinality import require_enumerable
 from .shape import Shape
 from .state import Envelope, snapshot_value
+from .steps import StepFailed
 
 T = TypeVar("T")
 
@@ -30,6 +31,17 @@ class Inbox:
         for source, _, message in envelopes:
             senders = self.by_class.setdefault(type(message), {})
             senders[message] = senders.get(message, NOBODY) | {source}
+
+    def without(self, message: Any, sender: Ref[Any]) -> Inbox:
+        """Return the inbox in which a message of a sender has yet to arrive. None stands for all that it forges."""
+        if message is None:
+            fewer = Inbox((), self.faulty - {sender})
+            fewer.by_class = self.by_class
+            return fewer
+        fewer, kind = Inbox((), self.faulty), type(message)
+        senders = {**self.by_class[kind], message: self.by_class[kind][message] - {sender}}
+        fewer.by_class = {**self.by_class, kind: senders}
+        return fewer
 
     def hear(self, shape: Shape) -> Hear:
         """Return the function that answers `heard` from this inbox, without a cache."""
@@ -82,6 +94,14 @@ class Question:
                 answer |= senders
         return answer
 
+    def list_matches(self, inbox: Inbox) -> Iterator[tuple[Any, Ref[Any]]]:
+        """Yield the messages behind a known answer with their senders. A forged message is None."""
+        for message, senders in inbox.by_class.get(self.kind, {}).items():
+            if message == self.message or self.verdicts.get(message):
+                yield from ((message, sender) for sender in senders)
+        if self.is_forgeable:
+            yield from ((None, sender) for sender in inbox.faulty)
+
     def ask(self, inbox: Inbox, where: Where | None) -> Senders:
         """Return the answer, applying the pattern wherever its verdict is not known."""
 
@@ -108,11 +128,14 @@ class Guarded(Generic[T]):
 
     `run` takes the step. It must ask the same questions after the same answers, so it always gets the same objects:
     equal sets may iterate in different orders.
+
+    A step that `is_doubtful` fails if it would fail with only some of the messages.
     """
 
-    __slots__ = ("_root", "_run", "_shape")
+    __slots__ = ("_is_doubtful", "_root", "_run", "_shape")
 
-    def __init__(self, shape: Shape, run: Callable[[Hear], T]) -> None:
+    def __init__(self, shape: Shape, run: Callable[[Hear], T], *, is_doubtful: bool = False) -> None:
+        self._is_doubtful = is_doubtful
         self._shape = shape
         self._run = run
         self._root: dict[Senders, Any] = {}
@@ -121,6 +144,29 @@ class Guarded(Generic[T]):
         """Return the result of the step with this inbox. Raise `ModelError` if the caller has none."""
         if inbox is None:
             raise ModelError("heard-unsupported", "this command does not support models that call heard(...)")
+        if self._is_doubtful:
+            return self._try_subsets(inbox, frozenset(), set())
+        return self._look_up(inbox)
+
+    def _try_subsets(self, inbox: Inbox, removed: frozenset[object], tried: set[frozenset[object]]) -> T:
+        """Return a failure with this inbox or a smaller one, or else the result with this one."""
+        result = self._look_up(inbox)
+        if isinstance(result, StepFailed):
+            return result
+        matches: set[tuple[Any, Ref[Any]]] = set()
+        node = self._root.get(NOBODY)
+        while type(node) is Question:  # no other message can change the run
+            matches.update(node.list_matches(inbox))
+            node = node.branches.get(cast(Senders, node.recall(inbox)))
+        for match in sorted(matches, key=repr):
+            if (fewer := removed | {match}) not in tried:
+                tried.add(fewer)
+                other = self._try_subsets(inbox.without(*match), fewer, tried)
+                if isinstance(other, StepFailed):
+                    return other
+        return result
+
+    def _look_up(self, inbox: Inbox) -> T:
         node = self._root.get(NOBODY, _UNKNOWN)
         while type(node) is Question:
             node = node.branches.get(cast(Senders, node.recall(inbox)), _UNKNOWN)

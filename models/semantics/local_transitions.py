@@ -9,6 +9,7 @@ from typing import Any, NamedTuple, NoReturn
 
 from ..language import ModelError, Ref
 from ..language.decorators import Disabled
+from ..language.orders import in_every_order
 from ..language.process import Hear, Where
 from ..language.recovery import retransmissions_of
 from .choices import combinations
@@ -163,7 +164,8 @@ class LocalTransitions:
             if method or not self._shape.hears or self._is_unchecked(step):
                 return StepFailed(step, self._misplaced("heard", bool(method)))
             run = partial(self._run_with, step, number, fields, step.name)
-            return self._guarded.setdefault((step, fields), Guarded(self._shape, run))
+            is_doubtful = step.name in self._shape.facts.doubtful_steps
+            return self._guarded.setdefault((step, fields), Guarded(self._shape, run, is_doubtful=is_doubtful))
 
     def _run_with(self, step: Step, number: int, fields: Locals, method: str, hear: Hear) -> Done:
         self._hear = hear
@@ -177,7 +179,7 @@ class LocalTransitions:
 
     def _run(self, step: Step, number: int, fields: Locals, method: str) -> Effect | Cut | None:
         self._has_synced = False
-        is_enabled = self.call(step, number, fields, self._hear, self._note_sync, method)
+        is_enabled = in_every_order(self.call, step, number, fields, self._hear, self._note_sync, method)
         if self._has_synced and (step.kind is Kind.CRASH or not self._shape.syncs or self._is_unchecked(step)):
             raise StepFailed(step, self._misplaced("sync", step.kind is Kind.CRASH))
         if self._has_synced and not is_enabled:
@@ -235,7 +237,7 @@ class LocalTransitions:
         seat.cut.clear()
         try:
             restarting = step._replace(arguments=arguments or ())
-            if restart and arguments is not None and not self.call(restarting, number, left, None, method=restart):
+            if restart and arguments is not None and not self._restarts_after(restarting, number, left, restart):
                 return None
             seat.outbox[:0] = posted
             seat.cut.update(cut)
@@ -244,6 +246,9 @@ class LocalTransitions:
             return StepFailed(step, self._misplaced("heard", True))
         except StepFailed as failed:
             return failed
+
+    def _restarts_after(self, step: Step, number: int, left: Locals, restart: str) -> bool:
+        return in_every_order(partial(self.call, step, number, left, None, method=restart))
 
     def _conclude(self, step: Step, number: int, fields: Locals) -> Effect | Cut:
         """Return the effect that a step from `fields` has left in the view."""

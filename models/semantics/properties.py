@@ -15,6 +15,7 @@ from ..language.errors import place_of
 from ..language.hints import annotated_names, type_hints
 from ..language.inheritance import find_witness, most_derived
 from ..language.memo import once_per_check
+from ..language.orders import ORDERS, in_every_order
 from .facts import facts_of
 from .shape import Shape, methods_with_role
 from .steps import Step
@@ -76,7 +77,10 @@ class PropertyFailed(Exception):
 def evaluate_predicate(name: str, function: Callable[..., bool], *arguments: Any) -> bool:
     """Evaluate a predicate of the model, wrapping any exception in `PropertyFailed`."""
     try:
-        return bool(function(*arguments))
+        holds = function(*arguments)
+        if ORDERS.sizes:  # only then is it worth the calls
+            holds = in_every_order(function, *arguments)
+        return bool(holds)
     except BdbQuit as quitting:
         raise KeyboardInterrupt from quitting
     except Exception as cause:

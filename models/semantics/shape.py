@@ -18,7 +18,7 @@ from ..language.errors import place_of
 from ..language.fields import FieldDeclaration, StorageClass
 from ..language.forwarding import FORWARDED
 from ..language.hints import is_admitted, type_hints
-from ..language.loop_limit import limit_loops
+from ..language.loops import prepare_loops
 from ..language.memo import once_per_check
 from ..language.protocol import cluster_classes, reject_assignments
 from ..language.records import MESSAGES, union_order
@@ -201,7 +201,7 @@ class Shape:
             what = f"the timers of {cls.__name__} need a compiled model"
             raise facts.refusal or ModelError("timer-place", what, place=place_of(cls), because=facts.error)
         for function in facts.loops:
-            limit_loops(function)
+            prepare_loops(function, facts.reorderings)
         self._build_converters(facts.assigns_items)
 
     @property

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 from ..language import Crash, ModelError, Protocol
 from ..language.external import is_external
 from ..language.memo import unchanging_models
+from ..language.orders import in_every_order
 from .choices import choices
 from .faults import ByzantineSemantics, FaultEffect
 from .forgery import Forgeries, minimal_witness
@@ -204,16 +205,17 @@ class System(Instance):
 
     def _run(self, state: State, step: Step) -> Tried | None:
         view = self._running
-        protocol = view.lend_protocol(state)
-        if not run_guarded(
-            step, getattr(protocol, step.name), self.shape.thaw_arguments(None, step.name, step.arguments)
-        ):
+        if not in_every_order(self._call, state, step):
             return None
         shared = freeze_value(left := view.shared())
         if shared is not left:
             view.load(state)  # a leftover set would compare equal to its frozenset and escape reloading
         bound = check_changed_fields(step, self.shape.fields, state.shared, shared)
         return Cut(bound) if bound else Outcome(state.with_shared(shared))
+
+    def _call(self, state: State, step: Step) -> bool:
+        method = getattr(self._running.lend_protocol(state), step.name)
+        return run_guarded(step, method, self.shape.thaw_arguments(None, step.name, step.arguments))
 
     def _variants(
         self, state: State, number: int, move: LocalTransition, network: Any
@@ -262,10 +264,13 @@ class System(Instance):
         except StepFailed as failed:
             return failed
 
-    def _looked_back(self, step: Step, before: State, outcome: Outcome) -> Tried:
-        old, new = self._before.load(before), self._after.load(outcome.state)
+    def _run_histories(self, step: Step, before: State, after: State) -> None:
+        old, new = self._before.load(before), self._after.load(after)
         for name in self.shape.histories:
             run_guarded(step, getattr(new, name), (old,))
+
+    def _looked_back(self, step: Step, before: State, outcome: Outcome) -> Tried:
+        in_every_order(self._run_histories, step, before, outcome.state)
         left = self._after.shared()
         if all(map(is_, left, outcome.state.shared)):  # most steps are not worth recording
             return outcome

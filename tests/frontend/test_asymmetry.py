@@ -5,7 +5,7 @@ import textwrap
 import pytest
 
 from quorate.checker import check
-from quorate.checker.core import NotSymmetric
+from quorate.checker.core import ModelFailed, NotSymmetric
 from quorate.checker.frontend import compile_model
 from quorate.models.language import ModelError
 
@@ -115,9 +115,11 @@ MEMBERS = "{d.id for d in self.disks}"
     ],
     ids=["ranked", "nested"],
 )
-def test_set_of_members_is_refused_if_no_other_state_has_the_other_order(step, tmp_path):
-    with pytest.raises(ModelError, match="order-dependent"):
-        compile_model(disks(tmp_path, step))
+def test_set_of_members_is_tried_in_every_order_if_no_other_state_has_it(step, tmp_path):
+    model = disks(tmp_path, step)
+    assert compile_model(model).reorderings
+    with pytest.raises(ModelFailed, match="IndexError"):
+        check(model(), engine="reference")
 
 
 def test_assertion_after_a_guard_is_found_with_symmetry(tmp_path):

@@ -86,15 +86,11 @@ def test_a_field_that_fails_is_not_mistaken_for_none(message, tmp_path):
         ("h = heard(self, Ack)\nself.stake -= 1\nrequire(len(h) * self.stake >= -1)", "heard-not-monotone"),
         ("h = heard(self, Ack)\nn = len(h)\nself.stake -= 1\nrequire(n * self.stake >= -1)", "heard-not-monotone"),
         (
-            "i = self.offset\nrequire((heard(self, Ack) and i < len(self.log) and self.log[i] > 0) or self.done)",
-            "heard-may-fail",
-        ),
-        (
             "require(heard(self, Offer, where=lambda m: isinstance(m.content, Empty) or m.content.bit > 0))",
             "heard-may-fail",
         ),
     ],
-    ids=["later weight", "derived count", "negative index", "untested none"],
+    ids=["later weight", "derived count", "untested none"],
 )
 def test_a_guard_that_more_messages_can_break_is_refused(body, code, tmp_path):
     with pytest.raises(ModelError, match=code):

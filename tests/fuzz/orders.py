@@ -1,7 +1,8 @@
 """Fuzz the rule on iteration order: `python -m tests.fuzz.orders --help`.
 
 The generator writes steps with guards, failures and early exits in iterations over a set or dict. Each one that the
-front end accepts then runs in CPython with every order of the items, and must have the same outcome.
+front end accepts then runs in CPython with every order of the items. If one order fails, the step must fail in every
+engine. Otherwise all orders and all engines must have the same outcome.
 """
 
 import argparse
@@ -18,11 +19,15 @@ from quorate.checker.frontend import compile_model
 from quorate.models.language import ModelError
 from quorate.models.language.decorators import Disabled
 from quorate.models.language.memo import unchanging_models
+from quorate.models.semantics import Outcome, StepFailed
+from quorate.models.semantics.state import freeze_value
 
-from ..native.lowering import load
+from ..native.lowering import LoweringHarness, load
+from ..symbolic.successors import EnginePair
 
 HEADER = """\
 from __future__ import annotations
+from itertools import permutations, product
 from typing import Annotated
 from quorate.models.language import *
 Small = Annotated[int, Range(0, 2)]
@@ -48,9 +53,9 @@ class Model(Protocol):
 GRAMMAR = """
 int 8 x
 int 4 1
-int 1 self.log[x]
+int 3 self.log[x]
 int 1 self.log[0]
-int 1 self.table[x]
+int 2 self.table[x]
 int .5 self.table.get(x, 0)
 int 1 present(self.table.get(x))
 int .5 present(self.maybe)
@@ -73,6 +78,10 @@ items 1 for x in self.table
 items 1 for x in self.table.values()
 items .5 for _, x in self.table.items()
 items .5 for x in list(self.items)
+items .5 for x in self.items - {1}
+items .5 for x, _ in permutations(self.items, 2)
+items .5 for _, x in product(range(2), self.items)
+items .5 for x in filter(lambda x: <bool>, self.items)
 items .5 for x in (<int> for x in self.items)
 clause 3 <items>
 clause 1 <items> if <bool>
@@ -103,6 +112,9 @@ stmt 1 if <bool>:|    raise ValueError
 stmt 1 if <bool>:|    continue
 stmt 1 if <bool>:|    break
 stmt 1 if <bool>:|    return
+stmt 1 if <bool>:|    self.flag = True|    break
+stmt .5 for w in self.table:|    require(self.log[w] > <int>)
+stmt .5 for w in range(2):|    if <int> > w:|        return
 stmt 2 if <bool>:|<block>
 step 3 <items>:|<block>
 step 2 require(<whole>)
@@ -113,6 +125,7 @@ step .5 if <whole>:|    require(False)
 """
 ROWS = [line.split(None, 2) for line in GRAMMAR.splitlines() if line]
 STEPS_PER_MODEL = 20
+ITERATES_TWICE = re.compile(r"(?s)(self\.(?:items|table))\b(?![\[]|\.get).*\1\b(?![\[]|\.get)|permutations")
 
 
 def expand(random, kind, depth=0):
@@ -138,6 +151,9 @@ class OrderedSet(frozenset):
     def __iter__(self):
         return iter(self.order)
 
+    def __sub__(self, other):
+        return OrderedSet([each for each in self.order if each not in other])
+
 
 def outcome(module, name, fields):
     node = module.Node.__new__(module.Node)
@@ -151,24 +167,62 @@ def outcome(module, name, fields):
     return node.flag
 
 
-def depends_on_order(module, name, random):
-    """Return whether two orders of the same set or dict give a step different outcomes in some random state."""
-    for _ in range(60):
-        members, keys = (random.sample(range(3), random.randint(1, 3)) for _ in range(2))
-        values = {key: random.randrange(3) for key in keys}
-        log = tuple(random.choices(range(3), k=random.randrange(3)))
-        rest = {"flag": random.random() < 0.5, "maybe": random.choice([None, 0, 2]), "log": log}
-        orders = itertools.product(itertools.permutations(members), itertools.permutations(values.items()))
-        states = ({**rest, "items": OrderedSet(first), "table": dict(second)} for first, second in orders)
-        if len({outcome(module, name, fields) for fields in states}) > 1:
-            return True
-    return False
+def outcomes(module, name, fields):
+    """Return the outcomes of a step in every order of the set and the dict."""
+    orders = itertools.product(itertools.permutations(fields["items"]), itertools.permutations(fields["table"].items()))
+    return {outcome(module, name, {**fields, "items": OrderedSet(one), "table": dict(other)}) for one, other in orders}
+
+
+def draw_fields(random):
+    members, keys = (random.sample(range(3), random.randint(1, 3)) for _ in range(2))
+    return {
+        "flag": random.random() < 0.5,
+        "maybe": random.choice([None, 0, 2]),
+        "log": tuple(random.choices(range(3), k=random.randrange(3))),
+        "items": frozenset(members),
+        "table": {key: random.randrange(3) for key in keys},
+    }
+
+
+def behaviour_of(module, name, random):
+    """Return what the order decides in some random state: the `result`, only a `failure`, or `nothing`."""
+    found = [outcomes(module, name, draw_fields(random)) for _ in range(60)]
+    if any(len(each - {"failed"}) > 1 for each in found):
+        return "result"
+    return "failure" if any(len(each) > 1 for each in found) else "nothing"
+
+
+def load_steps(bodies, folder):
+    steps = [as_action(f"step{i}", body) for i, body in enumerate(bodies)]
+    return load(folder, "".join([HEADER, *steps, FOOTER])), steps
+
+
+def compare_engines(bodies, folder, random, states=8):
+    """Assert that each engine fails a step if and only if some order does, and otherwise agrees with CPython."""
+    (plain, _), (checked, _) = (load_steps(bodies, folder) for _ in range(2))  # a check recompiles the functions
+    native = LoweringHarness(checked.Model())
+    system, drawn = native.system, []
+    start = next(tried.state for _, tried in system.attempts(None))
+    for fields in (draw_fields(random) for _ in range(states)):
+        stored = freeze_value(system.shape.converters["nodes"].freeze(tuple(fields.values())))
+        drawn.append(state := start._replace(processes=(system.same("nodes", stored),)))
+        actual = {step.name: tried for step, tried in system.attempts(state)}
+        for number, body in enumerate(bodies):
+            expected, tried = outcomes(plain, f"step{number}", fields), actual.get(f"step{number}")
+            if isinstance(tried, StepFailed):
+                # Two iterations over one collection are given separate orders.
+                assert "failed" in expected or ITERATES_TWICE.search(body), f"{body}\nfails with {fields}"
+            else:
+                found = tried.state.processes[0][0] if isinstance(tried, Outcome) else "disabled"
+                assert expected == {found}, f"{body}\ngives {found} with {fields}"
+        native.check(state)
+    EnginePair(checked.Model()).agree(drawn[:4])
+    del sys.modules[plain.__name__], sys.modules[checked.__name__]
 
 
 def classify(bodies, folder, random):
-    """Return the verdict of the front end and the actual behaviour of each step."""
-    steps = [as_action(f"step{i}", body) for i, body in enumerate(bodies)]
-    module = load(folder, "".join([HEADER, *steps, FOOTER]))
+    """Return the verdict of the front end on each step, and what its order decides. Compare the accepted ones."""
+    module, steps = load_steps(bodies, folder)
     try:
         with unchanging_models():
             compile_model(module.Model)
@@ -180,9 +234,10 @@ def classify(bodies, folder, random):
         lines = range(first, first := first + source.count("\n"))
         codes = {each.code for each in errors if each.place.line in lines}
         verdict = "accepted" if not codes else "refused" if codes == {"order-dependent"} else "invalid"
-        behaviour = "dependent" if depends_on_order(module, f"step{number}", random) else "independent"
-        results.append(f"{verdict} {behaviour}")
+        results.append(f"{verdict} {behaviour_of(module, f'step{number}', random)}")
     del sys.modules[module.__name__]
+    accepted = [body for body, result in zip(bodies, results, strict=True) if result.startswith("accepted")]
+    compare_engines(accepted, folder, random)
     return results
 
 
@@ -197,7 +252,7 @@ def main():
     parser = argparse.ArgumentParser(description="Check the rule on the order of sets and dicts by brute force.")
     parser.add_argument("--models", type=int, default=200, help=f"each has {STEPS_PER_MODEL} steps (default: 200)")
     parser.add_argument("--seed", type=int, default=0, help="the seed of the first model")
-    parser.add_argument("--show", default="accepted dependent", help="the steps to print (default: %(default)s)")
+    parser.add_argument("--show", default="accepted result", help="the steps to print (default: %(default)s)")
     options, total = parser.parse_args(), Counter()
     with tempfile.TemporaryDirectory() as folder:
         for seed in range(options.seed, options.seed + options.models):
@@ -207,7 +262,7 @@ def main():
                     print(f"# seed {seed}\n{source}", flush=True)
     for name, count in sorted(total.items()):
         print(f"{count:9,}  {name}")
-    return 1 if total["accepted dependent"] else 0
+    return 1 if total["accepted result"] else 0
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""Iterations whose order decides whether a step fails are refused. Each step also runs in CPython in every order."""
+"""A step fails in every engine if some order of a set or dict makes it fail in CPython."""
 
 from collections import Counter
 from random import Random
@@ -19,6 +19,16 @@ DEPENDENT = [
     "self.flag = any(x > 0 or self.log[0] > 0 for x in self.items)",
     "self.flag = self.items.isdisjoint(self.log[x] for x in self.table)",
     "self.flag = self.items.issuperset(self.log[x] for x in self.table)",
+    "self.flag = any(\n    self.log[x] > 0\n    for x in self.items\n    - {0}\n)",
+    "self.flag = any(self.log[x] > self.table[y] for x in self.items for y in range(2))",
+    "self.flag = any(self.log[x + y] > 0 for x in self.items for y in self.table)",
+    "self.flag = any(self.log[b - a] > 0 for a, b in permutations(self.items, 2))",
+    "self.flag = self.items.issuperset(1 for x in (self.table[y] for y in self.items))",
+    "self.flag = next((True for x in self.items if self.log[x] > 0), False)",
+    "for x in self.items:\n    for w in self.table:\n        require(self.log[x + w] > 0)",
+    "for x in self.items:\n    for w in range(2):\n        if self.log[x - w] > 0:\n            return",
+    "for x in self.items:\n    if self.log[x] > 0:\n        break\nelse:\n    self.flag = True",
+    "n = 0\nwhile n < 2:\n    n += 1\n    require(all(self.log[x] >= n for x in self.items))",
 ]
 
 INDEPENDENT = [
@@ -40,18 +50,18 @@ INDEPENDENT = [
 ]
 
 
-def test_dependent_steps_are_refused(tmp_path):
+def test_no_order_hides_a_failure(tmp_path):
     results = classify(DEPENDENT, tmp_path, Random(0))
-    assert dict(zip(DEPENDENT, results, strict=True)) == dict.fromkeys(DEPENDENT, "refused dependent")
+    assert dict(zip(DEPENDENT, results, strict=True)) == dict.fromkeys(DEPENDENT, "accepted failure")
 
 
 def test_independent_steps_are_accepted(tmp_path):
     results = classify(INDEPENDENT, tmp_path, Random(0))
-    assert dict(zip(INDEPENDENT, results, strict=True)) == dict.fromkeys(INDEPENDENT, "accepted independent")
+    assert dict(zip(INDEPENDENT, results, strict=True)) == dict.fromkeys(INDEPENDENT, "accepted nothing")
 
 
-def test_accepted_random_steps_are_independent(tmp_path):
+def test_engines_agree_with_every_order_of_random_steps(tmp_path):
     steps = [each for seed in range(6) for each in try_model(seed, tmp_path)]
-    assert not [source for source, result in steps if result == "accepted dependent"]
+    assert not [source for source, result in steps if result == "accepted result"]
     counts = Counter(result for _, result in steps)
-    assert min(counts["accepted independent"], counts["refused dependent"]) >= 12
+    assert min(counts["accepted nothing"], counts["accepted failure"]) >= 12

@@ -12,7 +12,6 @@ from quorate.models.language import (
     Bag,
     Cluster,
     MessageSet,
-    ModelError,
     Process,
     Protocol,
     Range,
@@ -223,7 +222,11 @@ class Buyers(Protocol):
     shops: Cluster[Buyer] = cluster(2)
     network = MessageSet()
 
+    @invariant
+    def has_shops(self) -> bool:
+        return len(self.shops) == 2
 
-def test_step_with_a_lookup_that_needs_messages_is_rejected() -> None:
-    with pytest.raises(ModelError, match="heard-may-fail"):
-        compile_once(Buyers)
+
+def test_step_with_a_lookup_that_needs_messages_fails() -> None:
+    with pytest.raises(ModelFailed, match="KeyError"):
+        check(Buyers())

@@ -123,12 +123,24 @@ def _end_scope(f: SymbolicFrame, outer: set[str]) -> None:
 
 def _for(f: SymbolicFrame, s: ir.For) -> None:
     elements = list(iterate_items(f, f.value(s.iterable), s.iterable.type))
+    if s.is_exhaustive:
+        for element in elements:
+            _try_as_first(f, s, element)
     if not any(element.variables for element in elements):
         _loop(f, s, elements)
     else:
         for element in elements:
             _run_independently(f, s, element)
     f.broken = False
+
+
+def _try_as_first(f: SymbolicFrame, s: ir.For, element: v.GuardedItem) -> None:
+    """Record the failures that a loop has if an item comes first, and no other effect."""
+    fields, inner = dict(f.fields), f.inner(element)
+    inner.effects = replace(f.effects, sends=[], cut_off=[])
+    _run_iteration(inner, s, element.item)
+    f.effects.failed = inner.effects.failed
+    f.fields.update(fields)
 
 
 def _run_independently(f: SymbolicFrame, s: ir.For, element: v.GuardedItem) -> None:

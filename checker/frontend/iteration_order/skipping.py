@@ -7,7 +7,8 @@ test on the way to it shows otherwise.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from functools import partial
 from typing import NamedTuple
 
 from ....models.language import Map
@@ -186,9 +187,8 @@ class _SkipAnalysis:
             return False
         match expr:
             case ir.SeqItem(value=whole, index=index):
-                if _has_lower_limit(index, ir.Length(index.place, ir.Int(), whole), facts):
-                    return False
-                return not self._signs.is_natural(self._program.functions[self._current], index)
+                is_natural = partial(self._signs.is_natural, self._program.functions[self._current])
+                return not _has_lower_limit(index, ir.Length(index.place, ir.Int(), whole), facts, is_natural)
             case ir.MapItem(value=whole, key=key) if not isinstance(whole.type, ir.DictT):
                 return not _is_tested(key, whole, facts) and not self._is_total(whole)
         return isinstance(expr, ir.Nth)
@@ -411,7 +411,7 @@ def _is_index(index: ir.Expr, length: ir.Expr, facts: Facts) -> bool:
     return False
 
 
-def _has_lower_limit(index: ir.Expr, length: ir.Expr, facts: Facts) -> bool:
+def _has_lower_limit(index: ir.Expr, length: ir.Expr, facts: Facts, is_natural: Callable[[ir.Expr], bool]) -> bool:
     """Return whether an index that `_is_index` accepts is also known not to lie before the first item."""
     term, offset = _linear(index)
     if term is None or is_same(term, length):
@@ -420,7 +420,9 @@ def _has_lower_limit(index: ir.Expr, length: ir.Expr, facts: Facts) -> bool:
         (lower, below), (upper, above) = _linear(low), _linear(high)
         if lower is None and is_same(upper, term) and below + gap - above + offset >= 0:
             return True
-    return False
+    if not is_natural(term):
+        return False
+    return offset >= 0 or (offset == -1 and any(_shows_nonzero(test, outcome, term) for test, outcome in facts))
 
 
 def _inequalities(test: ir.Expr, outcome: bool) -> Iterator[tuple[ir.Expr, ir.Expr, int]]:

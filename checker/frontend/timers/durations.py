@@ -9,7 +9,7 @@ from ....models.language import Clocks
 from ....models.language.arithmetic import MAX_LENGTH, evaluate_bound, names_in
 from ....models.language.parameters import source_parameters
 from ....models.language.timers import MAX_DURATION
-from ....models.semantics.timers.timing import EXACT, Durations, TimerField, Timing
+from ....models.semantics.timers.timing import EXACT, EXPIRY_PREFIX, Durations, TimerField, Timing
 from ....models.semantics.traversal import BreadthFirst
 from ... import ir
 from ...ir.timers import is_timer
@@ -80,7 +80,7 @@ class _Analysis:
             starts = {start for source in sources for start in started[source]}
             # Two fields that get one new timer share it, although neither copies from the other.
             sources.update(other for other in names if started[other] & starts)
-            taken.append(_free_name(f"expire_{name}", taken))
+            taken.append(_free_name(EXPIRY_PREFIX + name, taken))
             yield TimerField(cluster.name, name, slot, taken[-1], tuple(sorted(sources)), self.summarise(starts))
 
     def summarise(self, starts: Iterable[Value]) -> Durations:

@@ -20,6 +20,9 @@ PREFIX = "_timing_"
 
 FILE_PREFIX = "<timers-"
 
+EXPIRY_PREFIX = "expire_"
+"""The start of the name of the action in which a timer expires. The name of its field follows."""
+
 START, SETTLE, RESTART = f"{PREFIX}start", f"{PREFIX}settle", f"{PREFIX}restart"
 HISTORY, ASSUMPTION = f"{PREFIX}history", f"{PREFIX}assumption"
 STARTED, FAILED, EARLY = f"{PREFIX}started", f"{PREFIX}failed", f"{PREFIX}early"

@@ -3,21 +3,24 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import replace
+from functools import partial
 from types import MappingProxyType
 from typing import Any
 
 from ..... import ir
-from .....ir.callgraph import fields_written
+from .....ir.callgraph import fields_written, walk_reachable
 from .....ir.walk import walk
 from ...contract import MAX_SENT
 from ..effects import has_side_effects
-from ..kernel.cells import Cell, add, compare, load, multiply
+from ..kernel.catching import catch_exits
+from ..kernel.cells import Cell, add, compare, load, logical_not, multiply
 from ..kernel.frame import InlineFrame
 from ..kernel.values import LazySet, Value
 from ..operations.coerce import materialise
 from ..operations.loops import MAX_UNROLL, emit_loop
 from ..operations.snapshot import snapshot
-from ..status import FAILED
+from ..status import DISABLED, DISABLED_LATE, FAILED
 from .assignments import bind, lower_assign
 from .calls import inline_call
 from .syncs import lower_interrupt, lower_sync
@@ -94,20 +97,46 @@ def _if(f: InlineFrame, s: ir.If) -> None:
 def _for(f: InlineFrame, s: ir.For) -> None:
     leaves = any(isinstance(node, ir.Break | ir.Continue | ir.Return) for node in walk(*s.body))
     whole = _iterable(f, s)
-    stop = f.writer.variable(0) if leaves else ""
-    inside = f.enter_loop(stop)
     f.kernel.written |= fields_written(f.context.program, *s.body)
     f.kernel.touched |= has_side_effects(f.context.program, *s.body)
-
-    def body(value: Value) -> None:
-        bind(inside, s.target, value)
-        lower_block(inside, s.body)
-
-    emit_loop(f, whole, body, stop, 0 if leaves else MAX_UNROLL)
+    if s.is_exhaustive:
+        _run_every_item(f, s, whole)
+    else:
+        stop = f.writer.variable(0) if leaves else ""
+        emit_loop(f, whole, partial(_run_item, f.enter_loop(stop), s), stop, 0 if leaves else MAX_UNROLL)
     if f.early_return and f.stop:
         with f.writer.nest(f"if {f.early_return.flag}:"):
             f.writer.set(f.stop, 1)
             f.writer.emit("break")
+
+
+def _run_item(f: InlineFrame, s: ir.For, item: Value) -> None:
+    bind(f, s.target, item)
+    lower_block(f, s.body)
+
+
+def _run_every_item(f: InlineFrame, s: ir.For, whole: Value) -> None:
+    """Let a guard or an exit end only its own iteration, and take effect after the loop.
+
+    The rule on iteration order makes that harmless: a loop with an exit only assigns constants, and the effects of a
+    disabled step are discarded.
+    """
+    is_disabled = f.writer.variable(0)
+
+    def body(item: Value) -> None:
+        inside, is_blocked = f.enter_loop(f.writer.variable(0)), f.writer.variable(0)
+        if f.early_return:
+            inside.early_return = replace(f.early_return, flag=f.writer.variable(0))
+        with f.writer.nest(f"for {f.writer.fresh('i')} in range(1):") as block:
+            _run_item(inside, s, item)
+        catch_exits(block, (DISABLED, DISABLED_LATE), is_blocked)
+        f.writer.set(is_disabled, is_blocked, "|")
+        if f.early_return and inside.early_return:
+            f.writer.set(f.early_return.flag, inside.early_return.flag, "|")
+
+    emit_loop(f, whole, body)
+    if any(isinstance(node, ir.Require) for node in walk_reachable(f.context.program, *s.body)):
+        f.writer.stop_unless(logical_not(is_disabled), f.kernel.disabled())
 
 
 def _iterable(f: InlineFrame, s: ir.For) -> Value:

@@ -1,0 +1,93 @@
+"""Make the loops of a model's functions mean on CPython what they mean in the other engines.
+
+A `while` loop has a limit on its iterations, which keeps every step finite. A marked iteration tries every order.
+"""
+
+from __future__ import annotations
+
+import ast
+import copy
+from collections.abc import Iterable, Mapping
+from types import FunctionType
+from typing import NoReturn
+from weakref import WeakKeyDictionary
+
+from . import orders
+from .aliases import rewrite
+from .errors import ModelError, Place
+from .parsing import parse_python
+
+MAX_ITERATIONS = 100
+
+_prepared: WeakKeyDictionary[FunctionType, dict[Place, int]] = WeakKeyDictionary()
+"""The functions that have been recompiled, each with the levels of the marked iterations in its file."""
+
+
+def prepare_loops(function: FunctionType, reorderings: Iterable[orders.Reordering]) -> None:
+    """Recompile a function with those changes. The front end still sees the source."""
+    levels = dict(_prepared.get(function, {}))  # another model may share the function
+    for each in reorderings:
+        if each.place.file == function.__code__.co_filename:
+            levels[each.place] = max(each.level, levels.get(each.place, 0))
+    if _prepared.get(function) == levels:
+        return
+    _prepared[function] = levels
+    written: list[ast.FunctionDef] = []
+
+    def edit(definition: ast.FunctionDef) -> bool:
+        written.append(copy.deepcopy(definition))
+        definition.body = copy.deepcopy(definition.body)  # it may be that of an earlier `written`
+        iterables = {orders.find_iterable(definition, place): level for place, level in levels.items()}
+        _Reordering(iterables).visit(definition)
+        _Counting(function.__code__.co_filename).visit(definition)
+        return True
+
+    rewrite(function, edit)
+    if written:
+        vars(function)["__quorate_definition__"] = written[0]
+
+
+class _Reordering(ast.NodeTransformer):
+    def __init__(self, levels: Mapping[ast.expr | None, int]) -> None:
+        self._levels = levels
+
+    def visit(self, node: ast.AST) -> ast.AST:
+        self.generic_visit(node)
+        if not isinstance(node, ast.expr) or node not in self._levels:
+            return node
+        reorder = parse_python(f"__import__({orders.__name__!r}, fromlist=['']).reorder", mode="eval").body
+        call = ast.Call(reorder, [ast.Constant(self._levels[node])], [])
+        for each in ast.walk(call):
+            ast.copy_location(each, node)
+        call.args.append(node)
+        return call
+
+
+class _Counting(ast.NodeTransformer):
+    def __init__(self, file: str) -> None:
+        self._file = file
+
+    def visit(self, node: ast.AST) -> ast.AST | list[ast.stmt]:
+        self.generic_visit(node)
+        if not isinstance(node, ast.While):
+            return node
+        count = f"_iterations_{node.lineno}"
+        stop = (
+            f"__import__({__name__!r}, fromlist=['']).stop_loop({self._file!r}, {node.lineno}, {node.col_offset + 1})"
+        )
+        added = parse_python(f"{count} = 0\nif ({count} := {count} + 1) > {MAX_ITERATIONS}: {stop}")
+        for each in ast.walk(added):
+            ast.copy_location(each, node.test)
+        node.body.insert(0, added.body[1])
+        return [added.body[0], node]
+
+
+def stop_loop(file: str, line: int, column: int) -> NoReturn:
+    """Raise the error for a loop that exceeds the limit."""
+    raise ModelError(
+        "unbounded-loop",
+        f"this loop does not end within {MAX_ITERATIONS} iterations",
+        place=Place(file, line, column),
+        because="a step is atomic, so nothing else can change the loop's condition",
+        instead="make progress in every iteration, or wait with require(...) in an @action",
+    )

@@ -1,0 +1,14 @@
+"""Correct programs keep the verdict and the counts that a release gave them. A new refusal has to pass this."""
+
+import pytest
+
+from .corpus import summarise
+from .inputs.spellings import PROGRAMS
+from .record import HERE
+
+RECORDED = dict(line.split(" ", 1) for line in (HERE / "releases/052101df/corpus.txt").read_text().splitlines())
+
+
+@pytest.mark.parametrize("name", PROGRAMS)
+def test_a_program_keeps_its_result(name):
+    assert summarise(PROGRAMS[name], "auto") == RECORDED[name]
