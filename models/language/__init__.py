@@ -7,6 +7,7 @@ quorate explores every interleaving of the declared actions, message deliveries 
 import sys
 from typing import TYPE_CHECKING
 
+from . import star_imports
 from .decorators import (
     action,
     assume,
@@ -164,5 +165,5 @@ if not TYPE_CHECKING:
         """Compute `__all__` for the importing module, so that `import *` does not replace its own later names."""
         if name != "__all__":
             raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-        ours, theirs = globals(), sys._getframe(1).f_globals
-        return [each for each in _EXPORTED if each not in _LATER_NAMES or theirs.get(each, ours[each]) is ours[each]]
+        later = {each: globals()[each] for each in _LATER_NAMES}
+        return star_imports.list_exports({each: globals()[each] for each in _EXPORTED}, sys._getframe(1), later)

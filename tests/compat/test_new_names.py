@@ -106,3 +106,18 @@ def test_disk_faults_leave_the_names_of_fields_free(tmp_path):
     system = System(load(tmp_path, source.replace("LostDisk", "RestoredDisk")).Model())
     fields = [each.name for each in system.shape.shapes["own_cluster"].fields]
     assert fields == ["has_backup", "told", "backup_has_backup_", "has_backup_", "lost_writes_"]
+
+
+OWN = "from enum import Enum\nclass Timer(Enum):\n    IDLE = 0\ndef sync():\n    pass\n"
+
+
+@pytest.mark.parametrize("source", ["direct", "relayed"])
+def test_they_do_not_enter_through_a_star_import_of_the_users_own(source, tmp_path, monkeypatch):
+    monkeypatch.syspath_prepend(tmp_path)
+    (tmp_path / f"direct_{source}.py").write_text(f"{IMPORT}\nLIMIT = 3\n")
+    (tmp_path / f"relayed_{source}.py").write_text(f"from direct_{source} import *\n")
+    own = load(tmp_path, f"{OWN}from {source}_{source} import *\n")
+    assert (own.Timer.IDLE.value, own.sync(), own.LIMIT, own.heard) == (0, None, 3, language.heard)
+    plain = load(tmp_path, f"from {source}_{source} import *\n")
+    assert plain.Timer is language.Timer
+    assert not hasattr(plain, "__all__")
