@@ -7,6 +7,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from enum import Enum
 from functools import partial
+from itertools import islice
 from typing import Any
 
 from ..models.language import ModelError
@@ -15,6 +16,7 @@ from ..models.language.temporal import temporal_declarations
 from ..models.semantics import Cut, Outcome, PropertyFailed, State, Step, StepFailed, System
 from ..models.semantics.properties import properties
 from ..models.semantics.recovery import RecoveryBounds, RecoveryScope, Undecided
+from .detours import DetourSearch, is_expiry
 from .disabled import describe_step_failure, explain_disabled
 from .errors import Json, TraceError
 from .export.text import format_reason_lines
@@ -44,12 +46,15 @@ from .why import explain_failure
 MAX_REPETITIONS = 64
 """The number of times that a lasso's loop is repeated on a changed model, in the hope of closing it."""
 
+MAX_CANDIDATES = 20
+"""The number of runs with detours that a replay judges."""
+
 
 class Replay(str, Enum):  # noqa: UP042 (StrEnum would change str())
     """Status of a replay.
 
-    `FIXED`: a guard or missing message now stops the run, or it no longer ends in the violation. `STALE`: the trace
-    uses names that the model lacks or exceeds its bounds, so it is no evidence either way.
+    `FIXED`: neither the recorded steps nor detours around them lead to the violation. `STALE`: the trace uses
+    names that the model lacks or exceeds its bounds, so it is no evidence either way.
     """
 
     REPRODUCED = "reproduced"
@@ -80,6 +85,8 @@ class Replayed:
         cut_by: The bound that pruned a step, if any.
         raised: Bounds that were raised to fit the trace.
         loop_defect: The reason that a lasso, whose steps are all possible, is no longer a counterexample.
+        has_detours: Whether other steps stand in for some of the recorded ones.
+        warnings: Doubts that do not change the outcome.
     """
 
     outcome: Replay
@@ -96,6 +103,8 @@ class Replayed:
     cut_by: str = ""
     raised: Mapping[str, int] = field(default_factory=dict)
     loop_defect: str = ""
+    has_detours: bool = False
+    warnings: tuple[str, ...] = ()
 
     def __str__(self) -> str:
         match self.outcome:
@@ -149,6 +158,9 @@ class Replayed:
             lines.append(
                 f"  with {', '.join(f'{name}={value}' for name, value in self.raised.items())} (raised to fit)"
             )
+        if self.has_detours:
+            lines.append("  with other steps in place of some recorded ones; save the trace again")
+        lines += (f"  warning: {each}" for each in self.warnings)
         if self.differs_from is not None:
             at = f"from step {self.differs_from} on"
             lines.append(f"  the states differ from the recorded ones {at}: {self.difference}")
@@ -167,13 +179,14 @@ def _all_possible(steps: int) -> str:
     return "the only step is possible" if steps == 1 else f"all {steps} steps are possible"
 
 
-def replay(source: Source, system: System, bounds: RecoveryBounds | None = None) -> Replayed:
+def replay(source: Source, system: System, bounds: RecoveryBounds | None = None, *, detours: bool = False) -> Replayed:
     """Replay the recorded steps on `system` and report whether the violation still occurs.
 
     Actions and processes are matched by name and messages by content, so states, fields and parameters may differ. Only
     an assumed first state is used as recorded; it must be valid for the model and satisfy the assumed properties.
     If an interrupted step now has another result, every place for its crash is tried before the trace counts as fixed.
-    `bounds` says which bounds to raise before a state counts as stuck; `quorate.checker.replay` supplies it.
+    `detours` also tries other steps in place of those that have lost their effect. `bounds` says which bounds to raise
+    before a state counts as stuck. `quorate.checker.replay` supplies both.
 
     Raises: `TraceError`, `OSError`, or `ModelError` if the model itself fails.
     """
@@ -182,7 +195,10 @@ def replay(source: Source, system: System, bounds: RecoveryBounds | None = None)
     if lacking:
         return stale(recording, lacking)
     try:
-        return _replay_placements(recording, system, bounds)
+        replayed = _replay_placements(recording, system, bounds)
+        if detours and _may_have_shifted(recording, replayed):
+            return _replay_detours(recording, system, bounds, replayed)
+        return replayed
     except TraceError as error:
         raise error.inside(recording.file) from error
 
@@ -203,6 +219,54 @@ def _replay_placements(recording: Recording, system: System, bounds: RecoveryBou
                 result = replace(other, recorded_length=result.recorded_length)
         placements += replayer.placements
     return result
+
+
+def _may_have_shifted(recording: Recording, replayed: Replayed) -> bool:
+    if replayed.trace is None or replayed.kind == "run":
+        return False
+    if replayed.outcome is Replay.STALE:  # the name of an expiry is only that of a field
+        return not replayed.cut_by and replayed.step < len(recording.steps) and is_expiry(recording, replayed.step)
+    return replayed.outcome is Replay.FIXED
+
+
+def _replay_detours(recording: Recording, system: System, bounds: RecoveryBounds | None, plain: Replayed) -> Replayed:
+    """Look for the violation close to the recorded steps. Without one, report the step that no detour gets past."""
+    assert plain.trace is not None
+    search = DetourSearch(recording, system, plain.trace.moments[0])
+
+    def judge(variant: Recording) -> Replayed:
+        try:
+            result = _Replayer(Placement(variant, len(variant.steps)), system, bounds).run()
+        except ModelError:  # The model fails in a run that the trace does not have.
+            return plain
+        return replace(
+            result, recorded_length=plain.recorded_length, differs_from=plain.differs_from, difference=plain.difference
+        )
+
+    for run in islice(search.list_candidates(), MAX_CANDIDATES):
+        if (result := judge(search.as_recording(run))).outcome is Replay.REPRODUCED:
+            return replace(result, has_detours=True)
+    if search.is_cut_short:
+        return stale(recording, "its steps have changed, and too many others could stand in for them")
+    run = search.furthest
+    if not run.is_changed and plain.outcome is Replay.FIXED:
+        return plain
+    rest = [
+        number
+        for number in range(run.number, len(recording.steps))
+        if not is_expiry(recording, number) or _has_action(system, recording.steps[number])
+    ]
+    result = judge(search.as_recording(run, [recording.steps[number] for number in rest]))
+    if result is plain or result.outcome is Replay.REPRODUCED:
+        return replace(result, has_detours=result is not plain)
+    numbers = dict(enumerate(rest, len(run.moments)))
+    step = numbers.get(result.step, run.number - 1)
+    return replace(result, step=step) if step > plain.step or plain.outcome is Replay.STALE else plain
+
+
+def _has_action(system: System, recorded: Mapping[str, Any]) -> bool:
+    cluster = recorded["process"].partition("[")[0]
+    return f"{cluster}.{recorded['action']}" in system.titles()
 
 
 def _describe_missing_property(recording: Recording, system: System) -> str:

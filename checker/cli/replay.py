@@ -142,4 +142,5 @@ def _data(result: FileReplay) -> dict[str, Any]:
     }
     where = {"step": replayed.step, "action": replayed.action, "reason": replayed.reason}
     states = {"differs_from": replayed.differs_from, "difference": replayed.difference, "raised": dict(replayed.raised)}
-    return header | shown | where | states
+    doubts = {"warnings": list(replayed.warnings)} if replayed.warnings else {}
+    return header | shown | where | states | doubts

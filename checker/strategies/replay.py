@@ -68,12 +68,12 @@ def _replay_on(recording: Recording, protocol: Protocol, given: Container[str]) 
     bounds = recovery_bounds(program, protocol) if recording.header.kind == "stuck" else None
     roles, limits = classify_parameters(program), (ParameterRole.CAPACITY, ParameterRole.BOUND)
     raisable = [name for name, role in roles.items() if role in limits and name not in given]
-    replayed = _raise_bounds(lambda each: follow(recording, System(each), bounds), protocol, raisable)
+    replayed = _raise_bounds(lambda each: follow(recording, System(each), bounds, detours=True), protocol, raisable)
     capacity = program.network.capacity if isinstance(program.network, Bag) else None
     if capacity and capacity not in protocol._defaults and replayed.cut_by in ("capacity", *names_in(capacity)):
         # A check raises a capacity that is no parameter for a counterexample, so its replay must too.
         roomy = with_capacity(protocol.with_parameters(**replayed.raised), ANY_CAPACITY)
-        return replace(follow(recording, System(roomy), bounds), raised=replayed.raised)
+        return replace(follow(recording, System(roomy), bounds, detours=True), raised=replayed.raised)
     return replayed
 
 

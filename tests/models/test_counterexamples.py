@@ -4,7 +4,9 @@ import pytest
 
 from quorate.models.mutants import MUTANTS
 from quorate.models.semantics import System
-from quorate.traces import Moment, Trace
+from quorate.traces import Moment, Replay, Trace
+from quorate.traces import replay as replay_trace
+from quorate.traces.format import open_recording, write
 from quorate.traces.violations import explained, find_property
 
 from . import divergences
@@ -26,14 +28,19 @@ def test_only_the_last_step_violates_the_property(name):
     assert replay(bug.instance(), STORED[name], bug.breaks) == bug.length, HINT
 
 
-@pytest.mark.parametrize("name", {bug.breaks: name for name, bug in BUGS.items()}.values())
-def test_each_property_explains_its_violation(name):
+def stored_trace(name):
     system, moments = System(BUGS[name].instance()), []
     for label in STORED[name]:
         successors = label_successors(system, moments[-1].state if moments else None)
-        moments.append(next(Moment(step, (), state) for each, step, state in successors if each == label))
+        step = next(step for each, step, _ in successors if each == label)
+        moments.append(Moment.of(step, system.take(moments[-1].state if moments else None, step)))
     kind = "step invariant" if find_property(system, BUGS[name].breaks).on_step else "invariant"
-    sentences = [reason.sentence for reason in explained(Trace(system, tuple(moments), kind, BUGS[name].breaks)).why]
+    return Trace(system, tuple(moments), kind, BUGS[name].breaks)
+
+
+@pytest.mark.parametrize("name", {bug.breaks: name for name, bug in BUGS.items()}.values())
+def test_each_property_explains_its_violation(name):
+    sentences = [reason.sentence for reason in explained(stored_trace(name)).why]
     assert any(sentences)
     assert not any("@explanation" in sentence for sentence in sentences)
 
@@ -43,3 +50,13 @@ def test_the_same_steps_do_not_break_the_original(name):
     mutant = MUTANTS[name]
     assert divergences.find(mutant, STORED[name]) == DIVERGENCES.get(name), DIVERGENCE_HINT
     assert replay(mutant.original(**mutant.parameters), STORED[name], mutant.breaks) is None
+
+
+@pytest.mark.parametrize("name", [name for name in BUGS if name in MUTANTS])
+def test_detours_never_undo_a_true_fix(name):
+    """A trace is stale only if its own steps use what the original lacks, such as an action that the mutant adds."""
+    mutant = MUTANTS[name]
+    original, recording = System(mutant.original(**mutant.parameters)), open_recording(write(stored_trace(name)))
+    plain = replay_trace(recording, original)
+    assert plain.outcome is not Replay.REPRODUCED
+    assert replay_trace(recording, original, detours=True).outcome is plain.outcome

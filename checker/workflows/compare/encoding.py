@@ -11,6 +11,8 @@ from typing import Any
 from ....models.language import Crash, Fifo, Map, Symbol
 from ....models.semantics import Envelope, State, Step, System
 from ....models.semantics.domains import NamedDomain
+from ....models.semantics.timers.running import running_timers
+from ....models.semantics.timers.timing import declared_only
 from ....traces.steps import MESSAGE_KINDS
 
 FieldNames = Mapping[str, frozenset[str]]
@@ -55,7 +57,14 @@ class Encoder:
         shape = self._system.shape
         processes = zip(self._system.refs, state.processes, strict=True)
         stored = [self._fields(ref.cluster, shape.shapes[ref.cluster].fields, each) for ref, each in processes]
-        return self._fields("", shape.fields, state.shared), *stored, self._network(state.network), self._faults(state)
+        shared = self._fields("", shape.fields, state.shared)
+        return shared, *stored, self._network(state.network), self._faults(state), self._durations(state)
+
+    def _durations(self, state: State) -> Any:
+        """Encode the running timers. Their generated fields follow from the steps, and no report shows them."""
+        timers = running_timers(self._system, state)
+        common = (each for each in timers if each.field.name in self._common.get(each.process.cluster, ()))
+        return frozenset((each.process, each.field.name, each.duration) for each in common)
 
     def step(self, step: Step) -> Any:
         """Encode a step. A delivery is identified by its message, not by the name of the handler."""
@@ -71,7 +80,7 @@ class Encoder:
         cached = self._field_cache.get((owner, values))
         if cached is None:
             encoded = {each.name: self._value(value) for each, value in zip(names, values, strict=True)}
-            cached = self._field_cache[owner, values] = self._project(owner, encoded)
+            cached = self._field_cache[owner, values] = self._project(owner, declared_only(encoded))
         return cached
 
     def _project(self, owner: str, found: Mapping[str, Any]) -> Any:
