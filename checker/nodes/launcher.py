@@ -70,12 +70,22 @@ def _kill_all(*_: object) -> None:
 def _kill(pid: int) -> bool:
     try:
         os.kill(pid, signal.SIGKILL)
-    except PermissionError:  # it runs as another user
+    except (PermissionError, ProcessLookupError):  # it runs as another user, or has been reaped
         return False
     return True
 
 
+def _has_own_proc() -> bool:
+    """Return whether /proc shows this PID namespace. The numbers of another would name unrelated processes."""
+    try:
+        return os.readlink("/proc/self") == str(os.getpid())
+    except OSError:
+        return False
+
+
 def _list_children() -> list[int]:
+    if not _has_own_proc():
+        return []
     children = []
     for name in filter(str.isdigit, os.listdir("/proc")):
         with suppress(OSError, IndexError), open(f"/proc/{name}/stat", "rb") as status:

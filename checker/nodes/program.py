@@ -62,6 +62,9 @@ class ProgramConnection(Connection):
             raise
         return replies
 
+    def read_log(self) -> str:
+        return self._program.read_log() if self._program else ""
+
     def close(self) -> None:
         program, self._program = self._program, None
         if program is not None:
@@ -96,12 +99,15 @@ class _Program:
         for descriptor in (self._output, self._errors):
             self._poll.register(descriptor, select.POLLIN)
         self._logged = b""
+        self._earlier_log = b""
         self._unfinished = b""
         self._seconds = START_SECONDS
 
     def exchange(self, requests: Sequence[str]) -> list[bytes]:
         """Write the requests while reading the replies, since either pipe may fill. Stop early if the program ends."""
         unsent, replies = self._write(("\n".join(requests) + "\n").encode()), list[bytes]()
+        if self._logged:
+            self._earlier_log = (self._earlier_log + self._logged)[-KEPT_ERROR_BYTES:]
         self._logged, left = b"", self._seconds
         while len(replies) < len(requests):
             check_time()
@@ -147,6 +153,11 @@ class _Program:
             with suppress(KeyError):
                 self._poll.unregister(self._errors)
         return False
+
+    def read_log(self) -> str:
+        """Return the end of the standard error, which may come from earlier requests."""
+        self._read_errors()
+        return (self._earlier_log + self._logged).decode(errors="replace")
 
     def panic(self) -> NodePanicked:
         """Describe the end of a program that has closed its output. Raises: `ModelError` if it never ran."""

@@ -88,6 +88,10 @@ class Connection(ABC):
     def close(self) -> None:
         """Stop the program."""
 
+    def read_log(self) -> str:
+        """Return the end of what the program has written to its standard error."""
+        return ""
+
 
 class Implementation(ABC):
     """The real code behind an `External` process: an `Executable` or a `Function` of `quorate.checker`."""
@@ -112,14 +116,16 @@ class External(Process):
     `implementation` is the real code, unless `--node` or `with_node` supplies it. `optional_inputs` maps each input
     that a node must opt in to, to the fields that only such a node has to report.
 
-    A pass needs an effect of every input but the `idle_inputs`. At exact bounds and in a replay it needs only the
-    `required_effects`, which say what the adapter should do for an input.
+    A pass and a fixed trace need the `required_effects`, which say what the adapter should do for an input. Any other
+    input without an effect gives a warning, unless it is among the `idle_inputs`.
     """
 
     implementation: ClassVar[Implementation | None] = None
     optional_inputs: ClassVar[Mapping[str, tuple[str, ...]]] = MappingProxyType({})
     idle_inputs: ClassVar[tuple[str, ...]] = ()
     required_effects: ClassVar[Mapping[str, str]] = MappingProxyType({})
+    _bookkeeping: ClassVar[tuple[str, ...]] = ()
+    """The ghost fields that only name the arguments of inputs. They make no state worth another visit."""
 
     input_history: InputHistory = durable(InputHistory())
 

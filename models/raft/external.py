@@ -57,6 +57,10 @@ Term = Annotated[int, Range(0, "terms")]
 Index = Annotated[int, Range(0, "entries")]
 
 
+_MAX_REPEATS = 3
+"""The count at which repeated requests share a value, so that a node which refuses them has finitely many states."""
+
+
 class Entry(NamedTuple):
     """A log entry. `value` is any JSON that tells different entries apart."""
 
@@ -113,6 +117,8 @@ class Node(External):
         log: The entries from index 1, including those that a snapshot has replaced.
         compacted: The index of its snapshot, or 0.
         voters: The voters of the configuration that it uses, or nothing if membership is fixed.
+        highest_request: The highest term and log length at which it has had a request, even one that a crash undid.
+        repeated_requests: The requests that did not come after that one.
     """
 
     optional_inputs: ClassVar[Mapping[str, tuple[str, ...]]] = {
@@ -129,6 +135,7 @@ class Node(External):
         "remove": "propose the removal",
         "crash": "discard the node and create it again from its disk",
     }
+    _bookkeeping: ClassVar[tuple[str, ...]] = ("highest_request", "repeated_requests")
 
     term: Term = durable(0)
     voted_for: Ref[Node] | None = durable(None)
@@ -139,6 +146,8 @@ class Node(External):
     voters: frozenset[Ref[Node]] = durable(frozenset())
     compactions: Annotated[int, Range(0, "compactions")] = ghost(0)
     changes: Annotated[int, Range(0, "changes")] = ghost(0)
+    highest_request: tuple[Term, Index] | None = ghost(None)
+    repeated_requests: Annotated[int, Range(0, _MAX_REPEATS)] = ghost(0)
 
     @action
     def timeout(self) -> None:
@@ -154,9 +163,15 @@ class Node(External):
 
     @action
     def request(self) -> None:
-        """Propose a client's entry. Its value names its term and index, and so adds no states."""
+        """Propose a client's entry. Its value names its term and index, and any repetition of that position."""
         require(self.leader)
-        self.call("request", value=Distinct(f"v{self.term}.{len(self.log) + 1}"))
+        position, value = (self.term, len(self.log)), f"v{self.term}.{len(self.log) + 1}"
+        if self.highest_request is None or position > self.highest_request:
+            self.highest_request = position
+        else:
+            self.repeated_requests = min(self.repeated_requests + 1, _MAX_REPEATS)
+            value += f".{self.repeated_requests}"
+        self.call("request", value=Distinct(value))
 
     @action
     def compact(self) -> None:

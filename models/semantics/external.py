@@ -92,6 +92,7 @@ class ExternalTransitions(LocalTransitions):
     def __init__(self, shape: Shape, view: View, envelopes: EnvelopeIndex) -> None:
         _validate(shape)
         super().__init__(shape, view, envelopes)
+        self.is_fifo = isinstance(type(shape.protocol).network, Fifo)
         self._classes = [cast("type[External]", each.cls) for each in self._shapes]
         self._history_at = [[field.name for field in each.fields].index(HISTORY) for each in self._shapes]
         self._replies: dict[tuple[str, ...], bytes | NodePanicked] = {}
@@ -146,7 +147,7 @@ class ExternalTransitions(LocalTransitions):
     @cached_property
     def has_connections(self) -> bool:
         """Whether the nodes learn of every loss on a `Fifo`. Raises: `ModelError` if only some of them would."""
-        if not isinstance(type(self._shape.protocol).network, Fifo):
+        if not self.is_fifo:
             return False
         if any(DISCONNECT in cls.optional_inputs for cls in self._classes):  # the description's own input
             return False
@@ -196,7 +197,7 @@ class ExternalTransitions(LocalTransitions):
         intent, refs = self.intent(step, number, fields, step.name), self._shape.refs
         if not isinstance(intent, Intent) or intent.line is None:
             return None
-        reply = parse_reply(cast("bytes", self._ask((*earlier, intent.line))), len(refs))
+        reply = parse_reply(cast("bytes", self._ask((*earlier, intent.line))), len(refs), is_fifo=self.is_fifo)
         if not reply.unsynced:
             return None
         written, bound = self.observe(number, intent.fields, reply)
@@ -236,7 +237,7 @@ class ExternalTransitions(LocalTransitions):
     ) -> Effect | Cut:
         refs, at = self._shape.refs, self._history_at[number]
         try:
-            reply = parse_reply(line, len(refs))
+            reply = parse_reply(line, len(refs), is_fifo=self.is_fifo)
             after, bound = self.observe(number, fields, reply)
         except BadReply as bad:
             raise bad.error(history) from None

@@ -9,6 +9,7 @@ from quorate.checker import Verdict, check, check_for, replay, with_node
 from quorate.models.language import (
     Bag,
     Cluster,
+    Crash,
     External,
     MessageSet,
     ModelError,
@@ -34,8 +35,10 @@ LOYAL = " and is_up_to_date:", " and not self.log and not message['last'][1]:"
 CRASH = "            pass"
 QUEUES_FOR_EVER = [
     ('self.become("leader")', 'self.become("leader"); self.request("")'),
-    ('server.request(each["value"])', "server.votes = [0]"),
+    ('server.request(each["value"])', "server.heartbeat()"),
 ]
+ONLY_NOTES = 'server.request(each["value"])', "server.noted = True"
+WHOLE_OBJECT = "[server.role, server.votes, server.next_index, server.match_index]", "vars(server)"
 
 
 def raft(*edits):
@@ -51,6 +54,8 @@ def raft(*edits):
         ([("server.heartbeat()", "pass")], 'the input "heartbeat" never'),
         ([('server.receive(each["from"], each["body"])', "pass")], 'the input "receive" never'),
         (QUEUES_FOR_EVER, "no leader committed a second entry"),
+        ([ONLY_NOTES, WHOLE_OBJECT], 'the input "request" never'),
+        ([NO_CRASH, WHOLE_OBJECT], 'the input "crash" never'),
         ([MUTE], "no message was delivered"),
         ([LOYAL], "no leader was elected after a commit"),
         ([*BOOTSTRAPS, NO_COMMIT], "no leader committed an entry"),
@@ -81,19 +86,73 @@ class Unused(Voter):
         self.call("resign")
 
 
-def test_at_exact_bounds_only_a_required_effect_decides():
+class Demanding(Strict):
+    required_effects = {"crash": "forget something"}  # noqa: RUF012
+
+
+def test_an_idle_input_is_a_warning_unless_its_effect_is_required():
     model = Election.with_process(Strict)
-    assert "idle_inputs" in check_for(election(model=model), threads=1).reason
-    exact = check(election(model=model, crashes=1), threads=1)
-    assert exact.verdict is Verdict.HOLDS
-    assert '"crash" never' in exact.warnings[0]
+    for result in check_for(election(model=model), threads=1), check(election(model=model, crashes=1), threads=1):
+        assert result.verdict is Verdict.HOLDS
+        assert '"crash" never' in result.warnings[0]
+    assert "forget something" in check_for(election(model=Election.with_process(Demanding)), threads=1).reason
     assert check(raft(NO_CRASH)(nodes=2, crashes=1), threads=1).verdict is Verdict.INCONCLUSIVE
 
 
-def test_an_input_that_is_never_given_is_inconclusive():
-    protocol = election(('{"won"', '{"resigned": False, "won"'), model=Election.with_process(Unused))
+class Needed(Unused):
+    required_effects = {"resign": "give up"}  # noqa: RUF012
+
+
+@pytest.mark.parametrize(("process", "verdict"), [(Unused, Verdict.HOLDS), (Needed, Verdict.INCONCLUSIVE)])
+def test_an_input_that_is_never_given_is_reported(process, verdict):
+    protocol = election(('{"won"', '{"resigned": False, "won"'), model=Election.with_process(process))
     result = check_for(protocol, threads=1)
-    assert (result.verdict, result.reason.partition(";")[0]) == (Verdict.INCONCLUSIVE, "voters.resign was never taken")
+    assert result.verdict is verdict
+    assert any(each.startswith("voters.resign was never taken") for each in (result.reason, *result.warnings))
+
+
+class Mixed(Protocol):
+    """Two classes, of which only one has state to lose."""
+
+    voters: Cluster[Voter] = cluster(1)
+    others: Cluster[Demanding] = cluster(1)
+    tries: int = 1
+    network = MessageSet()
+    faults = (Crash(times=1),)
+
+    @invariant
+    def anything(self) -> bool:
+        return all(each.tries <= self.tries for each in self.voters)
+
+
+@pytest.mark.parametrize(("forgets", "verdict"), [(0, Verdict.INCONCLUSIVE), (1, Verdict.HOLDS)])
+def test_each_class_needs_its_own_effects(forgets, verdict):
+    """The crash changes only `hidden`, and a later vote shows it."""
+    result = check(election((CRASH, f"            vote = None if me == {forgets} else vote"), model=Mixed), threads=1)
+    assert result.verdict is verdict
+    assert ('"crash" of Demanding never' in result.reason) == (verdict is Verdict.INCONCLUSIVE)
+
+
+@pytest.mark.parametrize(("capacity", "is_pruned"), [(2, True), (3, False)])
+def test_an_effect_counts_only_in_a_step_that_the_search_takes(capacity, is_pruned):
+    floods = CRASH, '            sent = [{"to": me, "body": {"type": "Hello"}}] * 3'
+    model = Election.with_process(Strict).with_network(Bag(capacity=capacity))
+    warnings = check(election(floods, model=model, crashes=1), threads=1).warnings
+    assert any("every crash with an effect is pruned" in each for each in warnings) == is_pruned
+
+
+def test_a_request_after_a_crash_has_a_new_value():
+    stays_leader = (
+        'self.become("follower")\n\n    def become',
+        'self.become(getattr(self, "role", "follower"))\n\n    def become',
+    )
+    early = (
+        "value})\n        self.heartbeat()",
+        "value})\n        self.heartbeat(); [each.update(unsynced=True) for each in self.outbox]",
+    )
+    wary = "index <= self.match_index[sender]:", "index <= self.match_index[sender] or index > len(self.log):"
+    result = check(raft(stays_leader, early, wary)(nodes=2, crashes=1), properties=["log_matching"], threads=1)
+    assert result.violation.name == "log_matching"
 
 
 def test_distinct_values_show_a_misplaced_entry_and_equal_ones_give_a_warning():
@@ -199,6 +258,25 @@ def test_a_property_sees_the_fields_however_it_reads_them(has_won):
     assert check(protocol, threads=1).violation.name == "one_winner"
 
 
+class PlainDefault(Voter):
+    won = False
+
+
+def test_a_plain_value_in_the_class_does_not_hide_a_field():
+    protocol = election(ALWAYS_YES, model=Unwitnessed.with_process(PlainDefault))
+    assert check(protocol, threads=1).violation.name == "one_winner"
+
+
+def test_a_property_that_the_memo_misjudges_is_an_error():
+    class Peeking(Unwitnessed):
+        @invariant
+        def one_winner(self) -> bool:
+            return sum(dict.get(vars(voter), "won", False) for voter in self.voters) <= 1
+
+    with pytest.raises(ModelError, match="impure-property"):
+        check(election(ALWAYS_YES, model=Peeking), threads=1)
+
+
 @pytest.fixture(scope="module")
 def lost_entry():
     return check(raft(ANY_LOG)(terms=2), properties=["leader_completeness"], threads=1).violation.trace.export("json")
@@ -214,14 +292,26 @@ LATER_SEND = "value})\n        self.heartbeat()", "value})"
         ([ANY_LOG, MUTE], "no message was delivered"),
         ([ANY_LOG, NO_COMMIT], "no leader committed"),
         ([LOYAL], "no leader was elected after a commit"),
-        ([ANY_LOG, LATER_SEND], "leader_completeness still fails"),
-        ([LATER_SEND], "is now sent later"),
     ],
 )
 def test_a_trace_is_not_fixed_by_a_node_that_does_less(lost_entry, edits, words):
     replayed = replay(lost_entry, raft(*edits))
     assert replayed.outcome is Replay.STALE
     assert words in replayed.reason
+
+
+TWO_TIMEOUTS = [
+    ("self.commit = 0\n", "self.commit, self.waited = 0, False\n"),
+    ("server.timeout()", "server.waited = not server.waited; server.waited or server.timeout()"),
+    ("[server.role,", "[server.waited, server.role,"),
+]
+
+
+@pytest.mark.parametrize("edits", [[LATER_SEND], TWO_TIMEOUTS], ids=["later send", "two timeouts"])
+def test_a_change_that_only_shifts_the_steps_is_no_fix(lost_entry, edits):
+    replayed = replay(lost_entry, raft(ANY_LOG, *edits))
+    assert (replayed.outcome, replayed.has_detours) == (Replay.REPRODUCED, True)
+    assert replay(lost_entry, raft(*edits)).outcome is Replay.FIXED
 
 
 def test_a_trace_outlives_a_change_of_version(lost_entry):
@@ -252,3 +342,16 @@ def test_a_field_that_never_changes_is_noticed_without_a_witness():
     trace = check(election(ALWAYS_YES, model=Unwitnessed), threads=1).violation.trace.export("json")
     assert "the field won never changes" in replay(trace, type(never_wins)).reason
     assert "the field won never changed" in check_for(never_wins, threads=1).warnings[0]
+
+
+class Watched(Voter):
+    cheated: bool = durable(False)
+
+
+def test_a_field_that_only_the_bug_sets_is_a_warning():
+    model = Election.with_process(Watched)
+    reports = '{"won"', '{"cheated": False, "won"'
+    cheats = '{"won"', '{"cheated": any(each.get("from", vote) != vote for each in history), "won"'
+    trace = check(election(ALWAYS_YES, cheats, model=model), threads=1).violation.trace.export("json")
+    replayed = replay(trace, type(election(reports, model=model)))
+    assert (replayed.outcome, replayed.warnings) == (Replay.FIXED, ("the field cheated never changes",))

@@ -15,6 +15,7 @@ from quorate.checker import Executable, Limits, StopReason, Verdict, check, chec
 from quorate.checker.nodes import program
 from quorate.models.language import ModelError
 from quorate.models.raft.external import ExternalRaft
+from quorate.models.semantics.node_protocol import BadReply, parse_offer, parse_reply
 
 from .conftest import is_running
 from .nodes import ALWAYS_YES, ELECTION, RAFT, RETURN, VERSION_1, Election, command, election, function
@@ -210,6 +211,48 @@ def test_requests_and_replies_match_the_schema(version):
         fields.validate(answer["fields"])
     assert {inputs[0]["input"] for inputs, _ in seen} == {"start", "resume"}
     assert not request.is_valid([{"input": "timeout"}])
+
+
+def message(**members):
+    return {"to": 0, "body": 1, **members}
+
+
+@pytest.mark.parametrize(
+    "members",
+    [
+        *({"sent": [message(unsynced=True)] * count} for count in (12, 13)),
+        *({"sent": [message()] * count} for count in (1000, 1001)),
+        {"sent": [message(body={"type": "(reset)"})]},
+        {"sent": [message(unsynced=1)]},
+        *({"inputs": each} for each in (False, None, True, "disconnect", ["disconnect"])),
+    ],
+)
+def test_the_schema_accepts_the_replies_that_the_code_does(members):
+    line = json.dumps(answer := {"sent": [], "fields": {}, **members}).encode()
+    try:
+        parse_reply(line, 1), parse_offer(line, ["disconnect"])
+    except BadReply:
+        assert not validator("reply").is_valid(answer)
+    else:
+        validator("reply").validate(answer)
+
+
+@pytest.mark.parametrize("name", ["request", "disconnect"])
+def test_the_schema_requires_the_members_of_version_2(name):
+    assert not validator("request").is_valid([*json.loads(START), {"input": name}])
+
+
+def validator(name):
+    schema = json.loads(resources.files("quorate.checker.nodes").joinpath("node-2.json").read_text())
+    return Draft202012Validator({"$defs": schema["$defs"], "$ref": f"#/$defs/{name}"})
+
+
+def test_an_unsynced_mark_keeps_the_order_of_a_connection():
+    sent = [message(body=1), message(body=2, unsynced=True), message(body=3), message(to=1, body=4)]
+    line = json.dumps({"sent": sent, "fields": {}}).encode()
+    ordered = parse_reply(line, 2, is_fifo=True)
+    assert (ordered.sent, ordered.unsynced) == (((0, "1"), (0, "2"), (0, "3"), (1, "4")), ((0, "1"), (0, "2")))
+    assert parse_reply(line, 2).unsynced == ((0, "2"),)
 
 
 def test_blank_lines_a_byte_order_mark_and_whole_floats_are_accepted(tmp_path):

@@ -145,7 +145,7 @@ def run(protocol, problem, sampler):
     with EVERYTHING.tables(protocol, Activity()) as tables:
         for found in sampler(tables, statistics, 0, 30).run(60) if sampler else explore(tables, statistics):
             if found and not found.is_pruned:
-                tables.nodes.audit(list(tables.claims(found.events)))
+                assert tables.nodes.audit(list(tables.claims(found.events)))
                 state = next(system.initial())[1].state
                 for step in (tables.events[event].step for event in found.events):
                     before, state = state, system.take(state, step).state

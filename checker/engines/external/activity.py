@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import compress
 from operator import ne
-from typing import Any
+from typing import Any, NamedTuple
 
 from ....models.language import External, Opaque
 from ....models.language.external import Milestone
@@ -19,30 +19,41 @@ OUTLIER_FACTOR = 100
 """The factor by which a field exceeds its bound if it has wrapped around or holds a sentinel."""
 
 
+class Input(NamedTuple):
+    """An input of the nodes of one class, by the name that they know it by."""
+
+    owner: str
+    name: str
+
+
 @dataclass
 class Activity:
-    """The effects of inputs, by the names that the nodes know them by.
+    """The effects of inputs.
 
     Attributes:
         given: The inputs that a node has answered.
-        effective: Those that changed its state or sent a message, within the bounds.
+        attempted: Those that changed its fields or sent a message, within the bounds of its fields.
+        effective: Those that had an effect in a step that a search took.
         pruned: For an input that took a field beyond a bound, that bound and a description.
         outliers: A description for each field that went far beyond its bound.
         changed: The fields that an input has changed.
         reached: The properties whose witness has held, and the `missing` texts of the milestones that have.
         proposed: Some `Distinct` arguments of inputs that added an opaque value to the fields.
         stored: The values that they added.
+        unrepeated: For each request that once got another reply than usual, a description of both.
         has_unsynced: Whether a reply had an unsynced message.
     """
 
-    given: set[str] = field(default_factory=set)
-    effective: set[str] = field(default_factory=set)
-    pruned: dict[str, tuple[str, str]] = field(default_factory=dict)
+    given: set[Input] = field(default_factory=set)
+    attempted: set[Input] = field(default_factory=set)
+    effective: set[Input] = field(default_factory=set)
+    pruned: dict[Input, tuple[str, str]] = field(default_factory=dict)
     outliers: dict[str, str] = field(default_factory=dict)
     changed: set[str] = field(default_factory=set)
     reached: set[str] = field(default_factory=set)
     proposed: set[str] = field(default_factory=set)
     stored: set[str] = field(default_factory=set)
+    unrepeated: dict[str, str] = field(default_factory=dict)
     has_unsynced: bool = False
 
     def update(self, other: Activity) -> None:
@@ -51,14 +62,14 @@ class Activity:
             vars(self)[name] = value | vars(self)[name]
 
     def note_excess(
-        self, name: str, named: Sequence[d.NamedDomain], fields: Locals, parameters: Mapping[str, Any]
+        self, given: Input, named: Sequence[d.NamedDomain], fields: Locals, parameters: Mapping[str, Any]
     ) -> None:
         """Note the fields that an input has taken beyond their bounds."""
         for each, value in zip(named, fields, strict=True):
             if bound := each.domain.check(value):
                 used = max((amount for limit, amount in usage(each.domain, value) if limit == bound), default=0)
-                text = f"{name} takes the field {each.name} to {used}, beyond {bound}={parameters[bound]}"
-                self.pruned.setdefault(name, (bound, text))
+                text = f"{given.name} takes the field {each.name} to {used}, beyond {bound}={parameters[bound]}"
+                self.pruned.setdefault(given, (bound, text))
                 if used > OUTLIER_FACTOR * (_highest(each.domain) + 1):
                     self.outliers.setdefault(each.name, text)
 

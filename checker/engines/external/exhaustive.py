@@ -212,6 +212,8 @@ class _SetSearch:
                 yield from take_alarms(tables, (path, event))
             if move is not None and after != PRUNED:
                 self._taken[event] += 1
+                if move.effect:
+                    tables.effects.note(move.effect)
                 end = (*states[:number], move.local, *states[number + 1 :]), after, left
                 self._visit(end, messages | self._mask(move.sent), (path, event))
 
@@ -232,6 +234,8 @@ class _SetSearch:
                     known.moving |= 1 << event
                 else:
                     self._taken[event] += 1
+                    if move.effect:
+                        tables.effects.note(move.effect)
                     known.staying |= 1 << event
                     known.sending |= bool(move.sent) << event
             if questions:

@@ -9,10 +9,13 @@ from typing import Any
 
 from ....models.language import ModelError
 from ....models.language.external import Connection, NodePanicked, canonical_json
-from ....models.semantics.node_protocol import BadReply, excerpt, format_request, parse_reply
+from ....models.semantics.node_protocol import BadReply, Reply, excerpt, format_request, parse_reply
+from ...nodes.program import with_log
 
 History = tuple[Any, str]
 """The earlier history, or None, and the last input. Histories share their prefixes."""
+
+Summary = dict[str, str]
 
 REPETITIONS = 20
 """The number of reruns of a history that tell a nondeterministic node from an incomplete state key."""
@@ -27,18 +30,21 @@ def list_inputs(history: History | None) -> list[str]:
     return lines[::-1]
 
 
-def explain_difference(connection: Connection, nodes: int, histories: Sequence[History]) -> ModelError:
-    """Return the error for histories that end with one input in states of one key, but gave different replies."""
-    requests = list(dict.fromkeys(format_request(list_inputs(each)) for each in histories))
+def find_lasting_fault(connection: Connection, nodes: int, histories: Sequence[History]) -> ModelError | None:
+    """Return the error for histories that end with one input in states of one key, but gave different replies.
+
+    Return None if the difference does not repeat.
+    """
+    by_request = {format_request(list_inputs(each)): each for each in histories}
     replies = {}
-    for request in requests:
+    for request in by_request:
         connection.close()  # a program may keep state between requests by mistake
-        first = replies[request] = _summarise(connection, nodes, request)
-        for _ in range(REPETITIONS):
-            if (again := _summarise(connection, nodes, request)) != first:
-                return not_deterministic(request, f"two replies to one request: {_compare(first, again)}")
-    for one, other in combinations(requests, 2):
-        if replies[one] != replies[other]:
+        seen = [_ask(connection, nodes, request) for _ in range(1 + REPETITIONS)]
+        replies[request] = usual = max(seen, key=seen.count)
+        if len(others := [each for each in seen if each != usual]) > 1:
+            return not_deterministic(request, f"two replies to one request: {_compare(usual, others[0])}")
+    for one, other in combinations(by_request, 2):
+        if replies[one] != replies[other] and _have_one_key(connection, nodes, by_request[one], by_request[other]):
             difference = _compare(replies[one], replies[other])
             return ModelError(
                 "incomplete-key",
@@ -46,7 +52,24 @@ def explain_difference(connection: Connection, nodes: int, histories: Sequence[H
                 because=f"the last input of these requests gives {difference}\n{one}\n{other}",
                 instead="find the variable that differs before the last input, and add it to `hidden`",
             )
-    return not_deterministic(requests[0], "a reply that it did not repeat")
+    return None
+
+
+def _have_one_key(connection: Connection, nodes: int, *histories: History) -> bool:
+    """Return whether the histories have one key before their last inputs. A rare reply may have merged them."""
+    earlier = (_ask(connection, nodes, format_request(list_inputs(history))) for history, _ in histories)
+    first, second = ({**each, "sent": "", "unsynced": ""} for each in earlier)
+    return first == second
+
+
+def describe_unrepeated(request: str, first: Summary, second: Summary, log: str) -> str:
+    """Show two replies to one request, and the node's standard error."""
+    lines = [
+        f"the node gave a reply that it did not repeat: {_compare(first, second)}",
+        f"the request was {request}",
+        *(f"{title} reply: {_format(each)}" for title, each in (("one", first), ("the other", second))),
+    ]
+    return "\n    ".join([*lines, with_log("the node's log", log) if log.strip() else "the node logged nothing"])
 
 
 def not_deterministic(request: str, observed: str) -> ModelError:
@@ -60,20 +83,31 @@ def not_deterministic(request: str, observed: str) -> ModelError:
     )
 
 
-def _summarise(connection: Connection, nodes: int, request: str) -> dict[str, str]:
+def _ask(connection: Connection, nodes: int, request: str) -> Summary:
     (line,) = connection.ask([request])
-    if isinstance(line, NodePanicked):
-        return {"outcome": "a panic"}
     try:
-        reply = parse_reply(line, nodes)
+        return summarise(None if isinstance(line, NodePanicked) else parse_reply(line, nodes))
     except BadReply as bad:
         raise bad.error([request[1:-1]]) from None
+
+
+def summarise(reply: Reply | None) -> Summary:
+    """Return the parts of a reply, or of a panic, as text."""
+    if reply is None:
+        return {"outcome": "a panic"}
     fields = {name: canonical_json(value) for name, value in reply.fields.items()}
     sent = canonical_json([{"to": to, "body": json.loads(body)} for to, body in reply.sent])
     hidden = str(reply.hidden).removeprefix("'")
     return {"outcome": "a reply", **fields, "sent": sent, "unsynced": str(reply.unsynced), "hidden": hidden}
 
 
-def _compare(one: dict[str, str], other: dict[str, str]) -> str:
+def _format(summary: Summary) -> str:
+    return (
+        " ".join(f"{excerpt(name)}={excerpt(value)}" for name, value in summary.items() if name != "outcome")
+        or "a panic"
+    )
+
+
+def _compare(one: Summary, other: Summary) -> str:
     name = next(name for name in one | other if one.get(name) != other.get(name))
     return f"{excerpt(name)} {excerpt(one.get(name, 'nothing'))}, then {excerpt(other.get(name, 'nothing'))}"

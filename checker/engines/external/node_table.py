@@ -4,16 +4,15 @@ from __future__ import annotations
 
 import marshal
 from collections import OrderedDict
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from hashlib import blake2b
 from random import Random
 from typing import NamedTuple
 
-from ....models.language import ModelError
 from ....models.language.external import NodePanicked, canonical_json
 from ....models.semantics.external import ExternalTransitions
 from ....models.semantics.node_protocol import BadReply, Reply, format_request, parse_reply
-from .histories import History, explain_difference, list_inputs, not_deterministic
+from .histories import History, describe_unrepeated, find_lasting_fault, list_inputs, not_deterministic, summarise
 
 SLOTS = 2048
 """The number of live nodes that a program with `resume` keeps."""
@@ -23,6 +22,9 @@ BATCH = 32
 
 REPEATS = (2, 3, 4, 5, 6, 8, 10, 11, 16, 21, 32)
 """The numbers of times in a row that an audit gives an input without effect. A hidden counter may act on any."""
+
+MAX_UNREPEATED, USUAL_REPLIES = 5, 1000
+"""The replies that may differ from their repetition before the node is an error: these, and one among so many."""
 
 PANICKED = -1
 
@@ -43,6 +45,15 @@ class Answer(NamedTuple):
     unsynced: tuple[tuple[int, str], ...] = ()
 
 
+class Refutation(NamedTuple):
+    """A history whose last input, taken in `state`, got a `line` other than the answer in the table."""
+
+    history: History
+    state: int
+    line: bytes | NodePanicked
+    log: str
+
+
 class _State(NamedTuple):
     number: int
     report: int
@@ -55,9 +66,13 @@ class NodeTable:
     """Numbered states of the real nodes, and the `answers` to each so far. `starts` has the answers to `start`.
 
     `reports` lists the first reply with each distinct value of `fields`. `has_keys` is whether all had `hidden`.
+    `unrepeated` gains a description of each rare reply that an audit finds.
     """
 
-    def __init__(self, nodes: ExternalTransitions, count: int) -> None:
+    def __init__(self, nodes: ExternalTransitions, count: int, unrepeated: dict[str, str]) -> None:
+        self._unrepeated = unrepeated
+        self._earlier_unrepeated = len(unrepeated)
+        self._is_fifo = nodes.is_fifo
         self._connection = nodes.connection
         self._count = count
         self.states: list[_State] = []
@@ -80,16 +95,13 @@ class NodeTable:
         self._live: OrderedDict[int, tuple[int, History]] = OrderedDict()
         self._free = list(range(SLOTS, 0, -1))
 
-    def differ(self, one: int, other: int) -> bool:
-        """Return whether two states are known to differ. Without a key, each history has a number of its own."""
-        return self.states[one][:3] != self.states[other][:3]
-
     def fetch(self, questions: Iterable[Question]) -> None:
         """Run at most `BATCH` inputs that have no answer yet. Raises: `ModelError` for a bad node."""
         asked = [(question, *self._request(question)) for question in dict.fromkeys(questions)]
         lines = self._connection.ask([request for _, request, _, _ in asked])
-        if has_panicked := isinstance(lines[-1], NodePanicked):
-            lines[-1:] = self._ask_singly([history for _, _, _, history in asked[len(lines) - 1 :]])
+        has_panicked = isinstance(lines[-1], NodePanicked)
+        if has_panicked:
+            lines[-1:] = self._ask_singly([history for _, _, _, history in asked[len(lines) - 1 :]], str(lines[-1]))
         for ((state, line), _, slot, history), reply in zip(asked, lines, strict=True):
             if isinstance(reply, NodePanicked):
                 self.answers[state][line] = Answer(PANICKED, (), history)
@@ -124,12 +136,12 @@ class NodeTable:
             history = history, each
         return f"[{first},{','.join(lines)}]", slot, history
 
-    def _ask_singly(self, histories: Sequence[History]) -> list[bytes | NodePanicked]:
+    def _ask_singly(self, histories: Sequence[History], panic: str) -> list[bytes | NodePanicked]:
         """Find the request that ended a program, which may have lost buffered replies to earlier ones."""
         requests = [format_request(list_inputs(each)) for each in histories]
         lines = [self._connection.ask([request])[0] for request in requests]
         if not any(isinstance(line, NodePanicked) for line in lines):
-            raise not_deterministic(requests[0], "a panic that it did not repeat")
+            raise not_deterministic(requests[0], f"a panic that it did not repeat: {panic}")
         return lines
 
     def _enter(self, number: int, parent: int, history: History, line: bytes) -> Answer:
@@ -159,7 +171,7 @@ class NodeTable:
 
     def _parse(self, history: History, line: bytes) -> tuple[Reply, int, bytes | None]:
         try:
-            reply = parse_reply(line, self._count)
+            reply = parse_reply(line, self._count, is_fifo=self._is_fifo)
             report = self._by_fields.setdefault(written := marshal.dumps(reply.fields, 2), len(self.reports))
             if report == len(self.reports):  # the members may only be in another order
                 report = self._by_fields.setdefault(canonical_json(reply.fields), report)
@@ -173,32 +185,71 @@ class NodeTable:
         text = reply.hidden
         return reply, report, None if text is None else blake2b(text.encode(errors="surrogatepass")).digest()[:16]
 
-    def audit(self, claims: Sequence[tuple[History, int]]) -> None:
-        """Test that each history, whose last input is taken in the given state, gets the answer in the table.
+    def audit(self, claims: Sequence[tuple[History, int]]) -> bool:
+        """Return whether each history, whose last input is taken in the given state, gets the answer in the table.
 
-        Raises: `ModelError` with the histories that differ.
+        Raises: as `explain`.
         """
-        if (wrong := self.first_refuted(claims)) is not None:
-            raise self.explain(wrong)
+        is_confirmed = True
+        for refuted in self.list_refuted(claims):
+            if self._request_of(refuted) not in self._unrepeated:
+                self.explain(refuted)
+            is_confirmed = False
+        return is_confirmed
 
-    def explain(self, refuted: tuple[History, int]) -> ModelError:
-        """Return the error for a claim that the node has contradicted."""
-        history, state = refuted
-        usual = self.states[state].history, history[1]
-        histories = (usual, history, self.answers[state][history[1]].history)
-        return explain_difference(self._connection, self._count, histories)
+    def explain(self, refuted: Refutation) -> None:
+        """Note a difference that does not repeat. Raises: `ModelError` if it does, or if there are many."""
+        refuted = next(self.list_refuted(self._claims_along(refuted)), refuted)  # the first difference shows the cause
+        history, state, line, log = refuted
+        answer = self.answers[state][history[1]]
+        histories = (self.states[state].history, history[1]), history, answer.history
+        error = find_lasting_fault(self._connection, self._count, histories)
+        self._forget_slots()  # the program has started again
+        if error is not None:
+            raise error
+        now = None if isinstance(line, NodePanicked) else self._parse(history, line)
+        if answer.state == PANICKED:
+            known = None
+        else:
+            expected = self.states[answer.state]
+            hidden = now[0].hidden if now and now[2] == expected.hidden else "(another key)"  # only a digest is kept
+            known = Reply(answer.sent, self.reports[expected.report].fields, hidden, answer.unsynced)
+        request = format_request(list_inputs(history))
+        text = describe_unrepeated(request, summarise(known), summarise(now[0] if now else None), log)
+        self._unrepeated.setdefault(self._request_of(refuted), text)
+        if len(self._unrepeated) - self._earlier_unrepeated > MAX_UNREPEATED + self.transitions // USUAL_REPLIES:
+            raise not_deterministic(request, f"many replies that it did not repeat; {text}")
 
-    def first_refuted(self, claims: Sequence[tuple[History, int]]) -> tuple[History, int] | None:
-        """Return the first claim that `audit` would reject."""
+    def _claims_along(self, refuted: Refutation) -> list[tuple[History, int]]:
+        """Return the claims that the table makes about the earlier inputs of a history."""
+        start = self.starts[self.states[refuted.state].number]
+        history, state, claims = start.history, start.state, []
+        for line in list_inputs(refuted.history)[1:-1]:
+            if line not in self.answers[state] or self.answers[state][line].state == PANICKED:
+                break
+            history = history, line
+            claims.append((history, state))
+            state = self.answers[state][line].state
+        return claims
+
+    def _request_of(self, refuted: Refutation) -> str:
+        """Return the request that gave the table its answer, by which repeated findings count as one."""
+        return format_request(list_inputs(self.answers[refuted.state][refuted.history[1]].history))
+
+    def list_refuted(self, claims: Sequence[tuple[History, int]]) -> Iterator[Refutation]:
+        """Yield the claims that the node contradicts."""
         for batch in (claims[at : at + BATCH] for at in range(0, len(claims), BATCH)):
             lines = self._connection.ask([format_request(list_inputs(history)) for history, _ in batch])
             if isinstance(lines[-1], NodePanicked):
                 self._forget_slots()
-                lines[-1:] = self._ask_singly([history for history, _ in batch[len(lines) - 1 :]])
-            for (history, state), line in zip(batch, lines, strict=True):
-                if not self._agrees(self.answers[state][history[1]], history, line):
-                    return history, state
-        return None
+                lines[-1:] = self._ask_singly([history for history, _ in batch[len(lines) - 1 :]], str(lines[-1]))
+            wrong = [
+                (history, state, line)
+                for (history, state), line in zip(batch, lines, strict=True)
+                if not self._agrees(self.answers[state][history[1]], history, line)
+            ]
+            log = self._connection.read_log() if wrong else ""
+            yield from (Refutation(*each, log) for each in wrong)
 
     def _agrees(self, answer: Answer, history: History, line: bytes | NodePanicked) -> bool:
         if isinstance(line, NodePanicked) or answer.state == PANICKED:

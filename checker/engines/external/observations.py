@@ -6,7 +6,8 @@ from collections import Counter
 from collections.abc import Callable
 from contextlib import suppress
 from functools import partial
-from typing import NamedTuple
+from random import Random
+from typing import Any, NamedTuple
 
 from ....models.language import Crash, LostDisk, ModelError
 from ....models.semantics import Kind, PropertyFailed, Step, StepFailed
@@ -152,6 +153,22 @@ class Observations:
         self.changes[change] = observation
         return observation
 
+    def audit(self, random: Random, count: int) -> None:
+        """Compare the memoised methods with plain calls, on some changes. Raises: `ModelError` if one differs."""
+        taken = [(change, after) for change, after in self.changes.items() if after != PRUNED]
+        for (earlier, _, kind), later in random.sample(taken, min(count, len(taken))):
+            before, after = self.listed[earlier], self.listed[later]
+            old, new = self._packed[earlier], self._packed[later]
+            for check in (*self._invariants, *self._constraints, *self._assumptions):
+                _compare_with_plain(check, new, after)
+            for check in self._on_steps[kind]:
+                _compare_with_plain(check, old << 1 | new, after, before)
+            if self._history:
+                unrecorded = *after[:-1], before[-1]
+                ghosts = self.projections.ghost_bits
+                bits = new ^ ghosts[after[-1]] | ghosts[before[-1]]
+                _compare_with_plain(self._history, old << 1 | bits, unrecorded, before)
+
     def _is_assumed(self, bits: int, observation: Observation) -> bool:
         try:
             return all(check.of(bits, observation) for check in self._assumptions)
@@ -209,6 +226,17 @@ class Observations:
         if shared not in ghosts and (bound := check_changed_fields(self._step, shape.fields, shape.initial, shared)):
             self._exceeded[ghosts[shared]] = bound
         return ghosts[shared]
+
+
+def _compare_with_plain(memo: Memoised[Any], bits: int, after: Observation, before: Observation | None = None) -> None:
+    with suppress(PropertyFailed, StepFailed):  # the search has reported it
+        if memo.of(bits, after, before) != memo.on_whole_objects(after, before):
+            raise ModelError(
+                "impure-property",
+                f"{memo.name or 'a history method'} gave two results for the same fields",
+                because="each result is kept for all states that agree on the fields that were read",
+                instead="let it depend only on the fields of the nodes and of the protocol",
+            )
 
 
 def _name_failure(failed: PropertyFailed | StepFailed) -> str:

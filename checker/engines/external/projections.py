@@ -13,6 +13,7 @@ from functools import cache
 from typing import Any, Generic, NamedTuple, NoReturn, TypeVar
 
 from ....models.language import Cluster, ModelError, Process, Protocol
+from ....models.language.fields import FieldDeclaration
 from ....models.semantics import System
 from ....models.semantics.state import Locals
 from .numbering import Lazy, Numbering
@@ -82,11 +83,16 @@ class Projections(dict[tuple[frozenset[str], int], "Projection"]):
         self.every_name = frozenset(name for own in self.names for name in own)
         self.declaring: dict[int, frozenset[str]] = {}
         """The names of the fields that each declaration stands for, by its identity."""
+        self.always_given: frozenset[str] = frozenset()
+        """The fields whose class has a plain value in place of the declaration, so that no read would be noticed."""
         classes = *(shape.classes[ref.cluster] for ref in shape.refs), type(system.protocol)
         for cls, names in zip(classes, self.names, strict=True):
             for name in names:
-                key = id(getattr(cls, name, cls))
-                self.declaring[key] = self.declaring.get(key, frozenset()) | {name}
+                declaration = getattr(cls, name, None)
+                if isinstance(declaration, FieldDeclaration):
+                    self.declaring[id(declaration)] = self.declaring.get(id(declaration), frozenset()) | {name}
+                else:
+                    self.always_given |= {name}
         self.packing = Packing(self.names, self._update_masks)
         self.view_bits = Lazy(self._pack_view)
         self.ghost_bits = Lazy(self._pack_ghosts)
@@ -205,7 +211,7 @@ class Memoised(Generic[T]):
         self._function = function
         self._argument = argument
         self._rest: Memoised[T] | None = None if is_last else Memoised(owner, name, function, argument, is_last=True)
-        self._project(frozenset(), frozenset())
+        self._project(owner.always_given, owner.always_given)
         owner.memos.append(self)
 
     def _project(self, after: frozenset[str], before: frozenset[str]) -> None:
@@ -249,6 +255,14 @@ class Memoised(Generic[T]):
         if not self._passed % REVIEW_RUNS and self._misses.total() > MISS_SHARE * len(self.results):
             self._widen()
         return self._rest.of(bits, after, before)
+
+    def on_whole_objects(self, after: Observation, before: Observation | None = None) -> T:
+        """Return the result for objects that have every field, without the memo."""
+        every = self._owner.every_name
+        sides = [self._owner[every, 0].show(after)]
+        if before is not None:
+            sides.insert(0, self._owner[every, 1].show(before))
+        return self._function(*map(self._argument, sides))
 
     def _widen(self) -> None:
         (side, missed), names = self._misses.most_common(1)[0][0], [self._after.names, self._before.names]

@@ -7,11 +7,13 @@ are new, apart from identities and the order of the nodes. It ignores `hidden` t
 
 from __future__ import annotations
 
+import math
 from collections import Counter, defaultdict
 from collections.abc import Generator, Iterator, Sequence
 from heapq import heappop, heappush
 from itertools import combinations
 from math import log2
+from random import Random
 from typing import Any, NamedTuple
 
 from ....models.language import Fifo, Ref
@@ -24,6 +26,9 @@ from .paths import Found, Path, take_alarms
 from .sampler import Sampler
 from .steering import relate
 from .tables import Move, Tables
+
+MAX_MAJORITIES = 500
+"""The most majorities within which rounds deliver messages. Twenty-five nodes have five million."""
 
 ROUND_STEPS = 30
 
@@ -58,6 +63,14 @@ class _Start(NamedTuple):
     depth: int
 
 
+def _list_majorities(nodes: range, random: Random) -> list[frozenset[int]]:
+    """Return the smallest majorities, or a sample if there are many."""
+    size = len(nodes) // 2 + 1
+    if math.comb(len(nodes), size) <= MAX_MAJORITIES:
+        return [frozenset(each) for each in combinations(nodes, size)]
+    return [frozenset(random.sample(nodes, size)) for _ in range(MAX_MAJORITIES)]
+
+
 class _Hop(NamedTuple):
     """A move, its change of the cell, and its messages: with their receivers, and as bits."""
 
@@ -78,7 +91,7 @@ class Rounds(Sampler):
             by_label[tables.events[event].label].append(event)
         self._kinds = [[], [], *by_label.values()]
         nodes = range(len(tables.actions))
-        everyone, majorities = frozenset(nodes), map(frozenset, combinations(nodes, len(nodes) // 2 + 1))
+        everyone, majorities = frozenset(nodes), _list_majorities(nodes, self._random)
         groups = dict.fromkeys((first, each) for each in (everyone, *majorities) for first in (everyone, each))
         self._groups = [*([pair for pair in groups if number in pair[1]] for number in nodes), [(everyone, everyone)]]
         self._is_fifo = isinstance(type(tables.system.protocol).network, Fifo)
@@ -105,8 +118,8 @@ class Rounds(Sampler):
         return int(KIND_PRICE ** kinds.bit_count() * ITEM_PRICE ** items.bit_count())
 
     def _anonymise(self, view: int) -> int:
-        number, fields, is_down, _ = self._tables.observations.views.listed[view]
-        own = self._tables.system.refs[number]
+        number, _, is_down, _ = self._tables.observations.views.listed[view]
+        own, fields = self._tables.system.refs[number], self._tables.notable_fields(view)
         return self._shapes[is_down, *[_without_identities(each, own) for each in fields]]
 
     def _longest(self, shape: int) -> int:
@@ -218,6 +231,8 @@ class Rounds(Sampler):
                 break
             states[number], observation, path, depth = move.local, after, (path, event), depth + 1
             taken.append(event)
+            if move.effect:
+                tables.effects.note(move.effect)
             if given.effect:
                 allowed = tables.faults(faults := allowed.steps[given.fault])
             if sent and len(queue) < ROUND_STEPS:

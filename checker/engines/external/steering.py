@@ -76,6 +76,7 @@ class Features:
         self._tables = tables
         self._labels: Numbering[str] = Numbering()
         self._kinds: Numbering[Hashable] = Numbering()
+        self._fields = Lazy(tables.notable_fields)
         self._relations = Lazy(self._compare)
         self.of_move: dict[tuple[int, int], tuple[int, int]] = {}
         self.of_observation: dict[int, int] = {}
@@ -98,8 +99,7 @@ class Features:
 
     def _compare(self, pair: tuple[int, int]) -> tuple[int, int]:
         """Return a hash of how the first view relates to the second, and one of the reverse."""
-        views = self._tables.observations.views.listed
-        return _hash_both_ways(bytes(map(relate, views[pair[0]].fields, views[pair[1]].fields)))
+        return _hash_both_ways(bytes(map(relate, self._fields[pair[0]], self._fields[pair[1]])))
 
 
 @lru_cache(2**14)

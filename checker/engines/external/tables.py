@@ -15,7 +15,8 @@ from ....models.semantics.local_transitions import run_guarded
 from ....models.semantics.node_protocol import BadReply
 from ....models.semantics.state import Locals
 from ...core import Problem, failed_step
-from .activity import Activity
+from .activity import Activity, Input
+from .effects import Effect, Effects
 from .events import Event, Events
 from .histories import History, list_inputs
 from .node_table import PANICKED, Answer, NodeTable, Question
@@ -41,6 +42,8 @@ class Move(NamedTuple):
     sent: tuple[int, ...]
     interruptions: tuple[int, ...] = ()
     """The events in which a crash interrupts it."""
+    effect: Effect | None = None
+    """The evidence that its input matters, for `Effects.note` once a search takes it."""
 
 
 class Configuration(NamedTuple):
@@ -70,14 +73,15 @@ class Tables(Events):
         self.problem = problem
         self.activity = activity or Activity()
         self.idle: defaultdict[str, list[tuple[int, str]]] = defaultdict(list)
-        self.nodes = NodeTable(self._external, len(self._shapes))
+        self.nodes = NodeTable(self._external, len(self._shapes), self.activity.unrepeated)
+        self.effects = Effects(self.nodes, self.activity)
         self.locals: Numbering[tuple[int, int]] = Numbering()
         self.moves: list[dict[int, Move | None]] = []
         self._failures: dict[tuple[int, int], str] = {}
         self._intents: dict[tuple[int, ...], _Input | str | None] = {}
         self._unreported = Lazy(self._without_reports)
         self._started: dict[int, Locals] = {}
-        self._excesses: set[tuple[str, int]] = set()
+        self._excesses: set[tuple[Input, int]] = set()
         self._observed: dict[tuple[int, int], int] = {}
         self.observations = Observations(problem, self.cut, self.activity)
         self._guards = {
@@ -147,14 +151,14 @@ class Tables(Events):
             return "assertion"
         after = self._observe(after, answer.state)
         activity, views = self.activity, self.observations.views.listed
-        activity.given.add(name)
+        named_input, effect = Input(self._shapes[given.target].cls.__name__, name), None
+        activity.given.add(named_input)
         if not views[after].is_pruned:
-            if name not in activity.effective and (answer.sent or self.nodes.differ(state, answer.state)):
-                activity.effective.add(name)
-        elif (name, after) not in self._excesses:
-            self._excesses.add((name, after))
+            effect = self.effects.describe(named_input, state, answer.state, sends=bool(answer.sent))
+        elif (named_input, after) not in self._excesses:
+            self._excesses.add((named_input, after))
             named = self._shapes[given.target].fields
-            activity.note_excess(name, named, views[after].fields, self.system.protocol.parameters)
+            activity.note_excess(named_input, named, views[after].fields, self.system.protocol.parameters)
         if answer.state == asked:
             self.idle[given.label].append((asked, line))
         if distinct:
@@ -162,7 +166,7 @@ class Tables(Events):
         messages = self._external.resets(given.target) + answer.sent if given.effect else answer.sent
         sent = tuple([self._delivery(given.target, to, body) for to, body in messages])
         interruptions = self._list_interruptions(event, answer) if answer.unsynced else ()
-        return Move(self._local(answer.state, after), -1 if after == view else after, sent, interruptions)
+        return Move(self._local(answer.state, after), -1 if after == view else after, sent, interruptions, effect)
 
     def _interrupt(self, local: int, event: int) -> Move | Question | str | None:
         """Run a crash in the state before a step, of which only the ghost fields and unsynced messages remain."""
@@ -264,6 +268,13 @@ class Tables(Events):
             self._observed[view, described.report] = after
         return after
 
+    def notable_fields(self, view: int) -> Locals:
+        """Return the fields by which the samplers tell a new situation from a known one."""
+        number, fields, _, _ = self.observations.views.listed[view]
+        shape = self._shapes[number]
+        ignored = getattr(shape.cls, "_bookkeeping", ())
+        return tuple([value for each, value in zip(shape.fields, fields, strict=True) if each.name not in ignored])
+
     def change(self, observation: int, view: int, event: int) -> int:
         """Return the observation after an event that leads to this view, or `PRUNED`."""
         given = self.events[event]
@@ -288,6 +299,8 @@ class Tables(Events):
         if (observation := self.change(control[1], move.view, event)) == PRUNED:
             return None
         states[given.target] = move.local
+        if move.effect:
+            self.effects.note(move.effect)
         return tuple(states), observation, self.faults(control[2]).steps.get(given.fault, control[2])
 
     def take(self, before: Configuration, event: int) -> tuple[Configuration | None, tuple[str, ...]]:

@@ -98,8 +98,8 @@ class Walker(Sampler):
             path = yield from self._stretches(start, -(-self._length // STRETCH_STEPS), self._length)
         if random.random() < AUDIT_RATE and (claims := list(self._tables.claims(list_events(path)))):
             nodes = self._tables.nodes
-            if wrong := nodes.first_refuted([claims[-1], random.choice(claims)]):
-                raise nodes.explain(nodes.first_refuted(claims) or wrong)  # the first difference shows the cause
+            if wrong := next(nodes.list_refuted([claims[-1], random.choice(claims)]), None):
+                nodes.explain(wrong)
 
     def _stretches(self, start: _Start, stretches: int, top_level: int) -> Generator[Question | Found, None, Path]:
         """Take the steps of one walk. This is the inner loop, so it repeats the fast paths of `Tables.take`."""
@@ -154,6 +154,8 @@ class Walker(Sampler):
                 if after == PRUNED:
                     continue
                 taken.append(event)
+                if move.effect:
+                    tables.effects.note(move.effect)
                 if move.sent or move.local != local or after != observation or left != faults or not is_set:
                     pool.commit(move.sent)
                     states[number], observation, path, depth = move.local, after, (path, event), depth + 1

@@ -2,18 +2,22 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from contextlib import suppress
 
 from ....models.language import Protocol
-from ....models.semantics import Outcome, StepFailed
+from ....models.semantics import Outcome, Step, StepFailed
 from ....models.semantics.node_protocol import format_request
 from ....traces import Moment, Trace
-from ...core import Finding, LimitExceeded, SelfCheckFailed, check_transition, failed_step, verify_and_explain
+from ...core import Finding, LimitExceeded, Problem, SelfCheckFailed, check_transition, failed_step, verify_and_explain
 from ...engines.external.histories import not_deterministic
 from ...engines.external.paths import shorten
 from ...nodes.lifetime import asking_until
 from ...runtime.deadline import Deadline
 from .jobs import Counterexample, Selection
+
+ATTEMPTS = 3
+"""The number of times that a counterexample is run again, since a node with threads may give a rare reply."""
 
 
 def build_finding(
@@ -28,7 +32,21 @@ def build_finding(
     if steps:
         with suppress(LimitExceeded), asking_until(deadline):
             steps = shorten(selection.problem(protocol), found.name, steps)
-    problem = selection.problem(protocol)
+    for _ in range(ATTEMPTS - 1):
+        with suppress(_NotRepeated):
+            return _run_again(selection.problem(protocol), found.name, steps)
+    try:
+        return _run_again(selection.problem(protocol), found.name, steps)
+    except _NotRepeated as last:
+        observed = f"replies that violate {found.name}, but not when they were requested again"
+        raise not_deterministic(str(last), observed) from None
+
+
+class _NotRepeated(Exception):
+    """The steps give no violation. The text is the last request."""
+
+
+def _run_again(problem: Problem, name: str, steps: Sequence[Step]) -> Finding:
     system, moments, findings = problem.system, list[Moment](), list[Finding]()
     for step in (next(system.initial())[0], *steps):
         before = moments[-1].state if moments else None
@@ -45,7 +63,7 @@ def build_finding(
         findings = list(check_transition(system, problem.evaluator, before, step, tried.state))
     try:
         for each in findings:
-            if each.name == found.name:
+            if each.name == name:
                 trace = verify_and_explain(Trace(system, tuple(moments), each.kind, each.name))
                 return Finding(each.kind, each.name, None, cause=each.cause, shortest=False, trace=trace)
     except SelfCheckFailed:
@@ -53,5 +71,4 @@ def build_finding(
     process, state = next((each.step.process, each.state) for each in reversed(moments) if each.state)
     assert system.nodes is not None
     number = system.number(process) if process else 0
-    request = format_request(system.nodes.history_of(number, state.processes[number]) or ())
-    raise not_deterministic(request, f"replies that violate {found.name}, but not when they were requested again")
+    raise _NotRepeated(format_request(system.nodes.history_of(number, state.processes[number]) or ()))

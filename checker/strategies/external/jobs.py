@@ -6,7 +6,7 @@ import gc
 import math
 import time
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import closing, contextmanager
+from contextlib import closing, contextmanager, suppress
 from copy import deepcopy
 from dataclasses import dataclass, field, replace
 from itertools import count
@@ -23,6 +23,7 @@ from ...core import (
     Problem,
     Statistics,
     Stop,
+    StopReason,
     check_transition,
     failed_step,
     symmetry_of,
@@ -37,6 +38,12 @@ from ...engines.external.walker import Walker
 
 MERGE_AUDITS = 2000
 """The number of transitions that each job repeats from another history of the same state."""
+
+PROPERTY_AUDITS = 300
+"""The number of changes on which each job evaluates the properties again, on whole objects."""
+
+MAX_RESTARTS = 3
+"""The number of times that a search starts again because a rare reply has led to a false counterexample."""
 
 IDLE_KINDS = 200
 """The most kinds of idle input that a job repeats. Each message is a kind if its `type` has a counter."""
@@ -98,6 +105,10 @@ class Status:
 Report = Status | Counterexample
 
 
+class _Unconfirmed(Exception):
+    """The node does not repeat a counterexample. A rare reply may be in the tables, so they must be filled again."""
+
+
 @dataclass(frozen=True)
 class Search:
     """An exhaustive search, followed by one for each of the `larger` protocols that has at most `optional_states`."""
@@ -121,6 +132,15 @@ class Search:
                 yield from self._explore(protocol, Status(number, True, protocol.parameters), limits)
 
     def _explore(self, protocol: Protocol, status: Status, limits: Limits) -> Iterator[Report]:
+        for _ in range(1 + MAX_RESTARTS):
+            status.statistics = Statistics()
+            with suppress(_Unconfirmed):
+                yield from self._explore_once(protocol, status, limits)
+                return
+        status.stop = Stop("the node did not repeat its replies", StopReason.STATES)
+        yield deepcopy(status)
+
+    def _explore_once(self, protocol: Protocol, status: Status, limits: Limits) -> Iterator[Report]:
         with self.selection.tables(protocol, status.activity) as tables:
             statistics = status.statistics
             yield from _begin(tables)
@@ -137,7 +157,7 @@ class Search:
             except LimitExceeded as reached:
                 status.stop = reached.stop
             else:
-                _audit_key(tables, Random(0), MERGE_AUDITS)
+                _audit(tables, Random(0), MERGE_AUDITS)
                 status.is_done = statistics.complete and tables.nodes.has_keys
             yield reporter.now(tables)
 
@@ -186,7 +206,9 @@ class Walks:
                     status.stop = reached.stop
                     yield reporter.now(tables)
                     return
-                _audit_key(tables, Random(self.seed), min(MERGE_AUDITS, tables.nodes.transitions // 4))
+                except _Unconfirmed:
+                    is_enough = self._is_enough(status, walks + walker.walks)
+                _audit(tables, Random(self.seed), min(MERGE_AUDITS, tables.nodes.transitions // 4))
                 walks, status.is_done = walks + walker.walks, is_enough
                 yield reporter.now(tables)
                 reporter.carry(tables)
@@ -234,15 +256,19 @@ def _can_leave_start(tables: Tables) -> bool:
     return tables.first is not None and tables.first.observation != PRUNED
 
 
-def _audit_key(tables: Tables, random: Random, count: int) -> None:
-    """Test the state key with about `count` merged histories, and with repetitions of each kind of idle input."""
+def _audit(tables: Tables, random: Random, count: int) -> None:
+    """Test what the tables assume: the state key, with about `count` merged histories, and the memoised properties."""
     tables.nodes.audit_merges(random, count)
     for idle in list(tables.idle.values())[:IDLE_KINDS]:
         tables.nodes.audit_idle(random, idle, MERGE_AUDITS // 2 // len(tables.idle))
+    tables.observations.audit(random, PROPERTY_AUDITS)
+    tables.effects.settle()
 
 
 def _confirm(tables: Tables, found: Found) -> Iterator[Counterexample]:
-    tables.nodes.audit(list(tables.claims(found.events)))
+    claims = list(tables.claims(found.events))
+    if not tables.nodes.audit(claims) and not tables.nodes.audit(claims):  # the audit may have had the rare reply
+        raise _Unconfirmed
     steps = [tables.events[event].step for event in found.events]
     counterexample = Counterexample(tables.system.protocol.parameters, found.name, steps)
     if found.is_pruned:

@@ -28,14 +28,14 @@ PATIENCE = 5
 """The factor by which the search goes on while the nodes have not shown that they work."""
 
 
-def doubt_fix(system: System, recording: Recording) -> str:
-    """Return a reason not to call a trace fixed, or "". Raises: `ModelError` for a bad node."""
+def doubt_fix(system: System, recording: Recording) -> tuple[str, list[str]]:
+    """Return a reason not to call a trace fixed, or "", and any warnings. Raises: `ModelError` for a bad node."""
     probe = _Probe(system, recording)
     with asking_until(Deadline.after(scheduler.RUN_SECONDS)):
         try:
-            return probe.run()
+            return probe.run(), probe.list_constant_fields()
         except LimitExceeded as reached:
-            return f"{reached.stop} before the nodes had shown that they work"
+            return f"{reached.stop} before the nodes had shown that they work", []
 
 
 def _list_changed_fields(system: System, recording: Recording) -> list[str]:
@@ -79,19 +79,30 @@ class _Probe:
                 walker = sampler(tables, statistics, 0, WALK_LENGTH)
                 for found in walker.run(math.inf):
                     if found and found.name == self._violated and not found.is_pruned:
-                        tables.nodes.audit(list(tables.claims(found.events)))
+                        if not tables.nodes.audit(list(tables.claims(found.events))):
+                            return next(iter(self._activity.unrepeated.values()))
                         failure = "a node still panics" if found.name == "assertion" else f"{found.name} still fails"
                         return f"{failure}, after other steps; run the check and save the trace again"
                     work = statistics.generated + walker.walks
-                    if work >= steps and (work >= PATIENCE * steps or not any(self._gaps())):
-                        break
+                    if work >= steps:
+                        tables.effects.settle()
+                        if work >= PATIENCE * steps or not (any(self._gaps()) or self.list_constant_fields()):
+                            break
+            tables.effects.settle()
         return next((f"the nodes do not work: {text}" for text in self._gaps()), "")
+
+    def list_constant_fields(self) -> list[str]:
+        """Describe the fields that the trace changes and the nodes do not."""
+        names = dict.fromkeys(name for name in self._changing if name not in self._activity.changed)
+        return [f"the field {name} never changes" for name in names]
 
     def _gaps(self) -> Iterator[str]:
         system, activity = self._system, self._activity
         missed = list_missed_milestones(system, activity, [self._protocol.parameters], self._used)
         yield from (each.text for each in (*list_idle_inputs(system, activity, ()), *missed) if each.is_fatal)
         yield from (f"no state exercises {name}" for name in self._required if name not in activity.reached)
-        yield from (f"the field {name} never changes" for name in self._changing if name not in activity.changed)
+        if activity.changed.isdisjoint(self._changing):  # some may record only the bug, but not all
+            yield from self.list_constant_fields()
+        yield from activity.unrepeated.values()
         if not activity.effective:
             yield "no input changes a node"

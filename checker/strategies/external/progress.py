@@ -5,9 +5,12 @@ from __future__ import annotations
 from collections.abc import Container, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
+from ....models.language import External
 from ....models.semantics import System
 from ....models.semantics.node_protocol import DISCONNECT, excerpt
-from ...engines.external.activity import Activity, descriptions_of, milestones_of
+from ...engines.external.activity import Activity, Input, descriptions_of, milestones_of
+
+RECEIVE = "receive"
 
 
 class Gap(NamedTuple):
@@ -24,29 +27,45 @@ def blocks_progress(system: System) -> bool:
 
 
 def list_idle_inputs(system: System, activity: Activity, free: Container[str]) -> Iterator[Gap]:
-    """Yield the inputs without effect. `free` has the bounds that the walks have raised."""
-    classes = descriptions_of(system.shape)
-    excused = {name for cls in classes for name in cls.idle_inputs}
-    required = {name: effect for cls in classes for name, effect in cls.required_effects.items()}
-    required["receive"] = "pass `body` to the node, and convert `from` to your own IDs"
-    may_progress = not blocks_progress(system) and len(system.refs) > 1
+    """Yield the inputs without effect, for each class. `free` has the bounds that the walks have raised."""
     for text in activity.outliers.values():
         yield Gap(f"{text}, so nothing after that step is checked; look for an overflow or a sentinel value", True)
-    # The first required input gets the others going, so its failure explains theirs.
-    for name in dict.fromkeys([*list(required)[:1], "receive", *sorted(activity.given)]):
-        if name in excused or name in activity.effective:
-            continue
-        if name in activity.pruned:
-            bound, text = activity.pruned[name]
-            yield Gap(f"every {name} with an effect is pruned: {text}; check that field, or raise it", bound in free)
-        elif name in activity.given:
+    classes = list(dict.fromkeys(descriptions_of(system.shape)))
+    is_strict = bool(free) or (not blocks_progress(system) and len(system.refs) > 1)
+    has_received = any(each.name == RECEIVE for each in activity.effective)
+
+    def describe(cls: type[External], name: str) -> Iterator[Gap]:
+        given, required = Input(cls.__name__, name), dict(cls.required_effects)
+        if name in cls.idle_inputs or given in activity.effective or given not in activity.given:
+            return
+        if not has_received:  # otherwise this class may only need to send
+            required[RECEIVE] = "pass `body` to the node, and convert `from` to your own IDs"
+        suffix = f" of {cls.__name__}" if len(classes) > 1 else ""
+        if given in activity.pruned:
+            bound, text = activity.pruned[given]
+            text = f"every {name}{suffix} with an effect is pruned: {text}; check that field, or raise it"
+            yield Gap(text, name in required and bound in free)
+        elif given in activity.attempted:
+            text = f"every {name}{suffix} with an effect is pruned by the network's capacity or another bound"
+            yield Gap(f"{text}; raise that bound", name in required and bool(free))
+        else:
             advice = f"the adapter should {required[name]}" if name in required else _advise(name)
-            text = f'the input "{name}" never changed a node or sent a message; {advice}'
-            yield Gap(text, bool(free) or (name in required and may_progress))
-        elif name == "receive" and len(system.refs) > 1:
-            advice = 'report them in `sent`, or list "receive" in idle_inputs if the nodes have none'
-            delivers = all(system.takes(f"{cluster}.deliver") for cluster in system.shape.classes)
-            yield Gap(f"no message was delivered; {advice}", delivers)
+            text = f'the input "{name}"{suffix} never changed a node or sent a message; {advice}'
+            yield Gap(text, name in required and is_strict)
+
+    # The first required input gets the others going, and then the messages do. Their failure explains that of the rest.
+    leading = [(cls, name) for cls in classes for name in list(cls.required_effects)[:1]]
+    for cls, name in leading:
+        yield from describe(cls, name)
+    needs_messages = len(system.refs) > 1 and not any(RECEIVE in cls.idle_inputs for cls in classes)
+    if needs_messages and all(each.name != RECEIVE for each in activity.given):
+        advice = 'report them in `sent`, or list "receive" in idle_inputs if the nodes have none'
+        delivers = all(system.takes(f"{cluster}.deliver") for cluster in system.shape.classes)
+        yield Gap(f"no message was delivered; {advice}", delivers)
+    for name in dict.fromkeys([RECEIVE, *sorted(each.name for each in activity.given)]):
+        for cls in classes:
+            if (cls, name) not in leading:
+                yield from describe(cls, name)
 
 
 def _advise(name: str) -> str:

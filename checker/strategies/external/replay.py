@@ -1,29 +1,25 @@
 """Replay on external nodes, whose messages may have been renamed or encoded differently since a trace was saved.
 
-A message is opaque, so its absence alone is no evidence of a fix. Replay first looks for any choice of messages on the
-recorded channels that gives the nodes the recorded fields. Only if there is none has their behaviour changed. That
-change is a fix only if the nodes still work.
+A message is opaque, so its absence alone is no evidence of a fix. The detours of a replay try the other messages that
+give the nodes the recorded fields. Only if they fail has the behaviour changed. That change is a fix only if the nodes
+still work.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import Any
 
-from ....models.semantics import Cut, Envelope, Kind, Outcome, State, StepFailed, System
-from ....models.semantics.local_transitions import Effect
+from ....models.semantics import Cut, Kind, Outcome, State, StepFailed, System
+from ....models.semantics.node_protocol import DISCONNECT
 from ....traces import Recording, Replay, Replayed, stale
 from ....traces import replay as follow
 from ....traces.errors import TraceError
-from ....traces.formatting import format_envelope
+from ....traces.formatting import format_envelope, is_reset
 from ....traces.matching import StepDisabled, match_step
 from ....traces.similarity import agree
-from ....traces.states import encode_envelope, encode_sent, encode_state
+from ....traces.states import encode_sent, encode_state
 from .probe import doubt_fix
-
-MAX_ATTEMPTS = 3000
-"""The number of steps after which the search for other messages gives up, and the trace is stale."""
 
 RecordedStep = dict[str, Any]
 Channel = tuple[str, str]
@@ -33,60 +29,35 @@ def replay_on_nodes(recording: Recording, system: System) -> Replayed:
     """Replay a trace on a system of external nodes. Raises: `TraceError`, `ModelError`."""
     if recording.header.assumes is not None:
         return stale(recording, "external nodes cannot start from an assumed state")
-    exact = follow(recording, system)
-    if exact.outcome is not Replay.FIXED:
-        return exact
-    search = _Renaming(system, recording.steps)
-    for steps in search.same_behaviour():
-        if (replayed := follow(replace(recording, steps=steps), system)).outcome is not Replay.FIXED:
-            return replayed
-    if search.attempts > MAX_ATTEMPTS:
-        return stale(recording, "its messages have changed, and too many others could stand in for them")
-    steps, doubt = _match_by_position(system, recording.steps)
-    replayed = follow(replace(recording, steps=steps), system)
+    replayed = follow(recording, system, detours=True)
     if replayed.outcome is not Replay.FIXED:
         return replayed
-    doubt = doubt or _declined_input(system, replayed, recording) or doubt_fix(system, recording)
-    if doubt := doubt or _postponed_message(system, replayed, recording):
+    steps, doubt = _match_by_position(system, recording.steps)
+    if steps != recording.steps:
+        replayed = follow(replace(recording, steps=steps), system, detours=True)
+    if replayed.outcome is not Replay.FIXED:
+        return replayed
+    warnings: list[str] = []
+    doubt = doubt or _declined_input(system, recording)
+    if not doubt:
+        doubt, warnings = doubt_fix(system, recording)
+    if doubt:
         return replace(replayed, outcome=Replay.STALE, reason=doubt, action="")
-    return replayed
+    return replace(replayed, warnings=tuple(warnings))
 
 
-def _postponed_message(system: System, replayed: Replayed, recording: Recording) -> str:
-    """Describe a message that stops the replay although its sender may only send it later.
-
-    That is so if the sender still has the recorded fields, and one of its actions then sends such a message.
-    """
-    message = recording.steps[replayed.step]["message"]
-    if not replayed.reason or message is None or replayed.trace is None:
-        return ""
-
-    def is_among(sent: Iterable[Envelope]) -> bool:
-        encoded = (encode_envelope(system, each) for each in sent)
-        return any(all(each[part] == message[part] for part in ("src", "dst", "type")) for each in encoded)
-
-    for moment, recorded in zip(replayed.trace.moments, recording.steps, strict=False):
-        state, sender = moment.state, moment.step.process
-        if state is None or sender is None or message not in recorded["sent"] or is_among(moment.sent):
-            continue
-        number = system.number(sender)
-        later = (done for _, done in system.moves.actions(number, state.processes[number]) if isinstance(done, Effect))
-        if _has_recorded_fields(system, state, recorded) and any(is_among(each.sent) for each in later):
-            return f"{format_envelope(message)} is now sent later than step {recorded['number']}; save the trace again"
+def _declined_input(system: System, recording: Recording) -> str:
+    """Describe an optional input that the trace has and the nodes no longer accept."""
+    nodes, numbers = system.nodes, {repr(ref): number for number, ref in enumerate(system.refs)}
+    assert nodes is not None
+    for step in recording.steps:
+        if step["message"] is not None and is_reset(step["message"]) and not nodes.has_connections:
+            return f"the node no longer opts in to {DISCONNECT}"
+        if step["kind"] == Kind.ACTION.value and step["process"] in numbers:
+            declined = nodes.declined(numbers[step["process"]])
+            if step["action"] in declined:
+                return f"the node no longer opts in to {' or '.join(declined)}"
     return ""
-
-
-def _declined_input(system: System, replayed: Replayed, recording: Recording) -> str:
-    """Describe an optional input that the trace needs and the nodes no longer accept."""
-    assert system.nodes is not None
-    state = replayed.trace.moments[-1].state if replayed.trace else None
-    recorded = recording.steps[replayed.step]
-    if not replayed.reason or state is None or recorded["kind"] != Kind.ACTION.value:
-        return ""
-    step = match_step(system, state, recorded)
-    number = system.number(step.process) if step.process else 0
-    declined = system.nodes.declined(number)
-    return f"the node no longer opts in to {' or '.join(declined)}" if step.name in declined else ""
 
 
 def _take(system: System, state: State | None, recorded: RecordedStep) -> Outcome | Cut | StepFailed | None:
@@ -101,41 +72,6 @@ def _take(system: System, state: State | None, recorded: RecordedStep) -> Outcom
 def _has_recorded_fields(system: System, state: State, recorded: RecordedStep) -> bool:
     now = encode_state(system, state._replace(network=system.network_semantics.empty()))
     return recorded["state"] is not None and agree(recorded["state"]["processes"], now["processes"])
-
-
-@dataclass
-class _Renaming:
-    """A depth-first search for the messages that stand in for the recorded ones."""
-
-    system: System
-    steps: list[RecordedStep]
-    attempts: int = 0
-
-    def same_behaviour(self) -> Iterator[list[RecordedStep]]:
-        """Yield versions of the steps that keep the recorded fields until the last one."""
-        pending: list[tuple[State | None, list[RecordedStep], frozenset[Channel]]] = [(None, [], frozenset())]
-        while pending and self.attempts <= MAX_ATTEMPTS:
-            state, taken, changed = pending.pop()
-            is_last = len(taken) + 1 == len(self.steps)
-            for step in self._candidates(state, self.steps[len(taken)], changed):
-                self.attempts += 1
-                tried = _take(self.system, state, step)
-                if isinstance(tried, Outcome) and not is_last:
-                    if _has_recorded_fields(self.system, tried.state, step):
-                        old, new = _by_channel(step["sent"]), _by_channel(encode_sent(self.system, tried.sent))
-                        differing = {channel for channel in old | new if old.get(channel) != new.get(channel)}
-                        pending.append((tried.state, [*taken, step], changed | differing))
-                elif isinstance(tried, Outcome) or (isinstance(tried, StepFailed) and step["state"] is None):
-                    yield [*taken, step]
-
-    def _candidates(self, state: State | None, step: RecordedStep, changed: frozenset[Channel]) -> list[RecordedStep]:
-        """Return the step with each message on its channel, if that has `changed`. The recorded one comes last."""
-        recorded = step["message"]
-        if state is None or recorded is None or (channel := (recorded["src"], recorded["dst"])) not in changed:
-            return [step]
-        in_flight = dict.fromkeys(self.system.network_semantics.contents(state.network))
-        messages = _by_channel([encode_envelope(self.system, each) for each in in_flight]).get(channel, [])
-        return [{**step, "message": each} for each in sorted(messages, key=lambda each: each == recorded)]
 
 
 def _by_channel(messages: list[Any]) -> dict[Channel, list[Any]]:

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 
 from ....models.language import Protocol
 from ....models.semantics import System
-from ....traces.show import format_bounds
+from ....traces.show import format_bounds, pluralise
 from ...core import (
     COMPLETED,
     Doubt,
@@ -45,6 +45,8 @@ NO_KEY = Stop(
     "no violation in the walks; an exhaustive search needs the state key `hidden` in every reply", StopReason.WALKS
 )
 
+
+MAX_SHOWN_REPLIES = 3
 
 _FINISHED = Stop("finished")
 """The stop of a run that is complete, since only the workers know which properties are vacuous."""
@@ -111,7 +113,10 @@ class Evidence:
             return Stop(f"{reason} before the search finished{self._describe_partial(own)}", reason.reason)
         if len(walks) < self.series or not all(each.is_done for each in walks):
             reason = own or Stop("the search stopped", StopReason.VIOLATION)
-            return Stop(f"{reason} before the walks that a pass needs had finished", reason.reason)
+            done = (
+                f"after {self._walked:,} steps, with {sum(each.is_done for each in walks)} of {self.series} series done"
+            )
+            return Stop(f"{reason} before the walks that a pass needs had finished, {done}", reason.reason)
         return COMPLETED
 
     def _describe_partial(self, stop: Stop) -> str:
@@ -136,6 +141,7 @@ class Evidence:
             activity.update(status.activity)
         assumed = [each.format(", except after an unsynced message" * activity.has_unsynced) for each in ASSUMPTIONS]
         result = replace(result, assumptions=(*assumed, *declined, *result.assumptions))
+        result = replace(result, warnings=(*result.warnings, *list(activity.unrepeated.values())[:MAX_SHOWN_REPLIES]))
         if findings:
             widest = [each.trace.system.protocol.parameters for each in findings if each.trace]
             result = replace(result, parameters=highest(widest))
@@ -174,6 +180,9 @@ class Evidence:
         return f"{ALL_VACUOUS}; {advice}" if result.properties and set(vacuous) >= set(result.properties) else ""
 
     def _gaps(self, system: System, activity: Activity, result: Result) -> Iterator[Gap]:
+        if activity.unrepeated:
+            count = pluralise(len(activity.unrepeated), "request")
+            yield Gap(f"the node did not repeat its reply to {count}, so other runs may differ; see the warnings", True)
         for found in self.untraced:
             step = f"step {len(found.steps)} of a run, {found.steps[-1].title}"
             yield Gap(f"{found.name} fails in {step}, which exceeds {found.obstacle}; raise that limit", True)
@@ -183,6 +192,7 @@ class Evidence:
             yield from list_missed_milestones(system, activity, bounds, self.used)
         taken = sum((each.statistics.actions for each in self.statuses.values()), Counter[str]())
         excused = {name for cls in descriptions_of(system.shape) for name in cls.idle_inputs} | {"deliver"}
+        required = {name for cls in descriptions_of(system.shape) for name in cls.required_effects}
         is_unrestricted = not system.without and list(self.free) == bound_names(self.protocol)
         for title in result.actions if self.free else ():
             name = title.rpartition(".")[2]
@@ -190,7 +200,7 @@ class Evidence:
                 continue
             if is_unrestricted and not self.declined and title in system.step_names() and name not in excused:
                 advice = f"check the fields that its guard reads, or add --without {title}"
-                yield Gap(f"{describe_idle(title)}; {advice}", True)
+                yield Gap(f"{describe_idle(title)}; {advice}", name in required)
             else:
                 yield Gap(describe_idle(title), False)
         for name in self.reported if is_unrestricted and self.free else ():
