@@ -1,6 +1,8 @@
-"""Keep the results of a patched compiler out of the caches that the tests share."""
+"""Fixtures that share results between the parts of a test, and keep those of a patched compiler out of the caches."""
 
 import pytest
+
+from quorate.models.language.memo import unchanging_models
 
 COMPILER = tuple(
     f"quorate.checker.{part}." for part in ("frontend", "ir", "engines.native.layout", "engines.native.lower")
@@ -26,3 +28,10 @@ def monkeypatch():
     """Replace the built-in fixture. A patch of the compiler turns off the caches of IR and kernel source."""
     with _MonkeyPatch.context() as patch:
         yield patch
+
+
+@pytest.fixture
+def unchanging():
+    """Let all the checks, systems and replays of a test share their analyses, as the runs of one check do."""
+    with unchanging_models():
+        yield

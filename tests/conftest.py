@@ -8,10 +8,20 @@ from pathlib import Path
 import pytest
 from hypothesis import HealthCheck, settings
 
+from quorate.checker.engines.native import tiering
 from quorate.checker.engines.native.dialect import reusing_compiler
 
-from .budgets import a_few_bounds, ample_time, given_bounds, no_watchdog, stop_after, until_decided, with_recovery  # noqa: F401
-from .caching import monkeypatch  # noqa: F401
+from .budgets import (  # noqa: F401
+    AMPLE,
+    a_few_bounds,
+    ample_time,
+    given_bounds,
+    no_watchdog,
+    stop_after,
+    until_decided,
+    with_recovery,
+)
+from .caching import monkeypatch, unchanging  # noqa: F401
 from .cpu_times import CpuTimes
 
 settings.register_profile("thorough", derandomize=True, deadline=None, suppress_health_check=list(HealthCheck))
@@ -35,6 +45,14 @@ def pytest_configure(config):
 @pytest.fixture(autouse=True, scope="session")
 def _one_compiler():
     with reusing_compiler():
+        yield
+
+
+@pytest.fixture(autouse=True, scope="session")
+def _no_early_optimisation():
+    """Tests repeat short searches, each of which would ask the next for optimised code and end before it is ready."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(tiering, "WANTED_SECONDS", AMPLE)
         yield
 
 

@@ -11,6 +11,7 @@ from itertools import islice
 from typing import Any
 
 from ..models.language import ModelError
+from ..models.language.memo import unchanging_models
 from ..models.language.recovery import recovery_goals
 from ..models.language.temporal import temporal_declarations
 from ..models.semantics import Cut, Outcome, PropertyFailed, State, Step, StepFailed, System
@@ -179,6 +180,7 @@ def _all_possible(steps: int) -> str:
     return "the only step is possible" if steps == 1 else f"all {steps} steps are possible"
 
 
+@unchanging_models()
 def replay(source: Source, system: System, bounds: RecoveryBounds | None = None, *, detours: bool = False) -> Replayed:
     """Replay the recorded steps on `system` and report whether the violation still occurs.
 

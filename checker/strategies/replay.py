@@ -9,6 +9,7 @@ from types import MappingProxyType
 from ...models.language import Bag, ModelError, Protocol
 from ...models.language.arithmetic import names_in
 from ...models.language.external import is_external
+from ...models.language.memo import unchanging_models
 from ...models.language.parameters import without_derived
 from ...models.language.protocol import try_parameters
 from ...models.semantics import System
@@ -31,6 +32,7 @@ MAX_BOUND_INCREASES = 8
 """Maximum number of times that a replay raises a bound which prunes a recorded step."""
 
 
+@unchanging_models()
 def replay(trace: Source, model: type[Protocol], parameters: Mapping[str, object] = NO_PARAMETERS) -> Replayed:
     """Replay a saved trace on a model: `replay(Path("lost.json"), Raft)`.
 

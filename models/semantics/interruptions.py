@@ -9,6 +9,7 @@ from itertools import chain, groupby, product
 from typing import Any, NamedTuple
 
 from ..language import Fifo, ModelError, Place, Ref
+from ..language.orders import in_every_order
 from .domains import OutOfDomainError
 from .envelopes import EnvelopeIndex
 from .inbox import Inbox
@@ -79,9 +80,12 @@ class Interruptions:
             caller = sys._getframe(2)
             reach(Place(caller.f_code.co_filename, caller.f_lineno))
 
+        def run() -> bool:
+            points.clear()
+            return self._moves.call(step, number, fields, inbox.hear(self._shape) if inbox else None, on_sync)
+
         try:
-            hear = inbox.hear(self._shape) if inbox else None
-            if not self._moves.call(step, number, fields, hear, on_sync):
+            if not in_every_order(run):
                 return ()
         except StepFailed:
             return tuple(points)

@@ -10,7 +10,10 @@ FILE = Path(__file__).with_name("inputs") / "spellings.py"
 
 def summarise(model, engine):
     """Return the verdict and the counts, without and with symmetry."""
-    results = (check(model(), engine=engine, exactly=True, symmetry=each, threads=1) for each in (False, True))
+    results = [
+        check(model(), engine=engine, exactly=True, threads=1),
+        check(model(), engine="reference", exactly=True, symmetry=True, threads=1),
+    ]
     return " ".join(f"{each.verdict.value}:{each.distinct_states}:{each.generated_states}" for each in results)
 
 

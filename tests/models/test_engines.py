@@ -42,14 +42,19 @@ SHALLOW = [name for name, mutant in MUTANTS.items() if mutant.breaks and mutant.
 
 @pytest.fixture
 def one_diagnosis(monkeypatch):
-    """Sample a model for the causes of state explosion after its first search. The others would repeat those walks."""
-    diagnose = execute.diagnose
+    """Sample a model once for the causes of state explosion and of idle steps. Each search would repeat the walks."""
+    diagnose, explain = execute.diagnose, execute.explain_pruned_steps
 
-    def first(*arguments):
+    def first_diagnosis(*arguments):
         monkeypatch.setattr(execute, "diagnose", lambda *_: None)
         return diagnose(*arguments)
 
-    monkeypatch.setattr(execute, "diagnose", first)
+    def first_explanation(*arguments):
+        monkeypatch.setattr(execute, "explain_pruned_steps", lambda result, _: result)
+        return explain(*arguments)
+
+    monkeypatch.setattr(execute, "diagnose", first_diagnosis)
+    monkeypatch.setattr(execute, "explain_pruned_steps", first_explanation)
 
 
 def check_translation(cls):
