@@ -2,8 +2,11 @@
 
 import pytest
 
+from quorate.checker import replay
+from quorate.traces import Replay
+
 from .corpus import summarise
-from .inputs.spellings import PROGRAMS
+from .inputs.spellings import PROGRAMS, NeverBound
 from .record import HERE
 
 RECORDED = dict(line.split(" ", 1) for line in (HERE / "releases/052101df/corpus.txt").read_text().splitlines())
@@ -12,3 +15,7 @@ RECORDED = dict(line.split(" ", 1) for line in (HERE / "releases/052101df/corpus
 @pytest.mark.parametrize("name", PROGRAMS)
 def test_a_program_keeps_its_result(name):
     assert summarise(PROGRAMS[name], "auto") == RECORDED[name]
+
+
+def test_a_trace_of_such_a_program_opens():
+    assert replay(HERE / "releases/052101df/corpus-trace.json", NeverBound).outcome is Replay.REPRODUCED

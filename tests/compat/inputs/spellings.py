@@ -41,6 +41,7 @@ __all__ = [
     "LastMark",
     "Library",
     "Nested",
+    "NeverBound",
     "OverPairs",
     "OverValues",
     "Permuted",
@@ -196,6 +197,15 @@ class InInvariant(Library):
     @invariant
     def clean_pages_are_written(self) -> bool:
         return all(True not in each.pages or any(each.pages[page] for page in each.written) for each in self.scribes)
+
+
+class NeverBound(Library):
+    scribes: Cluster[AllOverSet] = cluster(1)
+
+    @invariant
+    def only_empty_books(self) -> bool:
+        """A wrong claim, for a saved trace."""
+        return not any(each.is_bound and len(each.pages) > 1 for each in self.scribes)
 
 
 @message
