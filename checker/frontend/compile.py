@@ -48,7 +48,7 @@ from .flags import check_flags
 from .forwarding import add_forwarding
 from .functions import FunctionCompiler, forget_signatures, has_interface
 from .ghosts import check_ghosts
-from .guard_rule import check_guard_rule
+from .guard_rule import check_guard_rule, list_doubtful_iterables
 from .guards import check_guards
 from .identities import symmetric_names
 from .iteration_order.analysis import check_order_free
@@ -129,12 +129,25 @@ def _check(program: ir.Program, compiler: FunctionCompiler) -> ir.Program:
     # The program lacks what had errors, so these checks can only miss further ones.
     for check in CHECKS:
         compiler.errors += check(program)
-    if skips := list(find_hiding_skips(program)):
-        program, refusals = probe_skipped_items(program, skips, sources)
-        compiler.errors += refusals
+    program = _probe(program, compiler)
     _raise_first(compiler, sources.file(program.cls))
     program = lower_timers(program, compiler)
     verify(program)
+    return program
+
+
+def _probe(program: ir.Program, compiler: FunctionCompiler) -> ir.Program:
+    """Let the iterations that could skip a failure evaluate every item."""
+    unordered = [skip.iterable for skip in find_hiding_skips(program)]
+    if hearing := list(list_doubtful_iterables(program)):
+        # If that settles the doubts, the guards need not be tried with fewer messages, which is much slower.
+        probed, refusals = probe_skipped_items(program, [*unordered, *hearing], compiler.sources)
+        probed, errors = check_guard_rule(probed)
+        if not (refusals or errors or probed.doubtful_guards):
+            return probed
+    if unordered:
+        program, refusals = probe_skipped_items(program, unordered, compiler.sources)
+        compiler.errors += refusals
     return program
 
 

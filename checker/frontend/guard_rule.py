@@ -6,7 +6,7 @@ rule makes both the same: a step that is enabled or fails with some messages has
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from functools import cache, partial
 
 from ...models.language import ModelError
@@ -14,12 +14,13 @@ from ...models.semantics.facts import Limit
 from .. import ir
 from ..ir.callgraph import direct_callees, fields_written, walk_reachable
 from ..ir.features import HEARD, heard_class, hearing_functions
-from ..ir.monotonicity import CONSTANT, DOWN, UP, Trend, TrendAnalysis, join
+from ..ir.monotonicity import CONSTANT, DOWN, UP, Trend, TrendAnalysis, is_always_true, join
 from ..ir.quorums import countable
 from ..ir.routes import sending_clusters
 from ..ir.signs import Signs
 from .effects import Effect, describe_effect
 from .errors import make_error
+from .evaluation import deferred_parts
 from .identities import symmetric_names
 from .iteration_order.analysis import source_text
 from .iteration_order.loops import assigned_locals
@@ -43,6 +44,18 @@ def check_guard_rule(program: ir.Program) -> tuple[ir.Program, list[ModelError]]
                 doubts[step] = rule.doubt
     checked = program.replaced(limits=tuple(dict.fromkeys(limits)), doubtful_guards=tuple(doubts.items()))
     return checked, list(errors.values())
+
+
+def list_doubtful_iterables(program: ir.Program) -> Iterator[ir.Expr]:
+    """Yield those of the quantifiers in doubtful steps that more messages can end before a lookup."""
+    steps = (program.functions[name] for name, _ in program.doubtful_guards)
+    for quantifier in walk_reachable(program, *steps):
+        if not isinstance(quantifier, ir.Quantified) or is_always_true(quantifier):
+            continue
+        inside = list(walk_reachable(program, *deferred_parts(quantifier)))
+        has_lookup = any(isinstance(each, ir.SeqItem | ir.MapItem) for each in inside)
+        if has_lookup and any(isinstance(each, HEARD) for each in inside):
+            yield from (clause.iterable for clause in quantifier.generators)
 
 
 class _GuardRule(TrendAnalysis):

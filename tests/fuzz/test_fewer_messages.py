@@ -74,11 +74,18 @@ def test_a_step_fails_if_some_subset_of_its_messages_makes_it_fail(seed, tmp_pat
         assert fails == any(fails_in_python(module, guard, some) for some in subsets(sent)), (guard, sent)
 
 
-def test_a_check_finds_a_failure_that_no_state_has_with_all_its_messages(tmp_path):
+@pytest.mark.parametrize(
+    ("guard", "engine"),
+    [
+        (f"any(heard(self, Note(bit)) and (bit == 0 or {LOOKUP}) for bit in range(2))", "native"),
+        (f"heard(self, Note(0)) or (heard(self, Note(1)) and {LOOKUP})", "reference"),
+    ],
+)
+def test_a_check_finds_a_failure_that_no_state_has_with_all_its_messages(guard, engine, tmp_path):
     """Both notes are sent in one step, so only a process that has received the second alone gets to the lookup."""
-    guard = f"any(heard(self, Note(bit)) and (bit == 0 or {LOOKUP}) for bit in range(2))"
-    with pytest.raises(ModelFailed, match="IndexError"):
-        check(load(tmp_path, SOURCE.format(guard=guard)).Model())
+    for each in ("auto", "reference"):
+        with pytest.raises(ModelFailed, match="IndexError"):
+            check(load(tmp_path, SOURCE.format(guard=guard)).Model(), engine=each)
     result = check(load(tmp_path, SOURCE.format(guard=guard).replace("durable(-2)", "durable(-1)")).Model())
-    assert result.verdict == "holds"
-    assert any("fewer messages" in each for each in result.warnings)
+    assert (result.verdict, result.engine) == ("holds", engine)
+    assert any("fewer messages" in each for each in result.warnings) == (engine == "reference")

@@ -54,7 +54,8 @@ def shorten(problem: Problem, name: str, steps: Sequence[Step]) -> Sequence[Step
             while at < len(best):
                 shorter = _follow(tables, name, best[:at] + best[at + width :])
                 best, at = (best, at + max(1, width // 2)) if shorter is None else (shorter, at)
-    tables.nodes.audit(list(tables.claims(best)))
+    if not tables.nodes.audit(list(tables.claims(best))):  # the shorter run may rely on a rare reply
+        return steps
     return [tables.events[event].step for event in best]
 
 

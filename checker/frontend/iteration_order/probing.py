@@ -1,4 +1,4 @@
-"""Make an iteration evaluate the items that it skips, if their order could otherwise hide a failure."""
+"""Make an iteration evaluate the items that it skips, if their order or more messages could hide a failure."""
 
 from __future__ import annotations
 
@@ -12,14 +12,13 @@ from ...ir.callgraph import walk_reachable
 from ..errors import make_error
 from ..source import SourceIndex
 from .analysis import source_text
-from .skipping import Skip
 
 
 def probe_skipped_items(
-    program: ir.Program, skips: Sequence[Skip], sources: SourceIndex
+    program: ir.Program, iterables: Sequence[ir.Expr], sources: SourceIndex
 ) -> tuple[ir.Program, list[ModelError]]:
     """Return the program in which these iterations skip no failure, and an error for each that Python cannot match."""
-    marked = {id(skip.iterable) for skip in skips}
+    marked = set(map(id, iterables))
     reorderings: dict[Reordering, None] = {}
     loops, errors = set(program.loops), []
     for iterable, inside in _list_iterations(program, marked):
