@@ -180,7 +180,6 @@ def _all_possible(steps: int) -> str:
     return "the only step is possible" if steps == 1 else f"all {steps} steps are possible"
 
 
-@unchanging_models()
 def replay(source: Source, system: System, bounds: RecoveryBounds | None = None, *, detours: bool = False) -> Replayed:
     """Replay the recorded steps on `system` and report whether the violation still occurs.
 
@@ -197,10 +196,11 @@ def replay(source: Source, system: System, bounds: RecoveryBounds | None = None,
     if lacking:
         return stale(recording, lacking)
     try:
-        replayed = _replay_placements(recording, system, bounds)
-        if detours and _may_have_shifted(recording, replayed):
-            return _replay_detours(recording, system, bounds, replayed)
-        return replayed
+        with unchanging_models():
+            replayed = _replay_placements(recording, system, bounds)
+            if detours and _may_have_shifted(recording, replayed):
+                return _replay_detours(recording, system, bounds, replayed)
+            return replayed
     except TraceError as error:
         raise error.inside(recording.file) from error
 

@@ -32,7 +32,6 @@ MAX_BOUND_INCREASES = 8
 """Maximum number of times that a replay raises a bound which prunes a recorded step."""
 
 
-@unchanging_models()
 def replay(trace: Source, model: type[Protocol], parameters: Mapping[str, object] = NO_PARAMETERS) -> Replayed:
     """Replay a saved trace on a model: `replay(Path("lost.json"), Raft)`.
 
@@ -58,6 +57,7 @@ def replay(trace: Source, model: type[Protocol], parameters: Mapping[str, object
     return stale(recording, describe_missing_name(model.__name__, "parameter", missing[0], new))
 
 
+@unchanging_models()
 def _replay_on(recording: Recording, protocol: Protocol, given: Container[str]) -> Replayed:
     if is_external(protocol):
         from .external.bounds import bound_names  # other models start sooner without these
