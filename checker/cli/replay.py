@@ -142,5 +142,9 @@ def _data(result: FileReplay) -> dict[str, Any]:
     }
     where = {"step": replayed.step, "action": replayed.action, "reason": replayed.reason}
     states = {"differs_from": replayed.differs_from, "difference": replayed.difference, "raised": dict(replayed.raised)}
-    doubts = {"warnings": list(replayed.warnings)} if replayed.warnings else {}
-    return header | shown | where | states | doubts
+    remarks: dict[str, Any] = {}
+    if replayed.has_detours:
+        remarks["has_detours"] = True
+    if replayed.warnings:
+        remarks["warnings"] = list(replayed.warnings)
+    return header | shown | where | states | remarks

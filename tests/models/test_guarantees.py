@@ -33,6 +33,7 @@ def test_deleting_the_rules_leaves_exactly_the_guarantees():
         benchmark.delete_rules(Zab)
         yield [each.name for each in properties(System(Zab()).shape)]
 
+    after = list(run_forked(names_after_deletion))  # first, or the worker would inherit this test's analysis of Zab
     before = properties(System(Zab()).shape)
     assert {"committed_is_durable", "epoch_monotonic"} <= {each.name for each in before if each.is_rule}
-    assert list(run_forked(names_after_deletion)) == [[each.name for each in before if not each.is_rule]]
+    assert after == [[each.name for each in before if not each.is_rule]]

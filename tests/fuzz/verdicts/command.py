@@ -128,7 +128,7 @@ def confirm_reports(folder, output, names):
 def confirm_trace(model, trace, name):
     replay = CliRunner().invoke(main, ["replay", str(trace), "--model", str(model), "--format", "json"])
     found = json.loads(replay.stdout)["traces"] if replay.exit_code == 1 else []
-    if [(each["outcome"], each["property"]) for each in found] != [("reproduced", name)]:
+    if [(each["outcome"], each["property"]) for each in found if "has_detours" not in each] != [("reproduced", name)]:
         raise MismatchError("the trace does not replay", replay.output)
     for form, read in EXPORTS.items():
         export = CliRunner().invoke(main, ["export", str(trace), "--model", str(model), "--format", form])

@@ -162,7 +162,7 @@ def shrink(case, bounds):
         trace = violation.trace
         case.confirm_trace(violation.name, trace, bounds)
         replayed = replay(trace.export("json"), case.model)
-        if replayed.outcome is not Replay.REPRODUCED or trace.length > violation.found.length:
+        if replayed.outcome is not Replay.REPRODUCED or replayed.has_detours or trace.length > violation.found.length:
             raise MismatchError("the shrunk trace does not replay", str(replayed))
     return result.verdict.value
 
