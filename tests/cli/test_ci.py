@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import shutil
 import signal
 import subprocess
 import sys
@@ -11,6 +12,7 @@ from pathlib import Path
 import pytest
 from click.testing import Result
 
+from .. import budgets
 from .conftest import Quorate, Spawn, mentions
 
 COUNTER = '[[check]]\nname = "counter"\nmodel = "counter.py"\nparameters = { limit = 6 }\n'
@@ -242,7 +244,11 @@ def test_init_respects_configuration_in_pyproject(quorate: Quorate, folder: Path
 @pytest.mark.usefixtures("given_bounds")
 def test_generated_project_passes_and_catches_a_bug(quorate: Quorate, folder: Path) -> None:
     quorate("init")
-    subprocess.run([sys.executable, "-m", "pytest", "protocol"], cwd=folder, check=True)
+    # The generated tests get the short check too. `test_default_check.py` has the whole one for Raft.
+    shutil.copy(budgets.__file__, folder / "protocol" / "conftest.py")
+    short = "-o", "usefixtures=given_bounds"
+    subprocess.run([sys.executable, "-m", "pytest", "protocol", *short], cwd=folder, check=True)
+    (folder / "protocol" / "conftest.py").unlink()
     assert quorate("ci").exit_code == 0
     candidate = folder / GENERATED_FILES[1]
     rule = "super().is_up_to_date(m) and m.last_index >= self.last_index()"

@@ -3,9 +3,12 @@
 import pytest
 
 from quorate.checker import check_for
+from quorate.checker.core.runs import Walks
 from quorate.models.mutants import MUTANTS
 from quorate.models.semantics import System
 from quorate.models.semantics.properties import properties
+
+from .plans import keep_only
 
 
 @pytest.mark.parametrize(
@@ -19,7 +22,9 @@ from quorate.models.semantics.properties import properties
         "zab-compares-zxids",
     ],
 )
-def test_a_guarantee_is_violated(name):
+def test_a_guarantee_is_violated(name, monkeypatch):
+    if name == "raft-membership-changes-at-once":  # the walks find it, and the searches beside them take twice as long
+        keep_only(monkeypatch, lambda run: isinstance(run, Walks), walks_far=True)
     protocol = MUTANTS[name].protocol()
     guarantees = [each.name for each in properties(System(protocol).shape) if not (each.is_rule or each.lemma)]
     assert check_for(protocol, properties=guarantees).violation.name in guarantees
