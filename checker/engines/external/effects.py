@@ -15,7 +15,10 @@ Pair = tuple[int, int]
 
 
 class Effect(NamedTuple):
-    """What a move does to a node. `hidden` has the states before and after it, if only their keys differ."""
+    """The effect of one input on a node.
+
+    If the input changed only the state key, `hidden` has the numbers of the node's states before and after it.
+    """
 
     input: Input
     hidden: Pair | None = None
