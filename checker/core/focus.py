@@ -19,6 +19,8 @@ class Focus:
     """Whether walks go through phases in which some processes sleep, so that messages arrive late."""
     seeks_values: bool = False
     """Whether phased walks continue from new values of fields, instead of new orders of steps. It suits low bounds."""
+    by_rounds: bool = False
+    """Whether walks that seek values deliver all that follows from an action before the next, but for a few losses."""
     skips_errors: bool = False
     """Whether walks treat a step that raises as disabled, because that error is already known."""
     prunes_overflow: bool = False

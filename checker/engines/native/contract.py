@@ -79,6 +79,9 @@ LUCK_AT = 24
 """Bit offset of a positive random number in the move that `attempt` receives. Without one, it takes all those steps."""
 MOVE_AT = 24
 """Bit offset of a move's section or number. The bits below have its title, its process and the sender of a message."""
+MOVE_NUMBER = (1 << 24) - 1
+NAME_AT, NAME_BITS = 48, 14
+"""Bit offset and size of a hash of the message that an open move delivers. It is zero for any other move."""
 ACTOR_AT = 12
 SENDER_AT = 18
 """Bit offsets of these processes, which are numbered like sections. Zero stands for none."""

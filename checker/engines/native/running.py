@@ -9,7 +9,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from ....models.language import Bag, Place
+from ....models.language import Bag, MessageSet, Place
 from ....models.language.garbage import gc_disabled
 from ....models.semantics import State, System
 from ... import ir
@@ -21,6 +21,7 @@ from .dialect import MachineCode
 from .engine import NativeModel, load_program, program_source
 from .fallbacks import FALLBACK_CODES as FALLBACK_CODES
 from .fallbacks import SLOTS, Attempt, FallbackLog, with_enough_room
+from .layout.network import WIDE_SLOTS
 from .lower.errors import NotNative
 from .lower.kernel.sites import SITE
 from .lower.packed_code import Code
@@ -69,6 +70,8 @@ def run_natively(
     if walks and options.focus.prunes_overflow and isinstance(program.network, Bag):
         processes = len(problem.system.refs)
         slots = min(max(SLOTS, processes * (processes + 1)), MAX_WALK_SLOTS)
+    elif walks and isinstance(program.network, MessageSet):
+        slots = WIDE_SLOTS  # Nothing leaves the set, and each doubling would compile and walk again.
     try:
         return with_enough_room(options, run, slots)
     except FallbackRequired as unsure:

@@ -83,6 +83,12 @@ def combined_bounds(program: Program, bounds: Bounds, base: Parameters, *, is_va
     return _for_values(program, bounds, base, ranges, int(is_varied))
 
 
+def round_bounds(program: Program, bounds: Bounds, base: Parameters) -> DeepBounds:
+    """Return the bounds of walks by rounds on a large cluster: the combined ones without faults, with a third item."""
+    third = bounds.raise_to(base, dict.fromkeys(bounds.raisable_lengths, 3))
+    return combined_bounds(program, bounds, third, is_varied=False)
+
+
 def handover_bounds(program: Program, bounds: Bounds, faults: int) -> DeepBounds:
     """Return the least bounds at which two leaders each add an item, with one more of each other range."""
     ranges = {name: max(1, bounds.given[name]) + 1 for name in bounds.other_ranges}

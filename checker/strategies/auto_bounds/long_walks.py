@@ -27,8 +27,9 @@ from ..bounds import Bounds
 from ..changes import Change
 from ..query import SearchQuery
 from ..scheduler import Series
+from ..unbounded_network import has_messages
 from .combinations import LARGE_CLUSTER
-from .high_bounds import DeepBounds, combined_bounds, deep_bounds, far_bounds, handover_bounds
+from .high_bounds import DeepBounds, combined_bounds, deep_bounds, far_bounds, handover_bounds, round_bounds
 from .raising import keep_declared
 
 LONG_WALKS = 32_768
@@ -65,7 +66,7 @@ class LongWalks:
     def __init__(self, query: SearchQuery, bounds: Bounds, seed: int, lead: Trace | None = None) -> None:
         self._query, self._bounds, self._lead = query, bounds, lead
         self._change = Change(query.program, query.protocol)
-        self._seeds = count((seed << 32) + 2**14)
+        self._seeds, self._round_seeds = count((seed << 32) + 2**14), count((seed << 32) + 2**13)
 
     @cached_property
     def _guides(self) -> tuple[str, ...]:
@@ -107,7 +108,8 @@ class LongWalks:
             replace(self._run(parameters, math.ceil(share * LONG_WALKS), LONG_STEPS, seeking), purpose="combination")
             for parameters, share in self.combined_bounds
         ]
-        yield self._together([*combined, *runs])
+        by_rounds = (replace(each, seed=next(self._round_seeds)) for each in self._by_rounds(seeking))
+        yield [*map(self._walk, by_rounds), *self._together([*combined, *runs])]
 
     def pursue(self, earlier: Sequence[Outcome]) -> Series:
         """Look for what the `earlier` runs left open: a handover, the harm of a broken rule, and changed code."""
@@ -198,6 +200,18 @@ class LongWalks:
         for name in bounds.clusters:
             larger = bounds.resize(larger, [name], max(larger[name] + 2, min(self._change.largest_number + 2, 7)))
         return larger
+
+    def _by_rounds(self, seeking: Focus) -> Iterator[Walks]:
+        """Yield walks by rounds: with faults on the usual cluster, and on a large one."""
+        program, focus = self._query.program, replace(seeking, by_rounds=True)
+        if not (self.combined_bounds and has_messages(program)):
+            return
+        usual, *others = self.combined_bounds
+        wanted = [DeepBounds(usual.parameters, usual.share / 2)]
+        if others:
+            wanted.append(round_bounds(program, self._bounds, self._with_voters(LARGE_CLUSTER)))
+        for parameters, share in wanted:
+            yield replace(self._run(parameters, math.ceil(share * LONG_WALKS), LONG_STEPS, focus), purpose="by rounds")
 
     def _handovers(self, earlier: Sequence[Outcome]) -> Iterator[Walks]:
         """Yield walks with a second leader at bounds that no search covered, since timers multiply the states."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ....core.focus import Focus
-from ..contract import STATES_AT, STEPS_AT, CodeText, names_in
+from ..contract import NAME_BITS, STATES_AT, STEPS_AT, CodeText, names_in
 from . import walk_layout as layout
 from .memory import RegionAllocator
 
@@ -33,7 +33,8 @@ class WalkArchive:
         first_node = goals + 2 * stages * nodes
         marks = first_node + nodes * node
         favoured = marks + layout.MARK_CELLS * (steps + 1)
-        self.region = memory.take(favoured + len(code.titles), "paths")
+        held = favoured + len(code.titles)
+        self.region = memory.take(held + (focus.by_rounds << NAME_BITS), "paths")
         self.region.write(favoured, [title in focus.titles for title in code.titles])
         cells = self.region.cells
         cells[layout.NODE_LIMIT], cells[layout.GOALS_AT], cells[layout.NODES_AT] = nodes, goals, first_node
@@ -43,6 +44,7 @@ class WalkArchive:
         cells[layout.STEP_GUIDES] = _mask(code.step_properties, focus) << STEPS_AT
         cells[layout.SKIPS_ERRORS], cells[layout.PHASED] = focus.skips_errors, focus.phased
         cells[layout.SEEKS_VALUES], cells[layout.TABLE_SIZE] = focus.seeks_values, features
+        cells[layout.HELD_AT] = held if focus.by_rounds else 0
 
     def broken_guides(self) -> list[str]:
         """Return the guides that some walk has broken."""

@@ -16,7 +16,7 @@ SAME_PROCESS = 21011
 """Offset of a feature whose two kinds of step occurred in one process."""
 FRESH_SHARE = 8
 """One walk in this many begins in an initial state."""
-CONTENDERS, VALUE_CONTENDERS = 4, 64
+CONTENDERS, VALUE_CONTENDERS, ROUND_CONTENDERS = 4, 64, 8
 """Number of saved walks from which the rarest is continued."""
 STAGES = 6
 """A walk's stage is the number of guides that it has broken, up to one less than this. In a phased walk, shortening a
@@ -30,6 +30,13 @@ PATIENCE = 16
 """Number of steps without a new feature after which a phased walk ends."""
 FRUITLESS_WALKS = 2048
 """Number of walks in a row without a new feature after which a family that seeks values ends."""
+LOSSY_SHARE, LATE_SHARE = 2, 8
+"""One round in this many cuts off some processes, and one in this many releases older messages."""
+ALL_LATE = 2
+IDLE_ROUND = 4
+"""Number of steps of PATIENCE that a round without a new feature uses up."""
+MAX_PRUNED = 16
+"""Number of moves that a bound may prune in one state before a round gives up."""
 PROMPTNESS = 5
 """Base 2 logarithm of the factor on the weight of a delivery, in a phase that delivers promptly."""
 
@@ -81,7 +88,18 @@ OMITTED = 22
 IDLE_WALKS = 23
 DIGEST_COUNT = 24
 """The number of DIGESTS, or 0 if they are not yet those of the current walk."""
-DIGESTS = 25
+ROUND = 25
+ROUND_STEPS = 26
+LONGEST_ROUND = 27
+CUT_FROM = 28
+"""The number of steps after which the round delivers nothing to the ASLEEP or from the MUTED."""
+LATE = 29
+"""0 if the round holds back all older messages, 1 if one of them may begin it, or ALL_LATE if it holds back none."""
+UNSAVED = 30
+"""The address of a new feature of the state in which the round began, or -1."""
+HELD_AT = 31
+"""Set by the driver, and 0 unless walks go by rounds. Per hash of a message, the last ROUND that held it back."""
+DIGESTS = 32
 GOAL_COUNTS = DIGESTS + 64
 ENTRY_LENGTHS = GOAL_COUNTS + STAGES
 """Per stage, the length of the shortest walk that reached it."""

@@ -22,6 +22,9 @@ MAX_BIT_STORE_SIZE = 512
 BITS_PER_BROADCAST = 32
 """Further bits for each route of a broadcast that shares its bits. Its copies would fill about two slots."""
 
+WIDE_SLOTS, MAX_WIDE_BIT_STORE_SIZE = 256, 8192
+"""With that many slots, a set of that many possible envelopes is stored as bits too, which then need fewer cells."""
+
 
 class SlotOverflow(Exception):
     """A state has more in-flight messages than the layout has slots. Retry with more slots."""
@@ -289,6 +292,7 @@ def choose_store(envelopes: EnvelopeCodec, base: int, slots: int) -> BitStore | 
     if envelopes.listed is not None:
         envelopes.require_codes()
     most = MAX_BIT_STORE_SIZE + BITS_PER_BROADCAST * sum(block.is_broadcast for block in envelopes.blocks)
+    most = max(most, MAX_WIDE_BIT_STORE_SIZE) if slots >= WIDE_SLOTS else most
     few = envelopes.universe is not None and (envelopes.universe <= most or envelopes.listed is not None)
     return BitStore(envelopes, base) if few else SlotStore(envelopes, base, slots)
 

@@ -22,6 +22,7 @@ from .....models.semantics import PropertyEvaluator
 from .... import ir
 from ....core import Symmetry
 from ....ir.callgraph import fields_read, walk_reachable
+from ....ir.features import constant_invariants
 from ..contract import (
     AFTER_CRASH,
     AFTER_STUTTER,
@@ -167,11 +168,17 @@ def _in_state(context: Context, asked: LoweredProperties, network: int) -> Itera
             _test(w, f"constraint{n}", str(ERROR), UNSURE | others + bound << STATES_AT)
             w.emit(f"m[{network - 2}] = {bound}")
             w.emit(f"found = a * {WITHIN}")
+    constant = constant_invariants(context.program)
     for n, invariant in enumerate(asked.on_states):
         yield from _predicate_kernel(context, f"invariant{n}", invariant.function, (0,)).lines
-        with w.nest(f"if which & {_reads(context.program, invariant.function)}:"):
+        # A rule about quorums reads no field, but loops over all subsets. Once it has held, it always does.
+        is_constant = invariant.name in constant
+        is_open = f" and m[{context.memo}] & {1 << n} == 0" * is_constant
+        with w.nest(f"if which & {_reads(context.program, invariant.function)}{is_open}:"):
             _test(w, f"invariant{n}", f"found | {ERROR}", UNSURE | n << STATES_AT)
             w.emit(f"found |= (1 - a) << {STATES_AT + n}")
+            if is_constant:
+                w.emit(f"m[{context.memo}] |= a << {n}")
     for n, function in enumerate(each.witness or "" for each in asked.witnesses):
         yield from _predicate_kernel(context, f"witness{n}", function, (0,)).lines
         with w.nest(f"if which & {_reads(context.program, function)} and unseen & {1 << n}:"):

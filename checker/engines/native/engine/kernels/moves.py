@@ -6,7 +6,7 @@ zero until that process changes. The moves of one process form a section, and th
 
 from __future__ import annotations
 
-from ...contract import ACTOR_AT, MOVE_AT, MOVE_TITLE, SENDER_AT, fixed_move, open_moves
+from ...contract import ACTOR_AT, MOVE_AT, MOVE_TITLE, NAME_AT, SENDER_AT, fixed_move, open_moves
 from ...dialect.intrinsics import Word, Words, at, copy, ctz, kernel, lshr, urem
 from ..control import (
     ACTIONS,
@@ -24,7 +24,22 @@ from ..control import (
     TOTALS,
     WEIGHTS,
 )
-from ..walk_layout import ASLEEP, DELIVERY_SHIFT, FAVOURED_AT, MUTED, OMITTED, PHASED, PROMPTNESS, SEEKS_VALUES
+from ..walk_layout import (
+    ALL_LATE,
+    ASLEEP,
+    CUT_FROM,
+    DELIVERY_SHIFT,
+    FAVOURED_AT,
+    HELD_AT,
+    LATE,
+    MUTED,
+    OMITTED,
+    PHASED,
+    PROMPTNESS,
+    ROUND,
+    ROUND_STEPS,
+    SEEKS_VALUES,
+)
 from .table import mix
 
 
@@ -46,7 +61,7 @@ def draw_weights(worker: Words, archive: Words) -> Word:
         weight = 1 << draw(worker, 8)
         other = 1 << draw(worker, 8) if archive[archive[FAVOURED_AT] + title] else 0
         worker[TITLE_WEIGHTS + title] = weight if weight > other else other
-    if archive[PHASED]:
+    if archive[PHASED] and archive[HELD_AT] == 0:
         draw_phase(worker, archive)
     sections = 0
     for move in range(ACTIONS):
@@ -83,6 +98,8 @@ def draw_phase(worker: Words, archive: Words) -> Word:
 def weigh_move(worker: Words, archive: Words, move: Word) -> Word:
     """Return the weight of a move in the current phase."""
     weight = worker[TITLE_WEIGHTS + (move & MOVE_TITLE)]
+    if archive[HELD_AT]:
+        return weight if is_in_round(archive, move) else 0
     if archive[PHASED]:
         sender = (move >> SENDER_AT) & 63
         if (lshr(archive[ASLEEP], (move >> ACTOR_AT) & 63) | lshr(archive[MUTED], sender)) & 1:
@@ -95,11 +112,29 @@ def weigh_move(worker: Words, archive: Words, move: Word) -> Word:
 
 
 @kernel
+def is_in_round(archive: Words, move: Word) -> Word:
+    """Return whether the round may take a move now. Before its first step, hold back the messages in flight."""
+    name = move >> NAME_AT
+    if archive[ROUND_STEPS] == 0:
+        if archive[LATE] != ALL_LATE:
+            archive[archive[HELD_AT] + name] = archive[ROUND]
+        return name == 0 or archive[LATE] != 0
+    if name == 0 or archive[archive[HELD_AT] + name] == archive[ROUND]:
+        return 0
+    cut = lshr(archive[ASLEEP], (move >> ACTOR_AT) & 63) | lshr(archive[MUTED], (move >> SENDER_AT) & 63)
+    return archive[ROUND_STEPS] <= archive[CUT_FROM] or cut & 1 == 0
+
+
+@kernel
 def offer_moves(worker: Words, archive: Words) -> Word:
     """Weigh the moves of the state in scratch memory, and return the total."""
     sections = worker[SECTIONS]
     stale = (worker[STALE] | 1) & ~(-1 << sections)
     worker[STALE] = 0
+    if archive[ROUND_STEPS]:  # only deliveries
+        stale = 0
+        for section in range(sections):
+            worker[TOTALS + section] = 0
     while stale != 0:
         section = ctz(stale)
         first = worker[SECTION_STARTS + section]

@@ -8,8 +8,7 @@ runs that have the same kinds of step, such as two ways to overwrite a log.
 from __future__ import annotations
 
 from ...contract import changed_fields, field_digest, stale_digests
-from ...dialect.intrinsics import Word, Words, at, ctz, kernel
-from ..control import WORDS
+from ...dialect.intrinsics import Word, Words, ctz, kernel
 from ..walk_layout import DIGEST_COUNT, DIGESTS, HITS_AT, SHORTEST, VALUE_FEATURES
 
 
@@ -25,12 +24,8 @@ def count_feature(archive: Words, feature: Word, length: Word, otherwise: Word) 
 
 
 @kernel
-def count_values(archive: Words, table: Word, before: Words, length: Word) -> Word:
-    """Count the pairs with a field that a step changed. Return the address of one that is new or sooner, or -1.
-
-    The step leads from `before` to the next state of the path.
-    """
-    after = at(before, WORDS)
+def count_values(archive: Words, table: Word, before: Words, after: Words, length: Word) -> Word:
+    """Count the pairs with a field that has changed. Return the address of one that is new or sooner, or -1."""
     changed = changed_fields(before, after)
     stale = stale_digests(changed) if archive[DIGEST_COUNT] else -1
     while stale != 0:

@@ -29,6 +29,7 @@ from ..walk_layout import (
     GOAL_COUNTS,
     GOALS_AT,
     GOALS_PER_STEP,
+    HELD_AT,
     HITS,
     HITS_AT,
     IDLE_STEPS,
@@ -38,6 +39,7 @@ from ..walk_layout import (
     KINDS,
     KINDS_BY_ACTOR,
     KINDS_LISTED,
+    LONGEST_ROUND,
     MARK_ACTOR_AT,
     MARK_CELLS,
     MARKS_AT,
@@ -52,6 +54,8 @@ from ..walk_layout import (
     NODE_PARENT,
     NODES_AT,
     PHASED,
+    ROUND_CONTENDERS,
+    ROUND_STEPS,
     SAME_PROCESS,
     SEEKS_VALUES,
     STAGES,
@@ -74,6 +78,7 @@ def clear_archive(archive: Words) -> Word:
             archive[HITS + feature] = 0
     archive[NODE_COUNT] = 0
     archive[TOP_STAGE] = 0
+    archive[LONGEST_ROUND] = 0
     archive[IDLE_WALKS] = 0
     for stage in range(STAGES):
         archive[GOAL_COUNTS + stage] = 0
@@ -108,6 +113,9 @@ def record_step(worker: Words, archive: Words, path: Words, mark: Word, broken: 
     archive[marks] = mark
     archive[marks + 1] = 0
     archive[marks + 2] = earlier | broken
+    if archive[HELD_AT]:  # `end_round` counts the features
+        archive[ROUND_STEPS] += 1
+        return 0
     archive[IDLE_STEPS] += 1
     own_kinds = archive[KINDS_BY_ACTOR + (mark >> MARK_ACTOR_AT)]
     if count_kind(archive, mark) or broken & ~earlier or archive[PHASED]:
@@ -119,21 +127,29 @@ def record_step(worker: Words, archive: Words, path: Words, mark: Word, broken: 
             archive[ENTRY_LENGTHS + stage] = length
         table = HITS + stage * archive[TABLE_SIZE]
         if archive[SEEKS_VALUES]:
-            new = count_values(archive, table, at(path, (length - 2) * WORDS), length)
+            before = at(path, (length - 2) * WORDS)
+            new = count_values(archive, table, before, at(before, WORDS), length)
         elif archive[PHASED] and length > archive[ENTRY_LENGTHS + stage] + WINDOW + udiv(saved, GOALS_PER_STEP):
             return 0  # Ever longer walks would fill the archive with states that have no rounds left.
         else:
             new = count_features(archive, table, mark & (KINDS - 1), own_kinds, length)
-        if new >= 0:
-            archive[IDLE_WALKS] = 0
-        if new >= 0 and archive[NODE_COUNT] + length <= archive[NODE_LIMIT]:
-            goal = archive[GOALS_AT] + 2 * (stage * archive[NODE_LIMIT] + archive[GOAL_COUNTS + stage])
-            archive[goal] = save_walk(archive, path, length)
-            archive[goal + 1] = new
-            archive[GOAL_COUNTS + stage] += 1
-            archive[IDLE_STEPS] = 0
-            if stage > archive[TOP_STAGE]:
-                archive[TOP_STAGE] = stage
+        keep_walk(archive, path, length, stage, new)
+    return 0
+
+
+@kernel
+def keep_walk(archive: Words, path: Words, length: Word, stage: Word, new: Word) -> Word:
+    """Save the walk in a stage, unless the address of its `new` feature is -1 or the archive is full."""
+    if new >= 0:
+        archive[IDLE_WALKS] = 0
+    if new >= 0 and archive[NODE_COUNT] + length <= archive[NODE_LIMIT]:
+        goal = archive[GOALS_AT] + 2 * (stage * archive[NODE_LIMIT] + archive[GOAL_COUNTS + stage])
+        archive[goal] = save_walk(archive, path, length)
+        archive[goal + 1] = new
+        archive[GOAL_COUNTS + stage] += 1
+        archive[IDLE_STEPS] = 0
+        if stage > archive[TOP_STAGE]:
+            archive[TOP_STAGE] = stage
     return 0
 
 
@@ -213,9 +229,10 @@ def rarest_goal(worker: Words, archive: Words, stage: Word) -> Word:
     """Return the node of a saved walk, preferring one that is short and whose feature has few hits."""
     best = 0
     least = -1
-    for _ in range(VALUE_CONTENDERS if archive[SEEKS_VALUES] else CONTENDERS):
+    for _ in range(ROUND_CONTENDERS if archive[HELD_AT] else VALUE_CONTENDERS if archive[SEEKS_VALUES] else CONTENDERS):
         goal = archive[GOALS_AT] + 2 * (stage * archive[NODE_LIMIT] + draw(worker, archive[GOAL_COUNTS + stage]))
-        cost = (archive[archive[goal + 1]] >> HITS_AT) * archive[archive[goal] + NODE_LENGTH]
+        length = 1 if archive[HELD_AT] else archive[archive[goal] + NODE_LENGTH]
+        cost = (archive[archive[goal + 1]] >> HITS_AT) * length
         if least < 0 or cost < least:
             best = goal
             least = cost

@@ -7,11 +7,13 @@ from __future__ import annotations
 
 from ...contract import (
     BRANCHES_AT,
+    CUT,
     ERROR,
     FAILURE,
     KIND,
     LUCK_AT,
     MOVE_AT,
+    MOVE_NUMBER,
     NUMBER,
     NUMBER_AT,
     SAME,
@@ -79,10 +81,12 @@ from ..control import (
 from ..walk_layout import (
     FAMILY_SIZE,
     FRUITLESS_WALKS,
+    HELD_AT,
     IDLE_STEPS,
     IDLE_WALKS,
     KINDS,
     MARK_ACTOR_AT,
+    MAX_PRUNED,
     PATIENCE,
     PHASE_STEPS,
     PHASED,
@@ -94,14 +98,16 @@ from ..walk_layout import (
     STEP_GUIDES,
     STEP_GUIDES_BROKEN,
 )
-from .moves import draw, draw_move, draw_phase, draw_weights, offer_moves, weigh_move, withdraw_move
+from .moves import draw, draw_move, draw_phase, draw_weights, is_in_round, offer_moves, weigh_move, withdraw_move
 from .novelty import count_feature, count_values
+from .rounds import begin_round, end_round, stage_at
 from .search import differ
 from .steering import (
     clear_archive,
     count_features,
     count_kind,
     draw_stage,
+    keep_walk,
     rarest_goal,
     record_step,
     resume_walk,
@@ -166,7 +172,10 @@ def start_walk(worker: Words, starts: Words, path: Words, archive: Words, table:
     if archive[SEEKS_VALUES] and archive[IDLE_WALKS] > FRUITLESS_WALKS:
         end_walk(worker)
         return DONE
-    draw_weights(worker, archive)
+    if archive[HELD_AT]:
+        begin_round(worker, archive)
+    else:
+        draw_weights(worker, archive)
     if HAS_MOVES and resume_walk(worker, archive, path):
         return DONE
     worker[ENTRY] = draw(worker, worker[STARTS])
@@ -186,7 +195,9 @@ def advance_walk(worker: Words, path: Words, archive: Words, table: Words, mask:
         worker[PENDING] = 0
         choose(worker, archive, here)
     if worker[ENTRY] < 0:
-        if archive[PHASED]:
+        if archive[HELD_AT]:
+            end_round(worker, archive, path)
+        elif archive[PHASED]:
             archive[IDLE_STEPS] += 1
             draw_weights(worker, archive)
         else:
@@ -206,7 +217,7 @@ def advance_walk(worker: Words, path: Words, archive: Words, table: Words, mask:
         kind = mix(mix(changed_fields(here, after)) + step_kind + (rewritten << 50)) & (KINDS - 1)
         broken = (verdict & archive[STATE_GUIDES]) | (tag & archive[STEP_GUIDES]) | (rewritten & SHORTENED)
         record_step(worker, archive, path, kind | (ctz(sections) if sections else 0) << MARK_ACTOR_AT, broken)
-        if archive[PHASED] and draw(worker, PHASE_STEPS) == 0:
+        if archive[PHASED] and archive[HELD_AT] == 0 and draw(worker, PHASE_STEPS) == 0:
             draw_weights(worker, archive)
     return code
 
@@ -227,12 +238,13 @@ def try_moves(worker: Words, archive: Words, here: Words) -> Word:
     ready(here, m)
     total = offer_moves(worker, archive)
     worker[ENTRY] = -1
+    pruned = 0
     # Computing all entries would wake the processes that sleep, and favour the moves that stand for many steps.
     for _ in range(ACTIONS + MAX_ENTRIES if archive[PHASED] or SHUFFLES else MAX_ATTEMPTS):
-        if total == 0:
+        if total == 0 or (archive[HELD_AT] and pruned == MAX_PRUNED):
             return 1
         position = draw_move(worker, total)
-        move = position if position < ACTIONS else worker[MOVES + position - ACTIONS] >> MOVE_AT
+        move = position if position < ACTIONS else worker[MOVES + position - ACTIONS] >> MOVE_AT & MOVE_NUMBER
         if SHUFFLES:
             move += (1 + draw(worker, 1 << 36)) << LUCK_AT
         worker[ENTRIES] = attempt(here, m, at(worker, STATES), at(worker, TAGS), 0, move)
@@ -242,6 +254,7 @@ def try_moves(worker: Words, archive: Words, here: Words) -> Word:
                 return 0
             if worker[ENTRY] >= 0:
                 return 1
+            pruned += worker[TAGS] & KIND == CUT
             if worker[VERDICT] != -1:  # `state_verdict` has overwritten the state
                 ready(here, m)
         total -= withdraw_move(worker, position, worker[ENTRIES] == 0)
@@ -344,6 +357,7 @@ def extend(worker: Words, s: Words, path: Words, table: Words, mask: Word) -> Wo
 KERNELS = (
     *(walk, walk_batch, end_walk, start_walk, advance_walk, try_moves, choose, weigh, is_violating, take, arrive),
     *(extend, without_guides, draw, draw_weights, draw_phase, weigh_move, offer_moves, draw_move, withdraw_move),
+    *(begin_round, end_round, is_in_round, keep_walk, stage_at),
     *(
         clear_archive,
         count_kind,

@@ -140,15 +140,25 @@ def _occurs_earlier(f: InlineFrame, queue: str, first: int, position: str, code:
     return known
 
 
+def each_cell(f: InlineFrame, store: BitStore, numbers: Sequence[int] | None = None) -> Iterator[Cell]:
+    """Yield these numbers of cells of a store, or all. Compact code gets one variable instead, within a loop."""
+    numbers = range(store.cells) if numbers is None else numbers
+    if not f.context.compact or len(numbers) <= 2:
+        yield from numbers
+        return
+    with f.writer.nest(f"for {(index := f.writer.fresh('w'))} in range({len(numbers)}):"):
+        yield f.writer.let(f.context.lookup(numbers, index))
+
+
 def _visit_bits(
     f: InlineFrame, state: Cell, store: BitStore, kind: int, body: Callable[[Value], None], stop: str
 ) -> None:
     wanted = make_bit_set(list(_indices_of(f.context.layout.envelopes, kind)), store.cells)
-    for number, mask in enumerate(wanted):
-        if mask:
-            left = f.writer.variable(bit_and(load("m", add(state, store.base + number)), mask))
+    for number in each_cell(f, store, [n for n, mask in enumerate(wanted) if mask]):
+        if mask := f.context.lookup(wanted, number):
+            left = f.writer.variable(bit_and(load("m", add(state, add(number, store.base))), mask))
             with f.writer.nest(f"while {left} != 0 and not {stop}:" if stop else f"while {left} != 0:"):
-                position = f.writer.variable(add(call("ctz", left), number * CELL_BITS))
+                position = f.writer.variable(add(call("ctz", left), multiply(number, CELL_BITS)))
                 f.writer.set(left, bit_and(left, sub(left, 1)))
                 body(_decode_envelope(f, f.writer.let(load(code_table(f.context), position)), kind))
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import replace
 from itertools import accumulate
@@ -17,10 +17,10 @@ from ...layout.network import BagLayout, BitStore, FifoLayout, SetLayout, SlotSt
 from ...layout.pack import Packing
 from ...layout.reps import CELL_BITS
 from ..errors import NotNative
-from ..kernel.cells import Cell, add, bit_and, bit_or, call, eq, load, sub
+from ..kernel.cells import Cell, add, bit_and, bit_or, call, eq, load, multiply, sub
 from ..kernel.context import Context
 from ..methods.kernels import new_frame, new_kernel
-from ..operations.messages import code_table, decode_endpoints, decode_kind, decode_message, visit_blocks
+from ..operations.messages import code_table, decode_endpoints, decode_kind, decode_message, each_cell, visit_blocks
 from ..status import DONE
 from .actions import FORGED, StepKernel, lower_handler
 from .faults import FaultSteps, ProcessStep
@@ -96,10 +96,10 @@ class NetworkSteps(FaultSteps):
     def _bits(self, store: BitStore) -> None:
         writer = self._f.writer
         table = code_table(self._context)
-        for number in range(store.cells):
-            left = writer.variable(load("m", store.base + number))
+        for number in each_cell(self._f, store):
+            left = writer.variable(load("m", add(number, store.base)))
             with writer.nest(f"while {left} != 0:"):
-                position = writer.variable(add(call("ctz", left), number * CELL_BITS))
+                position = writer.variable(add(call("ctz", left), multiply(number, CELL_BITS)))
                 writer.set(left, bit_and(left, sub(left, 1)))
                 self._delivery(f"{table}[{position}]", position)
 
@@ -145,17 +145,26 @@ class NetworkSteps(FaultSteps):
         starts = dict(zip(payloads, accumulate(map(len, payloads.values()), initial=0), strict=False))
         head = writer.let(context.lookup([envelopes.head(*each) << envelopes.payload_bits for each in routes], route))
         first = writer.let(context.lookup([starts[kind] for kind in kinds], route))
-        with self._each_choice(writer.let(context.lookup([len(payloads[kind]) for kind in kinds], route))) as index:
-            payload = context.lookup([each for own in payloads.values() for each in own], add(first, index))
-            self._call_deliver(bit_or(head, payload), FORGED)
+        count = writer.let(context.lookup([len(payloads[kind]) for kind in kinds], route))
+
+        def code_at(index: Cell) -> Cell:
+            return bit_or(head, context.lookup([each for own in payloads.values() for each in own], add(first, index)))
+
+        row = self._forged_candidates(route, max(map(len, payloads.values())), count, code_at)
+        with self._each_choice(count, row) as index:
+            self._call_deliver(code_at(index), FORGED)
         counts = [
             sum(len(payloads[kind]) for source, _, kind in routes if source == each) for each in envelopes.forgers
         ]
         liars = sum(getattr(fault, "at_most", 0) for fault in context.layout.faults)
         self.most += sum(sorted(counts, reverse=True)[:liars]) * self._delivery_entries
 
+    def _forged_candidates(self, route: Cell, most: int, count: Cell, code_at: Callable[[Cell], Cell]) -> Cell:
+        """Build the row of the messages of a forged route that are worth trying, or 0 for all."""
+        return 0
+
     @contextmanager
-    def _each_choice(self, count: Cell) -> Iterator[Cell]:
+    def _each_choice(self, count: Cell, row: Cell = 0) -> Iterator[Cell]:
         """Open a loop over the alternatives of a step, and yield the index."""
         index = self._f.writer.fresh("i")
         with self._f.writer.nest(f"for {index} in range({count}):"):

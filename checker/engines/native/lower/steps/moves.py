@@ -21,7 +21,20 @@ from ......models.semantics import Kind
 from ......models.semantics.shape import MethodShape
 from ..... import ir
 from .....ir.changes import changed_functions
-from ...contract import ACTOR_AT, BRANCHES_AT, CUT, LUCK_AT, MAX_SECTION, MOVE_AT, MOVE_TITLE, SAME, SENDER_AT
+from ...contract import (
+    ACTOR_AT,
+    BRANCHES_AT,
+    CUT,
+    LUCK_AT,
+    MAX_SECTION,
+    MOVE_AT,
+    MOVE_NUMBER,
+    MOVE_TITLE,
+    NAME_AT,
+    NAME_BITS,
+    SAME,
+    SENDER_AT,
+)
 from ...layout.faults import CrashLayout, FaultLayout, PartitionLayout
 from ...layout.network import BagLayout, BitStore, FifoLayout, SetLayout, SlotStore
 from ...layout.pack import Packing
@@ -31,15 +44,22 @@ from ..errors import NotNative
 from ..kernel.cells import Cell, add, bit, bit_and, call, multiply, sub, udiv, urem
 from ..kernel.context import Context
 from ..methods.kernels import new_frame, new_kernel
-from ..operations.messages import block_codes, code_table, decode_endpoints, decode_kind
+from ..operations.messages import block_codes, code_table, decode_endpoints, decode_kind, decode_message
 from ..signals import signal_kernels
 from .actions import lower_protocol_action
+from .candidates import (
+    MAX_ALTERNATIVES,
+    MIN_ALTERNATIVES,
+    STRIDE_AT,
+    candidate_kernels,
+    lower_candidate,
+    reserve_candidates,
+)
 from .crashes import declaration
 from .emitter import argument_rows
 from .step import StepBuilder, argument_tuples
 
-_STRIDE_AT = 18
-"""Bit offset of the stride in a move's random number. The lower bits choose the first alternative."""
+_SPREAD = 0x2545F4914F6CDD1D
 
 _STEP = """\
 def step(s: Words, m: Words, out: Words, tags: Words) -> Word:
@@ -47,7 +67,7 @@ def step(s: Words, m: Words, out: Words, tags: Words) -> Word:
     moves = cells({moves})
     n = 0
     for i in range({fixed} + open_moves(m, moves)):
-        n = attempt(s, m, out, tags, n, i if i < {fixed} else moves[i - {fixed}] >> {shift})
+        n = attempt(s, m, out, tags, n, i if i < {fixed} else moves[i - {fixed}] >> {shift} & {mask})
         if n < 0:
             return -1
     return n
@@ -71,23 +91,27 @@ class MoveBuilder(StepBuilder):
         self.fixed: list[int] = []
         self.shuffles = context.system.shape.hears or bool(context.layout.envelopes.forgers)
         self._packing = packing
+        # A step that is disabled in the end may still have variants that a crash interrupts.
+        self._turns = reserve_candidates(context) if self.shuffles and not context.cuts else 0
         self._menu = new_frame(new_kernel(context, writes=True), "open_moves")
         self._next = 0
         changed = ir.walk(*changed_functions(context.program))
         context.probes.watched = {id(each.test) for each in changed if isinstance(each, ir.If | ir.Conditional)}
         super().__init__(context, packing, step_invariants)
+        if self._next > MOVE_NUMBER:
+            raise NotNative(f"it has more than {MOVE_NUMBER} actions and messages", context.program.place)
         if len(self.titles) > MOVE_TITLE:
             raise NotNative(f"it has more than {MOVE_TITLE} kinds of step", context.program.place)
 
     def _entry_points(self) -> Iterator[str]:
         head = "def attempt(s: Words, m: Words, out: Words, tags: Words, n: Word, move: Word) -> Word:"
         yield from (*self._f.writer.text(head), "", "")
+        yield from [candidate_kernels(self._context, self._turns)] if self._turns else ()
         yield from (*self._menu.writer.text("def open_moves(m: Words, moves: Words) -> Word:"), "", "")
         yield "def fixed_move(move: Word) -> Word:"
         yield from (f"    return {self._context.table([*self.fixed, 0])}[move]", "", "")
-        yield _STEP.format(
-            moves=max(1, self._next if self.shuffles else self.most), fixed=len(self.fixed), shift=MOVE_AT
-        )
+        most = max(1, self._next if self.shuffles else self.most)
+        yield _STEP.format(moves=most, fixed=len(self.fixed), shift=MOVE_AT, mask=MOVE_NUMBER)
         layout = self._context.layout
         records = itertools.pairwise([*layout.process_base, layout.shared])
         sections = [(min(number, MAX_SECTION), range(*ends)) for number, ends in enumerate(records, 1)]
@@ -145,28 +169,94 @@ class MoveBuilder(StepBuilder):
                 emit()
 
     @contextmanager
-    def _each_choice(self, count: Cell) -> Iterator[Cell]:
-        """Open a loop that, with luck, has a random start and stride, and ends the move once a step makes progress."""
+    def _each_choice(self, count: Cell, row: Cell = 0) -> Iterator[Cell]:
+        """Open a loop that, with luck, has a random start and stride, and ends the move once a step makes progress.
+
+        With a `row`, it skips the alternatives that are no candidates.
+        """
         writer = self._f.writer
-        turn, first = writer.fresh("i"), writer.fresh("first")
+        first = writer.fresh("first")
         # An odd stride visits every index below a power of two.
         size = writer.let(1 << (count - 1).bit_length() if isinstance(count, int) else bit(sub(64, call("clz", count))))
-        with writer.nest(f"for {turn} in range({size}):"):
-            index = writer.variable(bit_and(f"(luck + {turn} * (luck >> {_STRIDE_AT} | 1))", sub(size, 1)))
+        with self._each_turn(size, row) as turn:
+            index = writer.variable(bit_and(f"(luck + {turn} * (luck >> {STRIDE_AT} | 1))", sub(size, 1)))
             with writer.nest(f"if {index} < {count}:"):
                 writer.set(first, "n")
                 yield index
                 with writer.nest(f"if luck != 0 and n > {first} and tags[{first}] & {SAME | CUT} == 0:"):
                     writer.emit("return n")
 
+    @contextmanager
+    def _each_turn(self, size: Cell, row: Cell) -> Iterator[str]:
+        writer, index = self._f.writer, self._f.writer.fresh("i")
+        with writer.nest(f"for {index} in range({call('order_turns', 'm', row, 'luck', size) if row else size}):"):
+            if not row:
+                yield index
+                return
+            left = writer.variable(f"m[{self._turns} + {index}]")
+            with writer.nest(f"while {left} != 0:"):
+                turn = writer.variable(f"{index} << 6 | ctz({left})")
+                writer.emit(f"{left} &= wrap({left} - 1)")
+                yield turn
+
+    def _candidates(self, count: Cell, record: Cell, size: Cell, status: Callable[[str], Cell]) -> Cell:
+        """Emit the look-up of the current move's row. `status` builds that of an alternative that hears everyone."""
+        writer, index = self._f.writer, self._f.writer.fresh("i")
+        row = writer.variable(call("find_row", "m", "move", record, size))
+        with writer.nest(f"if {row} < 0:"):
+            writer.emit(f"{row} = ~{row}")
+            with writer.nest(f"for {index} in range({count}):"):
+                with writer.nest(f"if undo(m, {status(index)}) and add_candidate(m, {row}, {index}):"):
+                    writer.emit("break")
+        return row
+
+    def _action_candidates(
+        self, cluster: str, method: MethodShape, function: str, choices: Sequence[tuple[Any, ...]], *own: Cell
+    ) -> Cell:
+        context, name = self._context, f"may_{cluster}_{method.name}"
+        if not self._turns or not MIN_ALTERNATIVES <= len(choices) <= MAX_ALTERNATIVES:
+            return 0
+        self._kernels[name] = lower_candidate(context, name, function, cluster, self._reps(method))
+        columns = list(zip(*argument_rows(context, method.parameters, choices), strict=True))
+
+        def status(index: str) -> Cell:
+            return call(name, "m", *own, 0, *(context.lookup(each, index) for each in columns))
+
+        return self._candidates(len(choices), own[0], context.layout.stride(cluster), status)
+
+    def _forged_candidates(self, route: Cell, most: int, count: Cell, code_at: Callable[[Cell], Cell]) -> Cell:
+        context, writer, routes = self._context, self._f.writer, self._forged_routes()
+        if not self._turns or most < MIN_ALTERNATIVES:
+            return 0
+        refs, layout = context.system.refs, context.layout
+        source, me, kind = (writer.let(context.lookup(column, route)) for column in zip(*routes, strict=True))
+        record = writer.let(context.lookup([context.after + base for base in layout.process_base], me))
+
+        def status(index: str) -> Cell:
+            code, result = writer.let(code_at(index)), writer.variable(0)
+            for number, cluster in dict.fromkeys((kind, refs[target].cluster) for _, target, kind in routes):
+                payload, name = layout.envelopes.messages[number], f"may{number}_{cluster}"
+                handled = next(each for each in self._class(cluster).handlers if each.message.cls is payload.cls)
+                self._kernels[name] = lower_candidate(
+                    context, name, handled.function, cluster, [payload.rep], takes_sender=handled.takes_sender
+                )
+                with writer.nest(f"if {kind} == {number} and {context.is_in(cluster, me)}:"):
+                    fields = decode_message(self._f, code, number).cells
+                    writer.set(result, call(name, "m", record, me, source, *fields))
+            return result
+
+        return self._candidates(count, record, context.lookup([layout.stride(ref.cluster) for ref in refs], me), status)
+
     def _move_count(self, choices: Sequence[tuple[Any, ...]]) -> int:
         return 1 if self.shuffles else len(choices)
 
     @contextmanager
-    def _arguments(self, method: MethodShape, choices: Sequence[tuple[Any, ...]], move: Cell) -> Iterator[list[Cell]]:
+    def _arguments(
+        self, method: MethodShape, choices: Sequence[tuple[Any, ...]], move: Cell, row: Cell = 0
+    ) -> Iterator[list[Cell]]:
         """Yield the cells of the arguments for an action's move with this index, in a loop if it stands for several."""
         rows = argument_rows(self._context, method.parameters, choices)
-        with self._each_choice(len(rows)) if len(rows) > self._move_count(choices) else nullcontext(move) as index:
+        with self._each_choice(len(rows), row) if len(rows) > self._move_count(choices) else nullcontext(move) as index:
             yield [self._context.lookup(column, index) for column in zip(*rows, strict=True)]
 
     @contextmanager
@@ -227,7 +317,8 @@ class MoveBuilder(StepBuilder):
                 first = 0
                 for method, function, choices, title in actions:
                     with writer.nest(f"if {own} < {first + self._move_count(choices)}:"):
-                        with self._arguments(method, choices, sub(own, first)) as given:
+                        row = self._action_candidates(cluster, method, function, choices, record, me)
+                        with self._arguments(method, choices, sub(own, first), row) as given:
                             step = self._action(cluster, method, function)
                             self._take(step, me, given, self.titles[title], record=record)
                         writer.emit("return n")
@@ -287,7 +378,8 @@ class MoveBuilder(StepBuilder):
             actors = [_actor(number) for number in range(len(context.system.refs))]
             sender = context.lookup([each << SENDER_AT for each in actors], source.cell)
             receiver = context.lookup([each << ACTOR_AT for each in actors], target.cell)
-            self._offer(add(add(title, sender), receiver), add(at, self._next))
+            name = writer.variable(f"(lshr(mul({code}, {_SPREAD}), {64 - NAME_BITS}) or 1) << {NAME_AT}")
+            self._offer(add(add(add(title, sender), receiver), name), add(at, self._next))
 
     def _handler_title(self, cluster: str, message: type) -> int:
         """Return the number of the title of a delivery, or -1 if it is never taken."""

@@ -1,0 +1,86 @@
+"""Kernels for walks by rounds.
+
+A round takes one action or fault, and then delivers the messages that follow from it until none has an effect. Some
+rounds cut off a few processes from a random step on. What a round leaves in flight stays there until a later one
+releases it. A coordinator that waits for many replies then costs one choice, and not one for each reply (compare
+Dragoi et al., Testing Consensus Implementations Using Communication Closure, 2020).
+
+Only the states between rounds have features, those of `novelty`, so the archive holds no subsets of replies.
+"""
+
+from __future__ import annotations
+
+from ...dialect.intrinsics import Word, Words, at, kernel, popcount
+from ..control import LENGTH, WORDS
+from ..walk_layout import (
+    ALL_LATE,
+    ASLEEP,
+    CUT_FROM,
+    HITS,
+    IDLE_ROUND,
+    IDLE_STEPS,
+    LATE,
+    LATE_SHARE,
+    LONGEST_ROUND,
+    LOSSY_SHARE,
+    MARK_CELLS,
+    MARKS_AT,
+    MUTED,
+    PATIENCE,
+    ROUND,
+    ROUND_STEPS,
+    STAGES_USED,
+    TABLE_SIZE,
+    UNSAVED,
+)
+from .moves import draw, draw_weights
+from .novelty import count_values
+from .steering import keep_walk
+
+
+@kernel
+def begin_round(worker: Words, archive: Words) -> Word:
+    """Choose whom the next round cuts off and from which step, and whether it releases older messages."""
+    archive[ROUND] += 1
+    archive[ROUND_STEPS] = 0
+    archive[UNSAVED] = -1
+    archive[LATE] = 0 if draw(worker, LATE_SHARE) else 1 + draw(worker, ALL_LATE)
+    archive[ASLEEP] = 0 if draw(worker, LOSSY_SHARE) else draw(worker, 1 << 62)
+    if draw(worker, 2):
+        archive[ASLEEP] &= draw(worker, 1 << 62)
+    archive[MUTED] = archive[ASLEEP] if draw(worker, 2) else 0
+    archive[CUT_FROM] = draw(worker, 1 + draw(worker, 1 + archive[LONGEST_ROUND]))
+    return draw_weights(worker, archive)
+
+
+@kernel
+def end_round(worker: Words, archive: Words, path: Words) -> Word:
+    """Count the features of the round's last state, and begin the next round.
+
+    A state with a new feature is saved one round later, so that the archive has few in which the bounds have run out.
+    """
+    steps = archive[ROUND_STEPS]
+    length = worker[LENGTH]
+    new = -1
+    if steps:
+        keep_walk(archive, path, length - steps, stage_at(archive, length - steps), archive[UNSAVED])
+        table = HITS + stage_at(archive, length) * archive[TABLE_SIZE]
+        # A round in which more processes take part is longer, but no worse. So all lengths count as 1.
+        new = count_values(archive, table, at(path, (length - 1 - steps) * WORDS), at(path, (length - 1) * WORDS), 1)
+        archive[IDLE_STEPS] = archive[IDLE_STEPS] + IDLE_ROUND if new < 0 else 0
+    else:
+        archive[IDLE_STEPS] += PATIENCE + (archive[LATE] != 0)
+    if steps > archive[LONGEST_ROUND]:
+        archive[LONGEST_ROUND] = steps
+    begin_round(worker, archive)
+    archive[UNSAVED] = new
+    if steps == 0:  # Only a late message can lead on.
+        archive[LATE] = ALL_LATE
+    return 0
+
+
+@kernel
+def stage_at(archive: Words, length: Word) -> Word:
+    """Return the stage of the current walk when it had this length."""
+    stage = popcount(archive[archive[MARKS_AT] + MARK_CELLS * (length - 1) + 2])
+    return stage if stage < archive[STAGES_USED] else archive[STAGES_USED] - 1
