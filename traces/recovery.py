@@ -2,14 +2,18 @@
 
 from __future__ import annotations
 
+import ast
+import builtins
+import inspect
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import lru_cache
 from pathlib import Path
 
-from ..models.language import ModelError
+from ..models.language import ModelError, heard
 from ..models.language.decorators import Disabled
 from ..models.language.errors import suggest_names
+from ..models.language.fields import ParameterDescriptor
 from ..models.language.recovery import recovery_goals
 from ..models.semantics import Property, State, Step, System
 from ..models.semantics.inbox import Inbox
@@ -90,10 +94,13 @@ def _explain_goal(stuck: Stuck) -> Iterator[Reason]:
 
 
 def _list_guards(stuck: Stuck) -> Iterator[Reason]:
-    """Yield the failing guards in the user's code or, failing that, those of actions that no process can take."""
+    """Yield the failing guards in the user's code or, failing that, those of actions that no process can take.
+
+    Each action has one: that of the process and the arguments that get furthest.
+    """
     system, node = stuck.system, stuck.dead_end[0]
     state, reset = system.decode(node), []
-    blocked: dict[tuple[str, int], tuple[Step, StopSite]] = {}
+    blocked: dict[tuple[str, bool], tuple[Step, StopSite]] = {}
     enabled: set[str] = set()
     absent, inboxes = {*stuck.down, *system.system.faulty(state)}, [each.inbox for each in system.hearings(node)]
     for number, steps in enumerate(system.steps):
@@ -102,7 +109,10 @@ def _list_guards(stuck: Stuck) -> Iterator[Reason]:
             if site is not None and is_generated_file(site.file):
                 continue  # the expiry of a timer that does not run
             if site is not None:
-                blocked.setdefault((site.file, site.line), (each.step, site))
+                key = each.step.title, _is_bundled(site)
+                is_further = key not in blocked or site.progress > blocked[key][1].progress
+                if is_further and _may_read_field(system.system, each.step, site):
+                    blocked[key] = each.step, site
             elif each.is_timer and system.is_timer_reset(node, number):
                 reset.append(str(each.step.process))
             else:
@@ -117,6 +127,27 @@ def _list_guards(stuck: Stuck) -> Iterator[Reason]:
         yield replace(reason, bindings=(("blocks", call), *reason.bindings))
     if reset:
         yield Reason(f"the timers of {', '.join(dict.fromkeys(reset))} are reset before they fire", "", 0)
+
+
+def _may_read_field(system: System, step: Step, site: StopSite) -> bool:
+    """Return whether a guard may depend on the state. One such as `to != self.id` fails in every state alike."""
+    owner = type(system.protocol) if step.process is None else system.shape.classes[step.process.cluster]
+    method = inspect.unwrap(getattr(owner, step.name))
+    own, *arguments = inspect.signature(method).parameters
+    constants = {**vars(builtins), **method.__globals__}
+    expression = site.because[0].expression if site.because else site.statement
+    for node in ast.walk(ast.parse(f"({expression})")):
+        match node:
+            case ast.Attribute(value=ast.Name(id=name), attr=attribute) if name == own:
+                is_parameter = isinstance(getattr(owner, attribute, None), ParameterDescriptor)
+                if attribute not in ("id", "peers") and not is_parameter:
+                    return True
+            case ast.Name(id=name) if name not in (own, *arguments):
+                if constants.get(name, heard) is heard:  # a local variable may hold the value of a field
+                    return True
+            case ast.Call(args=passed) if any(isinstance(each, ast.Name) and each.id == own for each in passed):
+                return True
+    return False
 
 
 def _is_bundled(site: StopSite) -> bool:

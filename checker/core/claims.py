@@ -46,6 +46,8 @@ def build_coverage(log: Log, scope: Scope) -> Coverage:
     begun = [_relative(each, base) for each in stopped.values() if not is_within(each.parameters, base)]
     begun = [replace(each, changed=_numbers(each.changed, base)) for each in begun]
     replaced = (run.replaces for run, _ in walks if run.purpose == LEADER_CHANGE and run.replaces)
+    passing = [each.parameters for each in explored if each.verdict is Verdict.HOLDS]
+    others = _uncovered(explored, [] if main is None else [base], scope)
     return Coverage(
         given=scope.given,
         seen=None if main is None else base,
@@ -60,7 +62,7 @@ def build_coverage(log: Log, scope: Scope) -> Coverage:
             name: tuple(sorted({run.parameters[name] for run, _ in walks})) for name in scope.clusters if walks
         },
         minimum_met=main is not None and not log.shortfall,
-        also_explored=tuple(_relative(each, base) for each in _uncovered(explored, base, scope)),
+        also_explored=tuple(_relative(each, base) for each in others),
         simulated_only=next((each for each in replaced if not is_within(each, base)), None),
         unraised=frontier.unraised,
         unlimited=tuple(name for name, value in base.items() if value is ANY and name not in scope.on_messages),
@@ -70,7 +72,8 @@ def build_coverage(log: Log, scope: Scope) -> Coverage:
         ),
         runs=tuple(map(_summarise, log.outcomes)),
         literals=() if main is None else scope.literals(main),
-        left_out=tuple(list_left_out(log, scope, is_final=not frontier.next)),
+        left_out=tuple(list_left_out(log, scope, is_final=main is not None and not frontier.next)),
+        passes_with=passing[-1] if main is None and passing else None,
     )
 
 
@@ -138,12 +141,12 @@ def _frontier(main: Result, log: Log, scope: Scope) -> Frontier:
     return scope.frontier(main, rejected)
 
 
-def _uncovered(searches: Iterable[Result], base: Parameters, scope: Scope) -> list[Result]:
+def _uncovered(searches: Iterable[Result], main: Sequence[Parameters], scope: Scope) -> list[Result]:
     """Return the searches that neither the main one nor any other covers."""
     distinct = {tuple(map(str, each.parameters.values())): each for each in searches}
     kept = []
     for _, search in sorted(distinct.items()):
-        others = [base, *(each.parameters for each in distinct.values() if each is not search)]
+        others = [*main, *(each.parameters for each in distinct.values() if each is not search)]
         if not any(covers(each, search.parameters, scope.only_pruning) for each in others):
             kept.append(search)
     return kept
@@ -162,6 +165,8 @@ def _summarise(outcome: Outcome) -> RunSummary:
     run, result = outcome.run, outcome.result
     if outcome.lacks_native:
         ending = "the native engine has no code for these bounds"
+    elif outcome.is_skipped:
+        ending = "the budget was used up"
     elif result is None:
         ending = str(outcome.stop or outcome.invalid or f"needs a bounded network: {outcome.bounded}")
     elif result.violations:

@@ -87,6 +87,8 @@ class Coverage:
     """The bounds that could add states, but are literals in the model, such as `Crash(times=1)`."""
     left_out: tuple[str, ...] = ()
     """The usual work of a default check that a limit, a fallback or a fixed parameter removed."""
+    passes_with: Parameters | None = None
+    """If the initial bounds are too large, the highest lower ones at which the properties hold."""
 
     @property
     def complete(self) -> bool:

@@ -3,12 +3,16 @@
 from __future__ import annotations
 
 import time
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 
+from ...models.semantics import System
 from ..runtime.deadline import Deadline
+from ..runtime.meter import LOCAL_STEP_SECONDS, STEP_SECONDS, charge, work_done
 from ..runtime.resources import exceeds_memory
-from ..runtime.stop import LimitExceeded, Stop
+from ..runtime.stop import LimitExceeded, Stop, StopReason
 from .statistics import Statistics
+
+OUT_OF_WORK = Stop("these bounds are too large for a default check", StopReason.STATES)
 
 
 @dataclass(frozen=True)
@@ -25,6 +29,10 @@ class Limits:
     """Memory of the whole process, in bytes."""
     since: float | None = None
     """The `time.monotonic()` value from which `seconds` counts. The default is the start of each search."""
+    generated: int | None = field(default=None, kw_only=True, repr=False)
+    """Internal: generated states. Unlike `states`, it does not change the order of a search."""
+    work: float | None = field(default=None, kw_only=True, repr=False)
+    """Internal: the reading of the meter, in nominal seconds."""
 
     def begun(self) -> Limits:
         """Return these limits with the clock started, so that work before the search counts too."""
@@ -40,8 +48,30 @@ class Limits:
         """The time limit as a deadline, if there is one."""
         return None if self.seconds is None else Deadline.after(self.seconds, self.since)
 
+    @property
+    def uncounted(self) -> Limits:
+        """These limits without those on generated states and work."""
+        return replace(self, generated=None, work=None)
+
+    def check_counts(self, generated: int = 0) -> None:
+        """Raise `LimitExceeded` if too many states were generated, or too much work was done.
+
+        Call it only at points that the search itself determines, never from a poll. It then stops at the same point on
+        every machine.
+        """
+        if self.generated is not None and generated > self.generated:
+            raise LimitExceeded(Stop(f"the search generated {self.generated:,} states", StopReason.STATES))
+        if self.is_out_of_work:
+            raise LimitExceeded(OUT_OF_WORK)
+
+    @property
+    def is_out_of_work(self) -> bool:
+        """Whether the meter has passed the limit on work."""
+        return self.work is not None and work_done() > self.work
+
     def check(self, statistics: Statistics) -> None:
-        """Raise `LimitExceeded` if the state, time or memory limit has been reached."""
+        """Raise `LimitExceeded` if a limit other than that on depth has been reached."""
+        self.check_counts(statistics.generated)
         if self.states is not None and statistics.distinct >= self.states:
             raise LimitExceeded(Stop.at_states(self.states))
         since = statistics.started if self.since is None else self.since
@@ -49,3 +79,8 @@ class Limits:
             raise LimitExceeded(Stop.at_time(self.seconds))
         if self.memory is not None and exceeds_memory(self.memory):
             raise LimitExceeded(Stop.at_memory(self.memory))
+
+
+def charge_state(system: System, successors: int) -> None:
+    """Count the work of the reference engine on one state. The disabled steps of processes are mostly cached."""
+    charge(STEP_SECONDS * (1 + successors) + LOCAL_STEP_SECONDS * len(system.protocol_steps))

@@ -13,9 +13,6 @@ from .coverage import ANY, Coverage, Parameters
 from .runs import Log, Outcome, Scope, Search, Walks, is_within
 from .warning import TaggedWarning, WarningKind, select_warnings
 
-REFERENCE_SLOWDOWN = 100
-"""The divisor of a search's limits on the reference engine, which is about that much slower."""
-
 MAX_LISTED = 4
 """The most searches that a summary names. `-v` lists every run."""
 
@@ -139,7 +136,7 @@ def _list_reduced_runs(log: Log) -> Iterator[str]:
         elif isinstance(run, Search) and run.limit and result.engine == "reference":
             has_lower_limits = True
     if has_lower_limits:
-        yield f"larger searches: on the reference engine, each gives up {REFERENCE_SLOWDOWN} times sooner"
+        yield "larger searches: on the reference engine, each gives up about 100 times sooner"
     if taken < 0.9 * planned:
-        cause = "the reference engine is slower" if is_slow else "the actions have many arguments"
+        cause = "the reference engine is slower" if is_slow else "the steps of this model are costly"
         yield f"{min(99.9, 100 - 100 * taken / planned):.1f}% of the random walks, because {cause}"

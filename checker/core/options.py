@@ -55,6 +55,8 @@ class Options:
     cached: bool = True
     brief: bool = False
     """Whether the search is too short to benefit from optimised compilation."""
+    is_metered: bool = False
+    """Whether machine code counts its work. Such a run must have one thread."""
     sharded: bool = False
     """Whether to use the kernels for sharded search."""
     is_auxiliary: bool = False

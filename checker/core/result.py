@@ -184,6 +184,8 @@ class Result:
     """The event that ended the search; `reason` describes it for users."""
     follow_up: tuple[str, ...] = field(default=(), compare=False)
     """Arguments of `quorate check MODEL` that reproduce the violations or, without any, search for longer."""
+    passing: tuple[str, ...] = field(default=(), compare=False, kw_only=True)
+    """If the declared bounds are too large, the arguments of `quorate check MODEL` for lower ones that pass."""
     recovery: tuple[RecoveryResult, ...] = ()
     """The coverage and outcome of each recovery goal that was checked."""
     design_rules: tuple[str, ...] = ()

@@ -45,6 +45,8 @@ class Statistics:
     """States on the longest shortest path."""
     frontier: int = 0
     """States waiting to be expanded."""
+    walks: int = 0
+    """Random walks that have ended."""
     complete: bool = False
     """Whether the whole bounded state space has been explored."""
     unbounded: str = ""

@@ -5,16 +5,17 @@ from __future__ import annotations
 import ast
 import typing
 
+from ...models.language import every
 from ...models.language.aliases import field_name
 from .. import ir
 from . import build
 from .comprehensions import lower_generator, product_items
-from .convert import convert
+from .convert import convert, dict_entry
 from .errors import suggest_name
 from .evaluation import deferred_parts, may_fail, with_callees
 from .operators import combine
 from .scope import LocalScope, WideningNeeded
-from .static import evaluate_annotation, unsupported_error
+from .static import evaluate_annotation, resolve_static, unsupported_error
 from .types import dict_type
 from .variables import (
     UNBOUND,
@@ -50,7 +51,20 @@ def _lower_value(scope: LocalScope, target: ast.expr, value: ast.expr) -> ir.Exp
             raise unsupported_error(scope, value, "a stored generator whose items may fail")
         return lowered
     wanted = _expected_type(scope, target)
+    if isinstance(target, ast.Attribute) and (uniform := _lower_every(scope, value, wanted)):
+        return uniform
     return scope.expr(value) if wanted is None else scope.expr(value, wanted)
+
+
+def _lower_every(scope: LocalScope, node: ast.expr, wanted: ir.Type | None) -> ir.Expr | None:
+    """Translate `every(item)` as the whole value of a field, whose type says what the keys are."""
+    if not (isinstance(node, ast.Call) and isinstance(wanted, ir.MapT) and len(node.args) == 1 and not node.keywords):
+        return None
+    if resolve_static(scope, node.func) is not every:
+        return None
+    item_type = ir.map_item(wanted)
+    item = _lower_every(scope, node.args[0], item_type) or scope.of(node.args[0], item_type, "every")
+    return scope.mark(ir.Every(scope.place(node), wanted, dict_entry(wanted, item)), "every")
 
 
 def _expected_type(scope: LocalScope, target: ast.expr) -> ir.Type | None:

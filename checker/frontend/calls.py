@@ -12,7 +12,7 @@ from enum import Enum
 from types import FunctionType, MethodType
 from typing import NewType, cast
 
-from ...models.language import Byzantine, Fifo, Process, Protocol, Sent, Symbol, require, sync
+from ...models.language import Byzantine, Fifo, Process, Protocol, Sent, Symbol, every, require, sync
 from ...models.language.aliases import resolve_keywords
 from ...models.language.records import is_named_tuple, is_record_like
 from .. import ir
@@ -86,6 +86,7 @@ _CALL_ADVICE: dict[object, str] = {
     itertools.chain.from_iterable: _FLATTEN,
     functools.reduce: "use sum, min, max, any, all or frozenset().union(*sets), or write a for loop",
     type: "use isinstance or match",
+    every: "assign it to a whole field, as in self.next = every(0), or name the keys: Map({k: 0 for k in ...})",
     **dict.fromkeys((set.union, frozenset.union), "call it on a set: frozenset().union(*sets)"),
     **dict.fromkeys((set.intersection, frozenset.intersection), "call it on a set: everything.intersection(*sets)"),
 }

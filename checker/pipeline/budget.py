@@ -18,13 +18,10 @@ TEMPORAL_SHARE = 1 / 3
 RECOVERY_SHARE = 0.25
 """The part of an explicit budget that recovery goals get, if there are other properties."""
 
-RECOVERY_SECONDS = 60.0
-"""Time in which the recovery check must finish its fixed amount of work."""
-
 USUAL_SECONDS = 30.0
 """The time that a default check of a protocol such as Raft takes on one core."""
 
-WATCHDOG_SECONDS = 1200.0
+WATCHDOG_SECONDS = 2400.0
 """The time after which a default check is aborted. It has no budget, so this only ends a model that hangs."""
 
 REPORT_SECONDS = 20.0
@@ -45,11 +42,6 @@ def share_seconds(request: CheckRequest, share: float) -> float | None:
     """Return a share of the user's budget, or None for the default."""
     seconds = explicit_seconds(request)
     return seconds and share * seconds
-
-
-def enumeration_seconds(seconds: float | None) -> float:
-    """Return the time limit of the search for the start states of a goal that has `seconds`."""
-    return RECOVERY_SECONDS + (seconds or 0)
 
 
 def without_temporal_share(request: CheckRequest) -> CheckRequest:

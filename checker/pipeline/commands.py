@@ -46,6 +46,9 @@ OPTIONS: Mapping[str, str] = {
 
 LONGER_SECONDS = 60.0
 
+TOO_LARGE_SECONDS = 900.0
+"""The time to suggest for bounds that a default check could not finish, perhaps after minutes of overtime."""
+
 
 def option_values(request: CheckRequest, field: str) -> list[str]:
     """Return a field's values in command-line syntax; none if it has its default."""
@@ -72,20 +75,14 @@ def to_arguments(request: CheckRequest, parameters: Mapping[str, object]) -> Ite
 
 def follow_up_arguments(plan: Plan, result: Result) -> tuple[str, ...]:
     """Return the arguments that reproduce a result's violations at fixed bounds, or else search for longer."""
-    given, parameters = plan.request, _parameters(plan, result)
-    request = CheckRequest(
-        properties=given.properties,
-        waive=given.waive,
-        waive_rules=given.waive_rules,
-        never=given.never,
-        without=result.without or given.without,  # a run may have avoided a step that fails at its bounds
-        deadlock=given.deadlock,
-    )
+    given, parameters, request = plan.request, _parameters(plan, result), _same_question(plan, result)
     messages = set(message_parameters(plan.protocol))
     if not result.violations:
         # naming a message bound would switch the unbounded network off
         parameters = {name: value for name, value in parameters.items() if name not in messages - given.explicit}
         seconds = max(LONGER_SECONDS, 4 * (given.seconds or 0))
+        if result.coverage and result.coverage.seen is None and not (given.seconds or result.interrupted):
+            seconds = TOO_LARGE_SECONDS
         return tuple(to_arguments(replace(request, seconds=seconds, no_recovery=given.no_recovery), parameters))
     violated = [violation.name for violation in result.violations]
     is_property = all(name in result.properties for name in violated) and not {"deadlock", "assertion"} & {*violated}
@@ -101,6 +98,29 @@ def follow_up_arguments(plan: Plan, result: Result) -> tuple[str, ...]:
         request = replace(request, exactly=True)
     request = replace(request, symmetry=bool(result.symmetry), keep_going=len(violated) > 1)
     return tuple(to_arguments(request, parameters))
+
+
+def passing_arguments(plan: Plan, result: Result) -> tuple[str, ...]:
+    """Return the arguments for the lower bounds that a check exhausted, if the declared ones were too large."""
+    lower = result.coverage.passes_with if result.coverage else None
+    if lower is None or result.violations:
+        return ()
+    request = _same_question(plan, result)
+    if result.bounded and ANY not in lower.values():
+        request = replace(request, exactly=True, symmetry=True)
+    return tuple(to_arguments(request, _parameters(plan, replace(result, parameters=lower))))
+
+
+def _same_question(plan: Plan, result: Result) -> CheckRequest:
+    given = plan.request
+    return CheckRequest(
+        properties=given.properties,
+        waive=given.waive,
+        waive_rules=given.waive_rules,
+        never=given.never,
+        without=result.without or given.without,  # a run may have avoided a step that fails at its bounds
+        deadlock=given.deadlock,
+    )
 
 
 def exceeds_capacity(plan: Plan, result: Result) -> bool:

@@ -42,7 +42,7 @@ from .assumptions import require_fair_assumptions
 from .budget import explicit_seconds
 from .caveats import list_caveats, list_literals
 from .combine import Ranking, combine
-from .commands import follow_up_arguments
+from .commands import follow_up_arguments, passing_arguments
 from .diagnosis.explosion import diagnose
 from .fallbacks import with_fallbacks
 from .phases import Phase, PhaseKind, PhaseResult, is_due, narrow, plan
@@ -165,7 +165,8 @@ def _check_safety(
         result = warn_about_idle_faults(result, compiled.program, plan.protocol)
     warnings = (*result.warnings, *list_caveats(plan, compiled.program, result, widest))
     result = replace(result, warnings=warnings, literals=list_literals(compiled.program, result))
-    return PhaseResult(phase, replace(result, follow_up=follow_up_arguments(plan, result)), compiled)
+    result = replace(result, follow_up=follow_up_arguments(plan, result), passing=passing_arguments(plan, result))
+    return PhaseResult(phase, result, compiled)
 
 
 class _GoalCheck:
@@ -197,7 +198,7 @@ class _GoalCheck:
 
     @cached_property
     def _planned(self) -> Plan:
-        return plan_enumeration(self._protocol, self._phase.request, self._goal, self._phase.share)
+        return plan_enumeration(self._protocol, self._phase.request, self._goal)
 
     @cached_property
     def _compiled(self) -> CompiledProblem:

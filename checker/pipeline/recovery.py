@@ -15,7 +15,7 @@ from ..runtime.deadline import Deadline
 from ..strategies.auto_bounds.required import is_small
 from ..strategies.bounds import Bounds
 from ..strategies.recovery.search import RecoveryBudget
-from .budget import enumeration_seconds, share_seconds
+from .budget import share_seconds
 from .plan import Plan, choose_bounds, plan_searches
 from .request import BoundsMode, CheckRequest
 
@@ -69,14 +69,14 @@ def _validate(
         raise ModelError("conflicting-options", f"{asked} cannot be combined with {other}", instead="use one of them")
 
 
-def plan_enumeration(protocol: Protocol, request: CheckRequest, goal: RecoveryGoal, share: float) -> Plan:
+def plan_enumeration(protocol: Protocol, request: CheckRequest, goal: RecoveryGoal) -> Plan:
     """Plan the search that supplies start states: in memory, at the given bounds, and without properties."""
     planned = plan_searches(protocol, replace(request, never=None, deadlock=False, keep_going=False))
     reads_network = goal.reliable or goal.forwarded
     main = replace(planned.main, scale=None, unbounded_network=planned.main.unbounded_network and not reads_network)
     is_automatic = main.bounds is BoundsMode.AUTOMATIC
     if is_automatic:  # the budget of the safety search is over, and this one ends by itself
-        limits = replace(main.limits, seconds=enumeration_seconds(share_seconds(request, share)), since=None)
+        limits = replace(main.limits, seconds=None, since=None)
         main = replace(main, bounds=BoundsMode.FIXED, limits=limits)
     request = replace(planned.request, symmetry=request.symmetry or is_automatic)
     return replace(planned, properties=(), request=request, main=main, safety=None)

@@ -22,6 +22,7 @@ from ..core import Symmetry
 from ..core.local_moves import Everyone, IsolatedProcess, forgeable_messages, fullest_inboxes, possible_liars
 from ..core.permutations import StatePermutation
 from ..core.reduction import MAX_SILENT_DELIVERIES, LocalStateLimit
+from ..runtime.meter import LOCAL_STEP_SECONDS, charge
 
 
 @dataclass
@@ -172,6 +173,7 @@ class LocalReachability:
     def _try(self, number: int, state: int, fields: Locals, step: Step, bit: int) -> None:
         """Deliver one message in the local state with index `state`."""
         graph = self.processes[number]
+        charge(LOCAL_STEP_SECONDS)
         self._tries -= 1
         if not self._tries:
             raise LocalStateLimit(graph.ref, f"has too many local states to explore in {self._budget:,} steps")

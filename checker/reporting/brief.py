@@ -128,6 +128,8 @@ def _larger_bounds_rows(result: Result, coverage: Coverage) -> Rows:
         yield "simulated", f"{pluralise(coverage.walked, 'step')} at larger bounds (not exhaustive)"
     if unraised := dict.fromkeys([*coverage.fixed, *coverage.unraised]):
         yield "not raised", ", ".join(unraised)
+    if result.passing:
+        yield "passes", coverage_text.command(replace(result, follow_up=result.passing))
     if result.verdict is not Verdict.HOLDS and not coverage.is_final:
         yield "continue", coverage_text.command(result)
 

@@ -236,6 +236,8 @@ def _automatic_bounds_rows(result: Result, coverage: Coverage) -> Iterator[tuple
         sizes = "".join(f"; {name}={','.join(map(str, each))}" for name, each in coverage.cluster_sizes.items())
         if coverage.walked or not result.temporal:
             yield "simulated", f"no violation in {coverage.walked:,} random steps{there} (not exhaustive){sizes}"
+        if result.passing:
+            yield "passes", coverage_text.command(replace(result, follow_up=result.passing))
         yield "continue", coverage_text.command(result)
     if coverage.up_to and not result.violations:
         yield "up to", coverage_text.describe_lower(coverage)

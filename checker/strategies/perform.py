@@ -3,13 +3,9 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 
-from ...models.semantics import Outcome as Taken
-from ...models.semantics import System
-from ...models.semantics.walks import candidate_steps
 from ...traces import Trace
 from ..core import (
     Doubt,
@@ -18,34 +14,26 @@ from ..core import (
     NotReducible,
     Options,
     Problem,
-    Progress,
     Result,
     Runner,
     Statistics,
     Stop,
-    StopReason,
     WalkOptions,
     decide,
     verify_and_explain,
 )
-from ..core.omissions import REFERENCE_SLOWDOWN
-from ..core.runs import WALK_STEPS, Outcome, Run, Search, Walks
-from ..engines.native.engine import NativeExplorer, NativeWalker
+from ..core.runs import Outcome, Run, Search, Walks
+from ..engines.native.engine import NativeWalker
 from ..engines.reference import Walker
 from ..runtime.deadline import Deadline
+from ..runtime.meter import measuring
 from .declared_clusters import replay_with_sizes
-from .exhaustive import make_reference_explorer, run_on_engine
+from .exhaustive import explore, run_on_engine
 from .problem import CompiledProblem
 from .query import InvalidBounds, SearchQuery
 from .scheduler import is_violation
 from .unbounded_network import SpuriousTrace, UnconfirmedTrace, check_unbounded, with_room
 from .unsupported_bounds import find_size_assertion, list_remainders
-
-REFERENCE_WALK_SLOWDOWN = 512
-"""The divisor of the steps of walks on the reference engine, where a walk computes every successor of each state."""
-
-AFFORDABLE_CHOICES = 750
-"""The steps to choose from up to which a model gets all long walks. With 6,000, a step of Voting takes 5 ms."""
 
 MOVES_PER_STATE = 8
 """The local moves that the analysis before a search may try for each state of its limit."""
@@ -57,6 +45,17 @@ class _NeedsReference(Exception):
 
 def perform(query: SearchQuery, run: Run, end: float) -> Outcome:
     """Do a run by the `time.monotonic` value `end`. Raises: as `SearchQuery.evaluate`."""
+    if run.allowance <= 0:
+        return Outcome(run, share=0.0, is_skipped=True)
+    is_metered = math.isfinite(run.allowance)
+    limits = replace(query.options.limits, work=run.allowance if is_metered else None)
+    query = replace(query, options=replace(query.options, limits=limits, is_metered=is_metered))
+    with measuring() as cost:
+        outcome = _perform_within_state_limit(query, run, end)
+    return replace(outcome, cost=cost)
+
+
+def _perform_within_state_limit(query: SearchQuery, run: Run, end: float) -> Outcome:
     limit = query.options.state_limit
     if limit is None or not isinstance(run, Search) or run.needs_trace:
         return _perform(query, run, end)
@@ -104,7 +103,7 @@ def _attempt(query: SearchQuery, run: Run, end: float) -> Outcome | InvalidBound
         nonlocal share
         left = Deadline.until(end)
         limits = replace(query.options.limits, seconds=left.seconds, since=left.since)
-        options = replace(query.options, limits=limits, brief=not isinstance(run, Search) or bool(run.limit))
+        options = replace(query.options, limits=limits, brief=_is_brief(run))
         if isinstance(run, Search):
             return _search(run, problem, options)
         result, share = _walk(run, problem, options)
@@ -130,15 +129,11 @@ def _attempt(query: SearchQuery, run: Run, end: float) -> Outcome | InvalidBound
         return unsupported
     if isinstance(run, Search) and run.stands_for is not None and result.violations:
         return _confirm_on_declared_clusters(query, run, result)
-    if (
-        isinstance(run, Search)
-        and result.exhaustive
-        and not result.violations
-        and 0 < run.limit < result.generated_states
-    ):
-        # Limits are polled, so whether such a search finishes depends on the machine.
-        result = decide(result, [Doubt(stop := _at_limit(run.limit), stop.reason)])
     return Outcome(run, result, is_untraced=not all(each.found for each in result.violations), share=share)
+
+
+def _is_brief(run: Run) -> bool:
+    return not isinstance(run, Search) or (run.limit > 0 and not run.is_overtime)
 
 
 def _replay_on_declared_clusters(run: Run, trace: Trace) -> Trace | None:
@@ -163,52 +158,24 @@ def _confirm_on_declared_clusters(query: SearchQuery, run: Search, result: Resul
 
 
 def _search(run: Search, problem: CompiledProblem, options: Options) -> Result:
-    def start(runner: Callable[..., Runner], slowdown: int, model: object, given: Options) -> Runner:
-        if run.limit:  # `Limits.states` would record every path, and the cost of a distinct state varies too much
-            given = replace(given, progress=partial(_stop_after, math.ceil(run.limit / slowdown), given.progress))
-        return runner(
-            model, replace(given, limits=replace(given.limits, states=math.ceil(run.states / slowdown) or None))
-        )
-
-    def explore(compiled: CompiledProblem, options: Options) -> Result:
-        reference = partial(start, make_reference_explorer, REFERENCE_SLOWDOWN)
-        return run_on_engine("auto", compiled, options, reference, partial(start, NativeExplorer, 1)).result()
-
+    # `Limits.states` would record every path, and the cost of a distinct state varies too much.
+    options = replace(options, limits=replace(options.limits, generated=run.limit or None))
     if not run.any_messages:
-        return explore(with_room(problem, run.capacity), options)
+        return explore("auto", with_room(problem, run.capacity), options)
     moves = MOVES_PER_STATE * run.limit if run.limit and not run.is_thorough else None
-    return check_unbounded(problem, explore, options, moves=moves, any_crashes=run.any_crashes)
+    return check_unbounded(problem, partial(explore, "auto"), options, moves=moves, any_crashes=run.any_crashes)
 
 
 def _walk(run: Run, problem: CompiledProblem, options: Options) -> tuple[Result, float]:
-    """Return the result of the walks, and the part of them that the engine could afford."""
+    """Return the result of the walks, and the part of them that the allowance paid for."""
     assert isinstance(run, Walks)
-    count = run.count if run.focus is None else math.ceil(run.count * _affordable_share(problem.problem.system))
-    few = math.ceil(count * min(1.0, WALK_STEPS / run.steps) / REFERENCE_WALK_SLOWDOWN)
+    walks = WalkOptions(run.count, run.steps, run.seed)
 
     def reference(given: Problem, options: Options) -> Runner:
         if run.needs_native:
             raise _NeedsReference
-        return Walker(given, options, WalkOptions(few, run.steps, run.seed))
+        return Walker(given, options, walks)
 
-    native = partial(NativeWalker, walks=WalkOptions(count, run.steps, run.seed))
-    result = run_on_engine("auto", problem, options, reference, native, walks=True).result()
-    taken = few if result.engine == "reference" else count
-    return result, taken / max(1, run.count)
-
-
-def _affordable_share(system: System) -> float:
-    """Return the part of the usual long walks that fits the usual time, if actions take many arguments."""
-    first = next((each.state for _, each in system.attempts(None) if isinstance(each, Taken)), None)
-    choices = 1 if first is None else sum(1 for _ in candidate_steps(system, first, ()))
-    return min(1.0, (AFFORDABLE_CHOICES / max(1, choices)) ** 2)
-
-
-def _stop_after(generated: int, progress: Progress, statistics: Statistics) -> None:
-    progress(statistics)
-    if statistics.generated > generated:
-        raise LimitExceeded(_at_limit(generated))
-
-
-def _at_limit(generated: int) -> Stop:
-    return Stop(f"the search generated {generated:,} states", StopReason.STATES)
+    finished = run_on_engine("auto", problem, options, reference, partial(NativeWalker, walks=walks), walks=True)
+    share = finished.statistics.walks / run.count if options.limits.is_out_of_work else 1.0
+    return finished.result(), share

@@ -23,6 +23,7 @@ from ..core import (
 )
 from ..engines.native.engine import NativeExplorer, NativeWalker
 from ..engines.reference import Walker
+from ..runtime.meter import work_done
 from .exhaustive import Engine, make_reference_explorer, run_on_engine
 from .problem import CompiledProblem
 
@@ -31,16 +32,18 @@ WALKS = WalkOptions(walks=10**9, steps=200)
 
 
 class Probe(NamedTuple):
-    """A breadth-first search or random walks, which give up after generating so many states."""
+    """A breadth-first search or random walks, which give up after so many generated states or nominal seconds."""
 
     engine: Engine
     generated: int
     walks: bool = False
+    seconds: float = 10.0
 
 
 def exhaustive_probes(engine: str) -> tuple[Probe, Probe]:
     """Return a search that is too small to be worth compiling, and a large one on the engine of the main search."""
-    return Probe("reference", 3_000), Probe("reference", 100_000) if engine == "reference" else Probe("auto", 3_000_000)
+    small = Probe("reference", 3_000, seconds=0.5)
+    return small, Probe("reference", 100_000) if engine == "reference" else Probe("auto", 3_000_000)
 
 
 @dataclass
@@ -93,10 +96,12 @@ def _run(probe: Probe, targets: Targets, compiled: CompiledProblem, options: Opt
 
     def stop_if_done(statistics: Statistics) -> None:
         is_reached = not evaluator.vacuous() and _by_step(statistics).keys() >= set(targets.steps)
-        if (is_reached and not targets.condition) or statistics.generated >= probe.generated:
+        if is_reached and not targets.condition:
             raise LimitExceeded(Stop.at_states(probe.generated))
 
-    limits = replace(options.limits, depth=None, states=None)
+    limits = replace(
+        options.limits, depth=None, states=None, generated=probe.generated, work=work_done() + probe.seconds
+    )
     observe = targets.observe if targets.condition else None
     options = replace(options, limits=limits, progress=stop_if_done, brief=True, sharded=False, is_target=observe)
     compiled = compiled._replace(problem=replace(compiled.problem, evaluator=evaluator))

@@ -370,10 +370,8 @@ def _abstract_problem(
         raise NotReducible(f"{step} is disabled, and it acts on individual messages")
     evaluator = PropertyEvaluator(system, [p.name for p in given.evaluator.properties])
     problem = Problem(system, evaluator, symmetry_of(system, program.asymmetric))
-    poll, accelerator = (
-        partial(options.limits.time.check, Statistics()),
-        partial(_tabulate, program, problem, options, moves, sampling),
-    )
+    poll = partial(replace(options.limits.time, work=options.limits.work).check, Statistics())
+    accelerator = partial(_tabulate, program, problem, options, moves, sampling)
     reduction = build_reduction(program, system, evaluator, poll, accelerator, accelerates_first=native)
     if reduction.envelopes:  # without messages there are no tables, and other machine code counts crashes
         reduction = replace(reduction, uncounted=uncounted)

@@ -36,7 +36,11 @@ class FieldAlias:
         return getattr(cls if instance is None else instance, self.new)
 
     def __set__(self, instance: object, value: object) -> None:
-        vars(instance)[field_name(type(instance), self.old)] = value
+        name = field_name(type(instance), self.old)
+        if name == self.old:
+            vars(instance)[name] = value
+        else:
+            setattr(instance, name, value)
 
 
 def add_field_alias(cls: Any, old: str, new: str) -> None:

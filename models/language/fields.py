@@ -8,6 +8,7 @@ from enum import Enum
 from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast
 
 from .errors import ModelError
+from .values import Map, MapDefault
 
 T = TypeVar("T")
 
@@ -35,6 +36,31 @@ class FieldDeclaration:
             if report := getattr(instance, "_read_absent", None):
                 report(self)
             return self
+
+    def __set_name__(self, owner: type, name: str) -> None:
+        """Let a step assign `every(...)` to a map. Other fields stay plain attributes, which are faster to use."""
+        if isinstance(self.default, Map | MapDefault | dict):
+            setattr(owner, name, MapDeclaration(self.default, self.keeping, name))
+
+
+@dataclass(frozen=True)
+class MapDeclaration(FieldDeclaration):
+    """The declaration of a map or dict, which gives an assigned `every(...)` the keys of the field."""
+
+    name: str
+
+    if not TYPE_CHECKING:
+
+        def __get__(self, instance: object, owner: type) -> object:
+            try:
+                return instance.__dict__[self.name]
+            except (AttributeError, KeyError):
+                return super().__get__(instance, owner)
+
+        def __set__(self, instance: object, value: object) -> None:
+            if isinstance(value, MapDefault):
+                value = instance._fill_map(self.name, value)
+            instance.__dict__[self.name] = value
 
 
 def durable(default: T) -> T:

@@ -146,7 +146,7 @@ class MapDefault:
 
 
 def every(value: V) -> Map[Any, V]:
-    """Return a map default that has `value` for every key: `volatile(every(1))`."""
+    """Return a map that has `value` for every key of a field: `volatile(every(1))`, or `self.next = every(1)`."""
     return cast(Map[Any, V], MapDefault(value))
 
 

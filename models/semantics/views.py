@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from typing import Any
 
@@ -12,9 +12,9 @@ from ..language.hints import expand_aliases
 from ..language.process import ProcessContext, Where
 from ..language.quorums import countable_clusters
 from .cardinality import require_enumerable
-from .domains import IdentityDomain
+from .domains import IdentityDomain, NamedDomain
 from .inbox import Inbox
-from .mutable import Converter
+from .mutable import Converter, freezing, thawing
 from .network import FifoSemantics
 from .shape import Shape
 from .state import Envelope, Locals, State
@@ -83,6 +83,7 @@ class View:
         disk = self._shape.shapes[ref.cluster].disk
         process._seat.lost_writes, process._seat.can_lose_writes = disk.lost_writes, disk.can_lose_writes
         process._seat.forward = self._forward
+        vars(process)["_fill_map"] = partial(_fill_map, self._shape.shapes[ref.cluster].fields)
         if self._inbox:
             process._seat.hear = partial(self._hear_shown, ref)
         return process
@@ -113,6 +114,7 @@ class View:
         protocol._domain = self._domain
         vars(protocol)["_sent"] = _LazyEnvelopes(self._history)
         protocol._held = self._held
+        vars(protocol)["_fill_map"] = partial(_fill_map, self._shape.fields)
         return protocol
 
     def _history(self) -> frozenset[Envelope]:
@@ -190,6 +192,12 @@ class View:
     def locals(self, number: int) -> Locals:
         """Return the current values of a process's fields."""
         return _read(self.processes[number], self._process_names[number], self._converters[number])
+
+
+def _fill_map(fields: Sequence[NamedDomain], name: str, default: object) -> object:
+    """Return the value of `every(...)` for a field. Each key gets its own copy of a list, set or dict."""
+    domain = next(each.domain for each in fields if each.name == name)
+    return thawing(domain, maps=True)(freezing(domain)(domain.complete(default)))
 
 
 def _assign(owner: object, names: tuple[str, ...], converter: Converter, fields: Locals) -> None:

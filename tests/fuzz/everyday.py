@@ -17,6 +17,8 @@ TALLIES = (
     "d[v] = 1",
     "d[v] = d.get(v, k) + 1",
 )
+REBUILT = ("", "if <bool>:\n    d = OTHER\n", "d = d if <bool> else OTHER\n", "for _ in range(2):\n    d = OTHER\n")
+DICT_READS = ("len(DICT)", "sum(DICT.values())", "sum(DICT[each] - each for each in DICT)", "DICT.get(1, -1)")
 EXTREMES = (
     "if best is None or x > best:\n    best = x",
     "if best is None:\n    best = x\nelif best >= x:\n    best = x",
@@ -95,6 +97,17 @@ class EverydayRules:
         loop, name = self.rename(f"d = {{}}\n{suite('for k, v in ENTRIES.items()', body)}", "d", "k", "v")
         result = self.fill(replace(scope, depth=0), read.replace("d.get", f"{name}.get"))
         return f"{loop.replace('ENTRIES', entries)}\n{self.new_local(scope, INT)} = {result}"
+
+    def filtered_copy(self, scope):
+        """Build a local dict by a comprehension, perhaps again in a branch or a loop, and read it."""
+        entries = self.variable(scope, ("mdict", INT, INT))
+        self.need(entries)
+        first, second = (f"{{k: v for k, v in ENTRIES.items() if {each} != {self.pick('012')}}}" for each in "kv")
+        lines = f"d = {first}\n" + self.pick(REBUILT).replace("OTHER", second)
+        source, name = self.rename(lines, "d", "k", "v")
+        result = self.pick(DICT_READS).replace("DICT", name)
+        filled = self.fill(replace(scope, depth=0), source.replace("ENTRIES", entries))
+        return f"{filled}{self.new_local(scope, INT)} = {result}"
 
     def running_extreme(self, scope):
         type_ = (self.pick(("int", "int", "ballot", "entry", "phase")),)

@@ -348,6 +348,8 @@ class Generator(EverydayRules, IdiomRules):
         name, type_ = self.target(scope)
         if type_[0] == "opt" and self.chance(0.5):
             return self.fill(scope, f"{name} = {self.pick(('None', '<T>'))}", T=type_[1])
+        if type_[0] in ("map", "mdict") and name.startswith("self.") and self.chance(0.3):
+            return self.fill(scope, f"{name} = every(<T>)", T=type_[-1])
         value = self.unshared(self.generate(scope, type_), type_)
         return f"{self.new_local(scope, type_)} = {name} = {value}" if self.chance(0.1) else f"{name} = {value}"
 

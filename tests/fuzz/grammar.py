@@ -367,6 +367,7 @@ stmt  3   <@match>
 stmt  2   <@repeat>
 stmt  3   <@change_items>
 stmt  1   <@tally>
+stmt  1   <@filtered_copy>
 stmt  1   <@running_extreme>
 stmt  1   <@search>
 stmt  1   <@unpack_star>

@@ -26,6 +26,8 @@ class StopSite(NamedTuple):
     file: str
     line: int
     because: tuple[Reason, ...]
+    progress: tuple[int, ...] = ()
+    """The line and column in each frame, and then the offset of the deciding part. A later stop compares greater."""
 
     def __str__(self) -> str:
         values = [f"{name} is {value}" for reason in self.because for name, value in reason.bindings]
@@ -72,13 +74,16 @@ def _describe_exception(cause: BaseException) -> str:
 
 def _find_stop_site(cause: BaseException, wanted: Callable[[ast.AST], bool]) -> StopSite | None:
     try:
-        scope, line, column = list(_list_model_frames(cause.__traceback__))[-1]
+        frames = list(_list_model_frames(cause.__traceback__))
+        scope, line, column = frames[-1]
         node = _find_innermost(scope, line, column, wanted)
     except Exception:
         return None
-    return StopSite(
-        scope.source.segment(node), format_source_path(scope.source.file), node.lineno, _explain_condition(node, scope)
-    )
+    statement, because = scope.source.segment(node), _explain_condition(node, scope)
+    progress = [number for _, *position in frames for number in position]
+    if because:
+        progress.append(statement.find(because[0].expression))
+    return StopSite(statement, format_source_path(scope.source.file), node.lineno, because, tuple(progress))
 
 
 def _list_model_frames(traceback: TracebackType | None) -> Iterator[tuple[EvaluationScope, int, int]]:

@@ -12,9 +12,14 @@ from typing import NamedTuple
 
 from ....models.language import ModelError
 from ...core import Options, Statistics
+from ...runtime.meter import note_build
 from ...runtime.resources import available_memory
 from ...runtime.shared_store import SharedStore
 from .dialect import Build, Cache, CompilerProcess, MachineCode, borrow_compiler, default_folder, key_of, llvm
+from .dialect.body import METERED
+
+SECONDS_PER_LINE = 250e-6
+"""The nominal seconds to generate and compile a line of kernel source."""
 
 IN_WORKER_LINES = 6_000
 """Lines of kernel source up to which a worker runs LLVM itself. That takes under a second, and little memory."""
@@ -53,7 +58,10 @@ def load_code(
 ) -> LoadedCode:
     """Load the best code that is known for some kernels, or else compile them. Raises: as `compile_baseline`."""
     cache = code_cache(options)
+    if options.is_metered:
+        constants = {**constants, METERED: 1}
     build = Build(text, constants, tables, exports, cache)
+    note_build(build.key, SECONDS_PER_LINE * build.lines)
     with cache.exclusive(build.key, options):
         best = build.load_cached("full")
         return LoadedCode(build, best or build.load_cached("quick") or compile_baseline(build, options), bool(best))

@@ -23,6 +23,7 @@ from ...core import (
     run_until_stopped,
     unbounded_network,
 )
+from ...core.limits import charge_state
 from ...runtime.resources import available_memory, memory_used
 
 
@@ -87,7 +88,9 @@ class ReferenceExplorer:
             if _is_sampled(self._expanded):
                 self._check(state)
             self._test_target(state)
+            generated = self.statistics.generated
             yield from self._expand(state)
+            charge_state(self._system, self.statistics.generated - generated)
 
     def _test_target(self, state: State) -> None:
         if self._options.is_target and self._options.is_target(state):

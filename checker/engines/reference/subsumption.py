@@ -11,6 +11,7 @@ from typing import NamedTuple
 from ....models.semantics import Envelope, Outcome, State, Step, StepFailed, Tried
 from ....models.semantics.state import Locals
 from ...core import Finding, Options, Problem, Reduction, is_send_only, require_stuttering, without_messages
+from ...runtime.meter import STEP_SECONDS, charge
 from .explorer import ReferenceExplorer
 
 Replies = dict[int, int]
@@ -81,6 +82,7 @@ class SubsumptionExplorer(ReferenceExplorer):
         forms = self._forms.setdefault(end, {})
         alive = messages & ~self._reduction.ignored(end.processes)
         if alive not in forms:
+            charge(STEP_SECONDS * (1 + alive.bit_count() / 2))
             # Images are ordered by their network before their faults, but by `sent` last. The whole control state must
             # decide before the messages do, or it would have several forms.
             least = self._symmetry.canonical(end._replace(sent=frozenset(self._reduction.messages(alive))))

@@ -22,6 +22,7 @@ from ...core import (
     run_until_stopped,
 )
 from ...core.finding import is_known_failure, name_by_place
+from ...core.limits import charge_state
 
 Choice = tuple[Step, State]
 """A step and its successor state."""
@@ -60,6 +61,7 @@ class Walker:
     def _walk_all(self) -> None:
         for _ in range(self._walks.walks):
             self._walk()
+            self.statistics.walks += 1
             if self._found:
                 return
 
@@ -77,6 +79,7 @@ class Walker:
         """Take one step within the constraints and return whether the walk can continue."""
         before = self._path[-1] if self._path else None
         choices, finding = self._choices(before)
+        charge_state(self._problem.system, len(choices))
         if finding is None:
             choices, finding = self._check_choices(before, choices)
         if finding is not None:

@@ -75,6 +75,9 @@ def _collection(node: ir.Expr, operands: Operands, origin: str, maps: bool) -> V
             return collect(node, ob.either(*ob.together(values)))
         case ir.MakeMap(keys=keys):
             return collect(node, ob.either(*ob.together(values[len(keys) :])))
+        case ir.Every() if origin == "every":  # each key gets a deep copy
+            items = _with_constant_mark(ob.renew(values[0]), False)
+            return ob.create("dict" if isinstance(node.type, ir.DictT) else "Map", items)
         case ir.ToSeq(value=source) | ir.ToSet(value=source):
             return collect(node, ob.items_of(values[0], source.type))
         case ir.Sorted(value=source):

@@ -11,8 +11,8 @@ from ...core import Parameters
 from ...core.runs import Outcome, Run, Search, is_within
 from ...ir.roles import ParameterRole
 from ..bounds import Bounds
-from ..scheduler import Series
-from .series import CONFIRMING_LIMIT, Known, Point, least_bounds, on_network_of, search
+from .budget import Plan
+from .series import Known, Point, confirming, least_bounds, on_network_of, search
 
 LARGE_CLUSTER = 5
 """The least number of voters with which an entry can be on two of them and still be lost."""
@@ -45,7 +45,7 @@ def combinations(bounds: Bounds, *, may_shrink: bool) -> Iterator[list[Point]]:
         yield [point(each) for each in large if any(each[name] == LARGE_CLUSTER for name in voters)]
 
 
-def search_affordable(attempts: Sequence[Run], bounds: Bounds, known: Known) -> Series:
+def search_affordable(attempts: Sequence[Run], bounds: Bounds, known: Known) -> Plan:
     """Do each search that the earlier ones predict to fit what is left of its limit, until one does not finish."""
     earlier, spent = list(known.outcomes), 0
     for run in attempts:
@@ -58,7 +58,7 @@ def search_affordable(attempts: Sequence[Run], bounds: Bounds, known: Known) -> 
         outcome: Outcome = yield from search(replace(run, limit=run.limit - spent))
         if outcome.needs_declared and run.stands_for is not None:
             declared = replace(run, parameters=run.stands_for, stands_for=None, is_trial=False)
-            outcome = yield from search(replace(declared, limit=CONFIRMING_LIMIT, bounded_limit=CONFIRMING_LIMIT))
+            outcome = yield from search(confirming(declared))
         if outcome.result is not None:
             if not outcome.is_exhaustive:
                 return

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from functools import reduce
-from typing import NamedTuple
 
 from ....models.language import Fifo, ModelError
 from ....models.semantics import System
@@ -26,8 +25,8 @@ ROUNDS = 15
 LENGTHS = (5, 3, 2, 1)
 """The lengths of sequences to try. Long ones may make states too large, or a message too wide for the native engine."""
 
-USUAL_WORDS = 48
-"""The size of a state above which a step is so slow that shorter sequences and fewer walks are used."""
+MAX_WORDS = 48
+"""The size of a state above which walks use shorter sequences, to fit more states in their archive."""
 
 EVENTS = 15
 """The budget of events in a whole run, such as requests."""
@@ -39,14 +38,7 @@ COMBINED_ROUNDS, COMBINED_MESSAGES = 4, 3
 """The rounds, and the messages per process, of walks that seek values. A walk tends to waste one round."""
 
 
-class DeepBounds(NamedTuple):
-    """Bounds, and the part of the usual number of walks that they can afford."""
-
-    parameters: Parameters
-    share: float
-
-
-def deep_bounds(program: Program, bounds: Bounds, base: Parameters, *, is_varied: bool) -> DeepBounds:
+def deep_bounds(program: Program, bounds: Bounds, base: Parameters, *, is_varied: bool) -> Parameters:
     """Return bounds of at least `base` with its cluster sizes, that suit the native engine if any do.
 
     Unless `is_varied`, the faults, symbols and other ranges stay as they are, since more choices dilute the walks.
@@ -64,13 +56,13 @@ def deep_bounds(program: Program, bounds: Bounds, base: Parameters, *, is_varied
     found = None
     for length in LENGTHS:
         if (words := _count_words(program, bounds, parameters := at_length(length))) is not None:
-            found = DeepBounds(parameters, min(1.0, USUAL_WORDS / words))
-            if words <= USUAL_WORDS or length <= 2:
+            found = parameters
+            if words <= MAX_WORDS or length <= 2:
                 break
-    return found or DeepBounds(at_length(1), 1.0)
+    return found or at_length(1)
 
 
-def combined_bounds(program: Program, bounds: Bounds, base: Parameters, *, is_varied: bool) -> DeepBounds:
+def combined_bounds(program: Program, bounds: Bounds, base: Parameters, *, is_varied: bool) -> Parameters:
     """Return bounds of at least `base` just above those of the searches, with few enough values to seek them all.
 
     Only if `is_varied`, they have a third item, faults, a second symbol, and more of each other range.
@@ -80,19 +72,29 @@ def combined_bounds(program: Program, bounds: Bounds, base: Parameters, *, is_va
     ranges |= dict.fromkeys(filter(None, (bounds.rounds, *bounds.budgets)), COMBINED_ROUNDS)
     if is_varied:
         base = bounds.raise_to(base, {name: 2 for name in bounds.order if bounds.roles[name] is ParameterRole.SYMBOLS})
-    return _for_values(program, bounds, base, ranges, int(is_varied))
+    return _raise_all(program, bounds, base, ranges, int(is_varied), COMBINED_MESSAGES)
 
 
-def round_bounds(program: Program, bounds: Bounds, base: Parameters) -> DeepBounds:
+def round_bounds(program: Program, bounds: Bounds, base: Parameters) -> Parameters:
     """Return the bounds of walks by rounds on a large cluster: the combined ones without faults, with a third item."""
     third = bounds.raise_to(base, dict.fromkeys(bounds.raisable_lengths, 3))
     return combined_bounds(program, bounds, third, is_varied=False)
 
 
-def handover_bounds(program: Program, bounds: Bounds, faults: int) -> DeepBounds:
+def many_round_bounds(program: Program, bounds: Bounds, base: Parameters) -> Parameters:
+    """Return `base` with room for several chains of rounds, if the model declares as many as one chain takes.
+
+    A protocol that commits only after several rounds in a row declares that many, and a conflict takes two such chains.
+    """
+    ranges = {name: bounds.given[name] for name in _ranges(bounds) if name not in bounds.lengths}
+    raised = {name: min(2 * value - 1, ROUNDS) for name, value in ranges.items() if value >= COMBINED_ROUNDS - 1}
+    return _raise_all(program, bounds, base, raised, 0, COMBINED_MESSAGES) if raised else base
+
+
+def handover_bounds(program: Program, bounds: Bounds, faults: int) -> Parameters:
     """Return the least bounds at which two leaders each add an item, with one more of each other range."""
     ranges = {name: max(1, bounds.given[name]) + 1 for name in bounds.other_ranges}
-    return _for_values(program, bounds, least_bounds(bounds, 2, length=2), ranges, faults)
+    return _raise_all(program, bounds, least_bounds(bounds, 2, length=2), ranges, faults, COMBINED_MESSAGES)
 
 
 def far_bounds(program: Program, bounds: Bounds, base: Parameters, by: int) -> Parameters:
@@ -104,13 +106,6 @@ def far_bounds(program: Program, bounds: Bounds, base: Parameters, by: int) -> P
 
     fitting = (each for each in map(at_length, (by, *LENGTHS)) if _count_words(program, bounds, each))
     return next(fitting, None) or at_length(by)
-
-
-def _for_values(
-    program: Program, bounds: Bounds, base: Parameters, ranges: Mapping[str, int], faults: int
-) -> DeepBounds:
-    parameters = _raise_all(program, bounds, base, ranges, faults, COMBINED_MESSAGES)
-    return DeepBounds(parameters, min(1.0, USUAL_WORDS / (_count_words(program, bounds, parameters) or 1)))
 
 
 def _ranges(bounds: Bounds) -> list[str]:

@@ -10,7 +10,8 @@ import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property
-from itertools import count
+from itertools import count, cycle
+from random import Random
 
 from ....models.language.faults import byzantine_parameters
 from ....models.language.parameters import without_derived
@@ -26,10 +27,10 @@ from ...ir.roles import ParameterRole, compared_literals
 from ..bounds import Bounds
 from ..changes import Change
 from ..query import SearchQuery
-from ..scheduler import Series
 from ..unbounded_network import has_messages
+from .budget import Part, Plan, usual_allowance, weigh
 from .combinations import LARGE_CLUSTER
-from .high_bounds import DeepBounds, combined_bounds, deep_bounds, far_bounds, handover_bounds, round_bounds
+from .high_bounds import combined_bounds, deep_bounds, far_bounds, handover_bounds, many_round_bounds, round_bounds
 from .raising import keep_declared
 
 LONG_WALKS = 32_768
@@ -37,6 +38,9 @@ LONG_WALKS = 32_768
 
 HARM_RUNS = 15
 """The runs on a large cluster that are added once a rule has broken. About one in eight finds a late reply's harm."""
+
+MANY_ROUND_RUNS = 4
+"""The runs by rounds with far more rounds than declared."""
 
 HANDOVER_FAULTS = 4 * (1, 0, 1)
 """The faults in each run that hands over a lease. A run often misses a stale read, and a longer one hardly helps."""
@@ -66,7 +70,8 @@ class LongWalks:
     def __init__(self, query: SearchQuery, bounds: Bounds, seed: int, lead: Trace | None = None) -> None:
         self._query, self._bounds, self._lead = query, bounds, lead
         self._change = Change(query.program, query.protocol)
-        self._seeds, self._round_seeds = count((seed << 32) + 2**14), count((seed << 32) + 2**13)
+        self._seeds = count((seed << 32) + 2**14)
+        self._round_seeds = count((seed << 32) + 2**13)
 
     @cached_property
     def _guides(self) -> tuple[str, ...]:
@@ -80,7 +85,7 @@ class LongWalks:
         return replace(self._change.focus(missing), guides=self._guides)
 
     @cached_property
-    def combined_bounds(self) -> list[DeepBounds]:
+    def combined_bounds(self) -> list[Parameters]:
         """The bounds of the walks that seek new values: with faults on the usual cluster, and on a large one."""
         bounds, program = self._bounds, self._query.program
         usual, large = self._with_voters(3), self._with_voters(LARGE_CLUSTER)
@@ -91,27 +96,42 @@ class LongWalks:
             found.append(combined_bounds(program, bounds, large, is_varied=False))
         return found
 
-    def explore(self, earlier: Sequence[Outcome]) -> Series:
+    @property
+    def needs_short_walks(self) -> bool:
+        """Whether `explore` depends on the earlier walks: on the rules that they broke, or the changes they took."""
+        return bool(self._guides or self._missing({}))
+
+    def explore(self, earlier: Sequence[Outcome]) -> Plan:
         """Walk on large and usual clusters, and with the declared values, after the `earlier` short walks."""
-        bounds, reached = self._bounds, reached_by(earlier)
-        focus, broken = self._phased(reached), [reached[name] for name in self._guides if name in reached]
-        runs = list(self._from_lead(focus))
+        reached = reached_by(earlier)
+        by_rounds = [replace(each, seed=next(self._round_seeds)) for each in self._by_rounds(self._phased(reached))]
+        yield [*self._together(self._exploring(reached)), *map(self._part, by_rounds)]
+
+    def repeat(self, seed: int) -> Iterator[Walks]:
+        """Yield the usual long walks again and again with new seeds, for spare time and remote cores."""
+        runs = [*self._exploring({}), *self._by_rounds(self._phased({})), *self._handovers(())]
+        distinct = {(run.purpose, *run.parameters.values()): run for run in runs if not run.follows_lead}
+        # Each worker has its own seed, and so begins with another kind.
+        kinds = Random(seed).sample(list(distinct.values()), len(distinct))
+        for number, run in zip(count(seed), cycle(kinds)):
+            yield replace(run, seed=number, is_required=False, needs_native=True, allowance=usual_allowance(run))
+
+    def _exploring(self, reached: Mapping[object, Parameters]) -> Iterator[Walks]:
+        bounds, focus = self._bounds, self._phased(reached)
+        for parameters in self.combined_bounds:
+            run = self._run(parameters, LONG_WALKS, LONG_STEPS, replace(focus, seeks_values=True))
+            yield replace(run, purpose="combination")
+        yield from self._from_lead(focus)
+        broken = [reached[name] for name in self._guides if name in reached]
         if self._lead or broken or any(name in bounds.majorities for name in bounds.clusters):
             large = self._with_voters(LARGE_CLUSTER)
             sizes = [self._with_voters(3), *(self._with_sizes_of(each) for each in broken)]
-            runs.append(self._deep(large, LONG_WALKS, focus))
+            yield self._deep(large, LONG_WALKS, focus)
             others = {tuple(each.values()): each for each in sizes if each != large}
-            runs += (self._deep(each, LONG_WALKS // 4, focus) for each in others.values())
-        runs += (each for each in self._overtaking() if each.parameters != bounds.given)
-        seeking = replace(focus, seeks_values=True)
-        combined = [
-            replace(self._run(parameters, math.ceil(share * LONG_WALKS), LONG_STEPS, seeking), purpose="combination")
-            for parameters, share in self.combined_bounds
-        ]
-        by_rounds = (replace(each, seed=next(self._round_seeds)) for each in self._by_rounds(seeking))
-        yield [*map(self._walk, by_rounds), *self._together([*combined, *runs])]
+            yield from (self._deep(each, LONG_WALKS // 4, focus) for each in others.values())
+        yield from (each for each in self._overtaking() if each.parameters != bounds.given)
 
-    def pursue(self, earlier: Sequence[Outcome]) -> Series:
+    def pursue(self, earlier: Sequence[Outcome]) -> Plan:
         """Look for what the `earlier` runs left open: a handover, the harm of a broken rule, and changed code."""
         earlier = [*earlier, *(yield self._together(self._handovers(earlier)))]
         reached, large, usual = reached_by(earlier), self._with_voters(LARGE_CLUSTER), self._with_voters(3)
@@ -121,7 +141,7 @@ class LongWalks:
         if missing := self._missing(reached_by(earlier, self._bounds.scope())):
             yield self._together(self._far(base, self.focus(missing)) for base in (usual, self._with_larger_clusters()))
 
-    def avoid_errors(self) -> Series:
+    def avoid_errors(self) -> Plan:
         """Look for a violation after the `lead`, on walks that avoid the steps that raise."""
         focus = replace(self.focus(), phased=True, skips_errors=True)
         yield self._together([*self._from_lead(focus), self._deep(self._with_voters(3), LONG_WALKS // 2, focus)])
@@ -155,10 +175,13 @@ class LongWalks:
         if threshold > highest and bounds.counters:
             yield replace(self._far(bounds.given, self.focus(), (), threshold), purpose=f"counts above {threshold}")
 
-    def _together(self, runs: Iterable[Walks]) -> list[Series]:
-        return [self._walk(replace(each, seed=next(self._seeds))) for each in runs]
+    def _together(self, runs: Iterable[Walks]) -> list[Part]:
+        return [self._part(replace(each, seed=next(self._seeds))) for each in runs]
 
-    def _walk(self, wanted: Walks) -> Series:
+    def _part(self, run: Walks) -> Part:
+        return weigh([run], self._walk(run))
+
+    def _walk(self, wanted: Walks) -> Plan:
         """Take the walks in machine code, at lower bounds if need be, or else on the reference engine."""
         for run in (*self._with_lower_ranges(replace(wanted, needs_native=True)), wanted):
             outcome: Outcome = yield run
@@ -201,17 +224,19 @@ class LongWalks:
             larger = bounds.resize(larger, [name], max(larger[name] + 2, min(self._change.largest_number + 2, 7)))
         return larger
 
-    def _by_rounds(self, seeking: Focus) -> Iterator[Walks]:
-        """Yield walks by rounds: with faults on the usual cluster, and on a large one."""
-        program, focus = self._query.program, replace(seeking, by_rounds=True)
-        if not (self.combined_bounds and has_messages(program)):
+    def _by_rounds(self, phased: Focus) -> Iterator[Walks]:
+        """Yield walks by rounds: with faults on the usual cluster, on a large one, and with many more rounds."""
+        program, bounds = self._query.program, self._bounds
+        if not has_messages(program):
             return
-        usual, *others = self.combined_bounds
-        wanted = [DeepBounds(usual.parameters, usual.share / 2)]
-        if others:
-            wanted.append(round_bounds(program, self._bounds, self._with_voters(LARGE_CLUSTER)))
-        for parameters, share in wanted:
-            yield replace(self._run(parameters, math.ceil(share * LONG_WALKS), LONG_STEPS, focus), purpose="by rounds")
+        wanted = [(each, LONG_WALKS // 2) for each in self.combined_bounds[:1]]
+        if len(self.combined_bounds) > 1:
+            wanted.append((round_bounds(program, bounds, self._with_voters(LARGE_CLUSTER)), LONG_WALKS))
+        if (many := many_round_bounds(program, bounds, bounds.given)) != bounds.given:
+            wanted += MANY_ROUND_RUNS * [(many, LONG_WALKS)]
+        focus = replace(phased, seeks_values=True, by_rounds=True)
+        for parameters, walks in wanted:
+            yield replace(self._run(parameters, walks, LONG_STEPS, focus), purpose="by rounds")
 
     def _handovers(self, earlier: Sequence[Outcome]) -> Iterator[Walks]:
         """Yield walks with a second leader at bounds that no search covered, since timers multiply the states."""
@@ -223,10 +248,9 @@ class LongWalks:
         focus = replace(self._phased(reached_by(earlier)), seeks_values=True)
         by_faults = {faults: handover_bounds(program, bounds, faults) for faults in set(HANDOVER_FAULTS)}
         for faults in HANDOVER_FAULTS:
-            parameters, share = by_faults[faults]
+            parameters = by_faults[faults]
             if not any(covers(each, parameters, only_pruning) for each in searched):
-                run = self._run(parameters, math.ceil(share * LONG_WALKS), LONG_STEPS, focus)
-                yield replace(run, purpose="handover")
+                yield replace(self._run(parameters, LONG_WALKS, LONG_STEPS, focus), purpose="handover")
 
     def _from_lead(self, focus: Focus) -> Iterator[Walks]:
         if self._lead is not None and self._lead.moments[-1].state is not None:
@@ -236,7 +260,7 @@ class LongWalks:
     def _deep(self, base: Parameters, walks: int, focus: Focus) -> Walks:
         is_small = all(base[name] < LARGE_CLUSTER for name in self._bounds.clusters)
         deep = deep_bounds(self._query.program, self._bounds, base, is_varied=is_small)
-        return self._run(deep.parameters, math.ceil(deep.share * walks), LONG_STEPS, focus)
+        return self._run(deep, walks, LONG_STEPS, focus)
 
     def _far(self, base: Parameters, focus: Focus, kept: Sequence[str] = (), overtaken: int = 0) -> Walks:
         bounds = self._bounds

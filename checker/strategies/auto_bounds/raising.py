@@ -13,14 +13,14 @@ from ...core.claims import main_search
 from ...core.runs import Outcome, Search, Walks
 from ...ir.roles import ParameterRole
 from ..bounds import Bounds
-from ..scheduler import Series
+from .budget import Plan
 from .series import GROWTH, Known, on_network_of, search
 
 STATE_BUDGET = 2_000_000
 """The generated states for raising the bounds of a default check. It allows 16 searches at most."""
 
-STATES_PER_NODE, LEAST_CHARGE = 400, 125_000
-"""The charge in states for compiling a search: for each IR node, and at least."""
+LEAST_CHARGE = 125_000
+"""The least charge in states for a search, which has to be set up and cross-checked however small it is."""
 
 TINY_SEARCH = 5_000
 """The generated states up to which a bound that only prunes is doubled. A step of one would be mostly compilation."""
@@ -41,15 +41,14 @@ EXTRA_WALKS = 32_768
 def raise_bounds(
     bounds: Bounds,
     start: Outcome,
-    nodes: int,
     *,
     budget: float = STATE_BUDGET,
     kept: Collection[str] = (),
     earlier: Collection[Outcome] = (),
-) -> Series:
+) -> Plan:
     """Raise each bound of an exhaustive search in turn, except those `kept`, and repeat no `earlier` one that gave up.
 
-    `nodes` is the size of the program. With an infinite `budget`, the searches are optional and limited by time.
+    With an infinite `budget`, the searches are optional and limited by time.
     """
     only_pruning, is_timed = bounds.only_pruning, math.isinf(budget)
     too_large = Known([each for each in earlier if not each.is_exhaustive])
@@ -80,8 +79,10 @@ def raise_bounds(
         else:  # one bound that is too large must not use up the budget
             run = replace(run, limit=int(budget / 2), bounded_limit=int(budget / 2))
         outcome: Outcome = yield from search(on_network_of(start, run), too_large)
+        if outcome.is_skipped:
+            break
         generated = outcome.result.generated_states if outcome.result is not None else 0
-        budget -= max(min(generated, run.limit), LEAST_CHARGE, STATES_PER_NODE * nodes)
+        budget -= max(min(generated, run.limit), LEAST_CHARGE)
         if outcome.is_exhaustive and is_main:
             start = outcome
         elif parameters != step:
@@ -94,7 +95,7 @@ def raise_bounds(
         yield from _raise_past_property(bounds, run)
 
 
-def _raise_past_property(bounds: Bounds, run: Search) -> Series:
+def _raise_past_property(bounds: Bounds, run: Search) -> Plan:
     """Go on raising a bound that fails a property initially, so that this property hides no bug of the others."""
     for _ in range(MAX_RAISES_PAST_PROPERTY):
         higher = bounds.raise_to(run.parameters, {run.raises: min(2 * run.parameters[run.raises], MAX_DOUBLED)})

@@ -17,8 +17,8 @@ from ...ir import Program, walk
 from ...ir.features import heard_classes
 from ..bounds import Bounds
 from ..query import SearchQuery
-from ..scheduler import Series
 from ..unbounded_network import has_messages
+from .budget import Plan
 from .combinations import LARGE_CLUSTER, combinations
 from .raising import keeps_majorities
 from .series import Point, balanced_series, search_bounded, single_series
@@ -40,9 +40,6 @@ WALKS = 16_384
 
 A quarter is the number of walks over which the native engine learns which events are rare.
 """
-
-COSTLY_WALK_DIVISOR = 3
-"""The divisor of the walks of a model whose steps choose among many forged messages or quorums, and take that long."""
 
 
 class Required(NamedTuple):
@@ -101,7 +98,7 @@ def list_unplanned(query: SearchQuery, bounds: Bounds) -> Iterator[str]:
         yield "clusters below the declared size, which --never does not try"
 
 
-def change_leader(attempts: Sequence[Run]) -> Series:
+def change_leader(attempts: Sequence[Run]) -> Plan:
     """Try each way to cover a change of leader until one does. Only the last search is worth a bounded network."""
     for number, run in enumerate(attempts):
         outcome: Outcome = yield run
@@ -111,17 +108,17 @@ def change_leader(attempts: Sequence[Run]) -> Series:
             return
 
 
-def lowest_walks(bounds: Bounds, seed: int) -> Series:
-    """Take ever more walks at the initial bounds and below, for a model whose state space explodes.
+def lowest_walks(bounds: Bounds, seed: int, turns: Iterable[int]) -> Iterator[Walks]:
+    """Yield ever more walks at the initial bounds and below, for a model whose state space explodes.
 
     Most steps of such a model do not lead to its bug, so the walks are long and have as few choices as possible. Only
     bounds that merely prune are lowered, so the walks find nothing that the initial search would not.
     """
     lowest = {tuple(each.values()): each for each in (bounds.lowest(0), bounds.lowest(1), bounds.given)}
     seeds = count((seed << 32) + 2**15)
-    for turn in count(1):
+    for turn in turns:
         for parameters in lowest.values():
-            run = Walks(parameters, "lowest bounds", False, parameters != bounds.given, is_spare=True)
+            run = Walks(parameters, "lowest bounds", is_trial=parameters != bounds.given)
             yield replace(run, count=turn * WALKS // 8, steps=4 * WALK_STEPS, seed=next(seeds))
 
 
@@ -143,10 +140,7 @@ def is_small(program: Program) -> bool:
 
 
 def _cheaper(run: Run) -> Run:
-    if isinstance(run, Search):
-        return replace(run, limit=min(run.limit, LEADER_CHANGE_LIMIT))
-    assert isinstance(run, Walks)
-    return replace(run, count=run.count // COSTLY_WALK_DIVISOR)
+    return replace(run, limit=min(run.limit, LEADER_CHANGE_LIMIT)) if isinstance(run, Search) else run
 
 
 def _without_repeats(series: Iterable[Sequence[Run]]) -> Iterator[Sequence[Run]]:

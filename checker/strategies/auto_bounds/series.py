@@ -14,8 +14,9 @@ from ...core import Parameters
 from ...core.runs import Outcome, Run, Search, Walks, covers, is_within
 from ...ir.roles import ParameterRole
 from ..bounds import Bounds
-from ..scheduler import Series
 from ..unbounded_network import CAPACITY_FACTOR
+from .budget import Plan
+from .overtime import OVERTIME_SECONDS, persist
 
 R = TypeVar("R", bound=Run)
 
@@ -150,7 +151,7 @@ class Known(NamedTuple):
 NOTHING_KNOWN = Known()
 
 
-def search(run: Search, known: Known = NOTHING_KNOWN) -> Series:
+def search(run: Search, known: Known = NOTHING_KNOWN) -> Plan:
     """Run a search, on a bounded network if the unbounded one cannot decide it. Return the last outcome."""
     if earlier := known.answer(run):
         return earlier
@@ -160,21 +161,33 @@ def search(run: Search, known: Known = NOTHING_KNOWN) -> Series:
     return outcome
 
 
-def search_bounded(first: Outcome) -> Series:
+def search_bounded(first: Outcome) -> Plan:
     """Repeat a search on the protocol's own network, with room for a spurious counterexample. Return the outcome."""
     assert isinstance(first.run, Search)
     limit = first.run.bounded_limit
-    run = replace(first.run, any_messages=False, limit=limit, states=0, share=1.0, capacity=first.needs)
-    if first.unconfirmed is None:
-        return (yield run)
-    outcome: Outcome = yield replace(run, limit=limit and CONFIRMING_LIMIT)
-    if outcome.is_exhaustive and first.needs:  # a longer counterexample may have more messages in flight
+    run = replace(first.run, any_messages=False, limit=limit, share=1.0, capacity=first.needs)
+    if run.is_initial:
+        outcome: Outcome = yield from persist(run)
+    elif first.unconfirmed is None:
+        outcome = yield run
+    else:
+        outcome = yield confirming(run)
+    if outcome.is_exhaustive and first.needs:
+        # A longer counterexample may have more messages in flight.
         roomier = replace(run, capacity=CAPACITY_FACTOR * first.needs, is_initial=False, leads=False)
-        yield replace(roomier, limit=limit or CONFIRMING_LIMIT // 10)
+        yield replace(roomier, limit=limit or CONFIRMING_LIMIT // 10, is_decisive=False)
     return outcome
 
 
-def follow(runs: Sequence[Run], bounds: Bounds, earlier: Outcome | None = None, known: Known = NOTHING_KNOWN) -> Series:
+def confirming(run: Search) -> Search:
+    """Return a search with the limits for settling a counterexample that may be spurious."""
+    if not run.limit:  # only the user's time limits it
+        return run
+    limit = CONFIRMING_LIMIT
+    return replace(run, limit=limit, bounded_limit=limit, allowance=OVERTIME_SECONDS, is_decisive=True)
+
+
+def follow(runs: Sequence[Run], bounds: Bounds, earlier: Outcome | None = None, known: Known = NOTHING_KNOWN) -> Plan:
     """Do the runs of a series in order, except those that an earlier search covers or shows to be too large."""
     only_pruning, rest = bounds.only_pruning, [each for each in runs if not known.rules_out(each)]
     while rest := [each for each in rest if earlier is None or _is_open(each, earlier, only_pruning)]:

@@ -4,25 +4,19 @@ from __future__ import annotations
 
 import math
 import sys
-import time
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from functools import cached_property
 
 from ....models.language import ModelError, Protocol
 from ...core import Limits, ModelFailed, Options, verify_and_explain
-from ...core.runs import Outcome, Run
+from ...core.runs import Outcome, Walks
 from ...frontend import compile_model
 from ...runtime.cache import caching_on_disk
-from ..bounds import Bounds
 from ..perform import perform
 from ..query import SearchQuery
-from .raising import random_walks
 
-WORKER_MEMORY_BYTES = 2**31
-
-DEFAULT_SECONDS = 10.0
-"""The time for which a cluster walks if the user gave no budget. Its size is unknown, so its work is not counted."""
+LOST_WALKER = "a worker of the cluster died and was replaced; its batch of walks is missing"
 
 
 def validate_swarm(address: str, protocol: Protocol) -> None:
@@ -39,20 +33,28 @@ def validate_swarm(address: str, protocol: Protocol) -> None:
         raise ModelError("connected", "Ray is already initialised", because=why, instead="call ray.shutdown() first")
 
 
-def run_swarm(query: SearchQuery, bounds: Bounds, seed: int, end: float | None) -> Iterator[Outcome]:
+def run_swarm(query: SearchQuery, walks: Iterable[Walks], end: float) -> Iterator[Outcome]:
     """Take walks on the query's cluster until `end`, and yield their outcomes. Raises: as `SearchQuery.evaluate`."""
     from ...engines.distributed.cluster import package_sources, ray_connection
 
     assert query.cluster is not None
-    runs = (replace(each, on_cluster=True) for each in random_walks(bounds, (seed << 32) + 2**31))
+    runs = (replace(each, on_cluster=True) for each in walks)
     with package_sources() as sources, ray_connection(query.cluster, sources):
         from ...engines.distributed.cluster.workers import map_on_cluster
 
-        for outcome in map_on_cluster(_RemoteQuery(query), runs, end or time.monotonic() + DEFAULT_SECONDS):
-            if outcome.detail:  # repeat the run here, so that its error points to the user's files
-                perform(query, outcome.run, math.inf)
+        for run, outcome in map_on_cluster(_RemoteQuery(query), runs, end):
+            if outcome is None:
+                yield Outcome(replace(run, shortfall=LOST_WALKER))
+            elif outcome.detail:  # repeat the run here, so that its error points to the user's files
+                _perform_walks(query, run, math.inf)
                 raise outcome.detail
-            yield _verify_locally(outcome)
+            else:
+                yield _verify_locally(outcome)
+
+
+def _perform_walks(query: SearchQuery, run: Walks, end: float) -> Outcome:
+    options = replace(query.options, threads=1, focus=run.focus or query.options.focus)
+    return perform(replace(query, options=options), run, end)
 
 
 class _RemoteQuery:
@@ -66,15 +68,14 @@ class _RemoteQuery:
 
     @cached_property
     def _query(self) -> SearchQuery:
-        options = Options(
-            Limits(memory=WORKER_MEMORY_BYTES), *self._switches, cached=self._cached, known_assertion=self._known
-        )
+        options = Options(Limits(), *self._switches, cached=self._cached, known_assertion=self._known)
         return SearchQuery(compile_model(self._protocol), self._protocol, *self._selection, options, begin=self._begin)
 
-    def __call__(self, run: Run, end: float) -> Outcome:
+    def __call__(self, run: Walks, end: float, memory: int) -> Outcome:
+        query = replace(self._query, options=replace(self._query.options, limits=Limits(memory=memory)))
         try:
             with caching_on_disk(self._cached):
-                return perform(self._query, run, end)
+                return _perform_walks(query, run, end)
         except ModelFailed as error:
             return Outcome(run, detail=error)
 

@@ -25,6 +25,9 @@ T = TypeVar("T")
 TIMEOUT_SECONDS = 60.0
 """Time until an unresponsive shard counts as lost. Ray detects dead processes, but not hung ones."""
 
+START_SECONDS = 600.0
+"""The same for a shard's first answer. On a loaded machine, starting its process can take minutes."""
+
 
 class RayShardGroup:
     """Shards that divide the cores of the live nodes. They exit when the connection closes."""
@@ -42,6 +45,7 @@ class RayShardGroup:
         actor: Any = ray.remote(max_restarts=0, max_task_retries=0)(ShardActor)
         self._actors = [actor.options(max_concurrency=2, **node.affinity).remote() for node in places]
         code = ray.put(compile_shard(config.code, placement.cached, self._poll))
+        self._wait([each.ping.remote() for each in self._actors], START_SECONDS)
         held_by = lock_holder(config.checkpoint) if config.checkpoint else ""
         shares = _shares(config, places, placement.threads)
         self._wait([each.open.remote(share, code, held_by) for each, share in zip(self._actors, shares, strict=True)])
@@ -61,9 +65,10 @@ class RayShardGroup:
         buckets = actor.expand.options(num_returns=len(self._actors)).remote(given)
         return buckets if isinstance(buckets, list) else [buckets]
 
-    def _wait(self, awaited: list[Any]) -> list[Any]:
+    def _wait(self, awaited: list[Any], timeout: float | None = None) -> list[Any]:
         """Wait for remote calls while checking that every shard is responsive."""
-        pending, due = awaited, time.monotonic() + TIMEOUT_SECONDS / 10
+        timeout = timeout or TIMEOUT_SECONDS
+        pending, due = awaited, time.monotonic() + timeout / 10
         pings: list[Any] = []
         while True:
             done, pending = ray.wait(pending, num_returns=len(pending), timeout=POLL_SECONDS)
@@ -72,11 +77,11 @@ class RayShardGroup:
             ray.get(done)  # raise a failure without waiting for the other calls
             self._poll()
             if time.monotonic() >= due:
-                pings, due = self._ping(pings), time.monotonic() + TIMEOUT_SECONDS
+                pings, due = self._ping(pings, timeout), time.monotonic() + timeout
 
-    def _ping(self, earlier: list[Any]) -> list[Any]:
+    def _ping(self, earlier: list[Any], timeout: float) -> list[Any]:
         if earlier and ray.wait(earlier, num_returns=len(earlier), timeout=POLL_SECONDS)[1]:
-            raise ShardLost(f"it did not answer within {TIMEOUT_SECONDS:g} s")
+            raise ShardLost(f"it did not answer within {timeout:g} s")
         return [actor.ping.remote() for actor in self._actors]
 
 

@@ -11,6 +11,12 @@ from .signatures import POINTER, WORD, KernelParameter
 
 MAX_CACHED_OPERANDS = 64  # above this, copying the cache at each branch costs more than it saves
 
+METERED = "METERED"
+"""The constant that makes a module add to the counter of `meter`. Threads would contend for it, so others do not."""
+
+METER = "quorate.work"
+"""The symbol of that counter."""
+
 
 class LoweringRules(NamedTuple):
     """Lowering rules, keyed by AST node class or intrinsic name."""
@@ -45,8 +51,24 @@ class FunctionBuilder:
     """
 
     __slots__ = (
-        "arrays", "called", "count", "ended", "forms", "here", "known", "lines", "loops", "name", "names",
-        "pointers", "read", "words", "writes",
+        "arrays",
+        "called",
+        "charged",
+        "count",
+        "ended",
+        "forms",
+        "here",
+        "known",
+        "lines",
+        "loops",
+        "name",
+        "names",
+        "odds",
+        "pointers",
+        "read",
+        "words",
+        "work",
+        "writes",
     )  # fmt: skip
 
     def __init__(self, name: str, forms: LoweringRules, names: ModuleSymbols) -> None:
@@ -65,6 +87,33 @@ class FunctionBuilder:
         self.writes: dict[str, list[int]] = {}
         self.loops: list[LoopLabels] = []
         self.called: list[str] = []
+        self.work = 0.0  # the estimated instructions of the innermost function or loop body
+        self.odds = 1.0  # the estimated chance that a pass through that body reaches the current line
+        self.charged = 0  # the lines that the estimate includes
+
+    def charge(self, more: float = 0) -> None:
+        """Add the latest lines, and `more` instructions, to the estimate."""
+        self.work += self.odds * (len(self.lines) - self.charged + more)
+        self.charged = len(self.lines)
+
+    def set_odds(self, odds: float) -> None:
+        """Weigh the following lines by the chance that they run."""
+        self.charge()
+        self.odds = odds
+
+    def metered(self, statements: Sequence[ast.stmt], least: int = 0) -> None:
+        """Lower the body of a function or loop, which adds its estimate to the meter if that is above `least`."""
+        self.charge()
+        outer, at = (self.work, self.odds), len(self.lines)
+        self.work, self.odds = 0.0, 1.0
+        self.lines.append("")
+        self.block(statements)
+        if self.work > least and METERED in self.names.constants:
+            self.lines[at] = (
+                f"%w{at} = load i64, ptr @{METER}\n%w{at}.next = add i64 %w{at}, {round(self.work) + 2}\n"
+                f"store i64 %w{at}.next, ptr @{METER}"
+            )
+        self.work, self.odds = outer
 
     def illegal(self, node: ast.AST, why: str) -> IllegalKernel:
         """Build an error located at `node`."""
@@ -145,7 +194,7 @@ class FunctionBuilder:
 
     def block(self, statements: Sequence[ast.stmt]) -> None:
         """Lower a sequence of statements."""
-        forms = self.forms.statements
+        forms, odds = self.forms.statements, self.odds
         for statement in statements:
             form = forms.get(type(statement))
             if form is None:
@@ -153,6 +202,7 @@ class FunctionBuilder:
             if self.ended:
                 self.start(self.label(), {})
             form(self, statement)
+        self.set_odds(odds)
 
     def text(self, parameters: Sequence[KernelParameter], linkage: str, attributes: str) -> str:
         """Return the function's LLVM IR."""

@@ -5,11 +5,12 @@ from __future__ import annotations
 import ast
 from collections.abc import Callable, Mapping
 
-from .body import FunctionBuilder
+from .body import METER, FunctionBuilder
 from .expressions import binary, check_shift_count, lower_offset, pointer
 from .locals import is_pointer
 
-DECLARATIONS = """\
+DECLARATIONS = f"""\
+@{METER} = external global i64
 declare i64 @llvm.ctpop.i64(i64)
 declare i64 @llvm.cttz.i64(i64, i1)
 declare i64 @llvm.ctlz.i64(i64, i1)
@@ -85,6 +86,7 @@ def _copy(b: FunctionBuilder, node: ast.Call) -> str:
         raise b.illegal(node, f"expected 3 arguments, got {len(node.args)}")
     dst, src = pointer(b, node.args[0]), pointer(b, node.args[1])
     size = binary(b, node, ast.Mult(), b.value(node.args[2]), str(CELL))
+    b.charge(int(size) / 16 if size.isdigit() else 16)
     b.lines.append(f"call void @llvm.memcpy.p0.p0.i64(ptr align 8 {dst}, ptr align 8 {src}, i64 {size}, i1 false)")
     return "0"
 
@@ -122,6 +124,7 @@ CALLS: Mapping[str, Call] = {
     "clz": _pattern(1, "call i64 @llvm.ctlz.i64(i64 {}, i1 false)"),
     "udiv": _pattern(2, "udiv i64 {}, {}"),
     "urem": _pattern(2, "urem i64 {}, {}"),
+    "meter_reading": _pattern(0, f"load i64, ptr @{METER}"),
     "prefetch": _prefetch,
     "load": _load,
     "store": _store,

@@ -127,6 +127,11 @@ def prefetch(p: Words, i: Word) -> Word:
     return 0
 
 
+def meter_reading() -> Word:
+    """Return the instructions that `meter` has counted. Interpreted code counts none."""
+    return 0
+
+
 def load(p: Words, i: Word) -> Word:
     """Load a cell atomically, with acquire ordering."""
     return p[i]
@@ -176,4 +181,4 @@ def _natural(x: int) -> int:
 
 _WORDS = (wrap, lshr, ult, mul, popcount, ctz, clz, udiv, urem)
 _MEMORY = (cells, at, prefetch, load, store, cas, fetch_add, copy, pointer, invoke)
-INTRINSICS: dict[str, Callable[..., object]] = {f.__name__: f for f in (*_WORDS, *_MEMORY)}
+INTRINSICS: dict[str, Callable[..., object]] = {f.__name__: f for f in (*_WORDS, *_MEMORY, meter_reading)}

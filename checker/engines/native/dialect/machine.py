@@ -7,6 +7,8 @@ import os
 from collections.abc import Callable, Sequence
 from threading import Lock
 
+from ....runtime.meter import COUNTER
+from .body import METER
 from .llvm import binding, mangle
 from .module import BOUNDS
 from .parts import unbundle
@@ -26,6 +28,7 @@ class MachineCode:
         self.object = object_file
         with _LOADING:
             llvm = binding()
+            llvm.add_symbol(METER, ctypes.addressof(COUNTER))
             target = llvm.Target.from_default_triple().create_target_machine(jit=True)
             self._engine = llvm.create_mcjit_compiler(llvm.parse_assembly(""), target)
             for part in unbundle(object_file):

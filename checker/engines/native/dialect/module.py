@@ -21,6 +21,9 @@ INLINE_LINES = 60
 INLINE_NESTED_LINES = 130
 INLINE_ONCE_LINES = 400
 
+METERED_WORK = 12
+"""The estimated instructions above which a function is metered. In a shorter one, that would cost too much."""
+
 BOUNDS = "BOUNDS"
 """The table that is filled when the code is loaded, so that the code does not depend on its contents."""
 
@@ -58,7 +61,7 @@ def _check_names(names: ModuleSymbols, exports: Iterable[str]) -> None:
 def _body(function: ast.FunctionDef, names: ModuleSymbols) -> FunctionBuilder:
     body = FunctionBuilder(function.name, FORMS, names)
     body.words, body.pointers = locals_of(function, names.functions[function.name])
-    body.block(function.body)
+    body.metered(function.body, least=METERED_WORK)
     return body
 
 

@@ -68,6 +68,10 @@ def _augmented(b: FunctionBuilder, s: ast.AugAssign) -> None:
         raise b.illegal(s, f"{type(s.target).__name__} is not a valid assignment target")
 
 
+BRANCH_ODDS, ODDS_AFTER_EXIT = 1 / 3, 0.8
+"""For the meter: the chance that a branch runs, and that the code after a branch which exits does."""
+
+
 def _if(b: FunctionBuilder, s: ast.If) -> None:
     after, leaving = b.label(), []
     while True:
@@ -88,7 +92,10 @@ def _arm(
 ) -> list[dict[str, str]]:
     """Lower a branch. Return its cached operands if it falls through, else an empty list."""
     b.start(label, known)
+    odds = b.odds
+    b.set_odds(odds * BRANCH_ODDS)
     b.block(statements)
+    b.set_odds(odds * ODDS_AFTER_EXIT if b.ended else odds)
     if b.ended:
         return []
     b.jump(after)
@@ -149,7 +156,7 @@ def _loop_start(b: FunctionBuilder, s: _LoopStart) -> None:
 def _loop(b: FunctionBuilder, statements: list[ast.stmt], known: dict[str, str], loop: LoopLabels, body: str) -> None:
     b.start(body, known)
     b.loops.append(loop)
-    b.block(statements)
+    b.metered(statements)
     b.loops.pop()
 
 

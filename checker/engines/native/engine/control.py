@@ -17,6 +17,8 @@ LOWEST = 3
 """Index of the first random walk with a finding. Later walks are irrelevant."""
 ARENA_SIZE = 4
 """Usable cells in the arena, which stores the control states of an unbounded network."""
+LAST_READING = 5
+"""The reading of the meter after which random walks end."""
 OCCUPIED = 16
 """Number of slots occupied or reserved for a batch."""
 ARENA_USED = 24

@@ -164,13 +164,15 @@ class LevelSearch(ABC):
         states = sum(item.states for item in level)
         threads = min(len(self._workers), -(-states // _MIN_CHUNK))
         size = min(_CHUNK, max(_MIN_CHUNK, states // (4 * threads)))
-        self._queue.work(level if threads == 1 else pieces(level, size), threads, do)
+        is_whole = threads == 1 and self._limits.work is None  # the limit on work is checked between items
+        self._queue.work(level if is_whole else pieces(level, size), threads, do)
 
     def _expand(self, number: int, item: WorkItem) -> bool:
         """Expand a work item on thread `number`. Return False if part of it was requeued."""
         worker, code = self._workers[number], -1
         worker.begin(item)
         while code != DONE:
+            self._check_counts()
             code = self._advance(worker, item)
             if code != DONE and not self._handle_status(worker, item, code):
                 self._queue.put_back(worker.rest(item))
@@ -179,6 +181,10 @@ class LevelSearch(ABC):
         if self._is_last:
             self._frontier.expanded(item.block, worker.cells[POSITION] - item.start)
         return code == DONE
+
+    def _check_counts(self) -> None:
+        if self._limits.generated is not None or self._limits.work is not None:
+            self._limits.check_counts(self._initial.generated + sum(each.generated() for each in self._workers))
 
     def _handle_status(self, worker: SearchWorker, item: WorkItem, code: int) -> bool:
         """Handle a kernel status code. Return False if the work item must wait for the next round."""

@@ -10,6 +10,7 @@ from typing import TypeVar
 
 from .....models.semantics import Cut, Outcome, PropertyFailed, State, Step, StepFailed, Tried
 from ....core import Problem, SelfCheckFailed
+from ....core.limits import charge_state
 from ..contract import (
     CUT,
     ERROR,
@@ -64,6 +65,7 @@ class NativeModel(Problem):
         with self.lock:
             before = self.code.decode(words)
             entries = [self.entry(before, *attempt) for attempt in self.system.attempts(before)]
+            charge_state(self.system, len(entries))
             if len(entries) > self.code.out:
                 raise FallbackRequired(f"a state has more than {self.code.out} steps")
             self.on_fallback(before, any(tag & KIND == FAILURE for tag, _ in entries))

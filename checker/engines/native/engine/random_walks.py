@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from array import array
 from collections import Counter
 from collections.abc import Callable
@@ -11,6 +12,7 @@ from itertools import islice
 from .....models.semantics import Outcome, PropertyEvaluator, PropertyFailed, State, StepFailed, Tried
 from ....core import Finding, LimitExceeded, Options, Statistics, WalkOptions, erase_loops, failed_step, first_violation
 from ....core.finding import is_known_failure, name_by_place
+from ....runtime.meter import PER_SECOND
 from ....runtime.stop import Stop
 from ..contract import CUT, WITHIN, FallbackRequired, undecided_error
 from .archive import WalkArchive, family_size
@@ -22,6 +24,7 @@ from .control import (
     ENTRY,
     FAILED,
     GAVE_UP,
+    LAST_READING,
     LENGTH,
     LIMIT,
     LONGEST,
@@ -90,7 +93,7 @@ class RandomWalks:
         statistics: Statistics,
     ) -> None:
         self._model = model
-        self._most = options.limits.states
+        self._limits = options.limits
         self._known_assertion = options.known_assertion
         self._guides, self._family = options.focus.guides, family_size(options.focus)
         self._chunks = iter(range(0, count, self._family))
@@ -101,6 +104,8 @@ class RandomWalks:
         self._pool = ThreadPool(threads)
         self._shared = memory.take(SHARED, "desks")
         self._shared.cells[LOWEST] = NO_LIMIT
+        work = options.limits.work
+        self._shared.cells[LAST_READING] = NO_LIMIT if work is None else math.ceil(work * PER_SECOND) + 1
         self._workers = [WalkWorker(model, options, memory, walks) for _ in range(threads)]
         self._table = FingerprintTable(model.program, memory, self._shared, threads * WALK_BATCH)
         self._queue: WorkQueue[WalkWorker] = WorkQueue(self._pool, self._shared, self._table)
@@ -147,6 +152,7 @@ class RandomWalks:
         workers, stats = self._workers, self._statistics
         stats.distinct = sum(w.distinct for w in workers)
         stats.generated = sum(w.cells[ARRIVED] for w in workers)
+        stats.walks = max(w.cells[WALK] for w in workers)
         stats.depth = max(w.cells[LONGEST] for w in workers)
         stats.actions = sum((w.actions() for w in workers), Counter[str]())
         stats.reached = {name for w in workers for name in w.archive.broken_guides()}
@@ -159,6 +165,8 @@ class RandomWalks:
             worker.busy = code != DONE
             if code < FAILED:  # a finding is replayed anyway
                 self._selfcheck.cover(worker.samples())
+            if code == LIMIT and self._limits.is_out_of_work:
+                return True
             if worker.busy and not self._handle_status(worker, code):
                 self._queue.put_back(worker)
                 return False
@@ -176,7 +184,7 @@ class RandomWalks:
         elif code == TABLE_FULL:
             self._queue.pause()
         elif code == LIMIT:
-            raise LimitExceeded(Stop.at_states(self._most))
+            raise LimitExceeded(Stop.at_states(self._limits.states))
         elif code == GAVE_UP:
             raise undecided_error(self._model.code, worker.cells[VERDICT])
         elif code >= FAILED:

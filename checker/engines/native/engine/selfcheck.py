@@ -10,6 +10,7 @@ from functools import lru_cache
 from .....models.semantics import Outcome, State, Step, StepFailed, System
 from .....models.semantics.steps import DUPLICATE, INTERRUPTED
 from ....core import SelfCheckFailed
+from ....core.limits import charge_state
 from ..contract import (
     CUT,
     ERROR,
@@ -158,6 +159,7 @@ class _Comparison:
     def compare_steps(self, before: State, words: list[int], title: str | None = None) -> None:
         """Compare the number of steps from a state, and the results of those with this title (by default all)."""
         attempts = self._attempts(before)
+        charge_state(self._model.system, len(attempts))
         self._tags.write(0, [-1] * min(len(attempts), self._code.out + 1))
         count = self._on(words, self._model.program.step, self._entries, self._tags)
         if count >= 0:

@@ -7,13 +7,14 @@ interned states. It returns to packed states if the tables hit too rarely.
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from contextlib import ExitStack
 from functools import cached_property, partial
 from typing import TYPE_CHECKING
 
 from ......models.language import ModelError
 from .....core import Findings, Options, Statistics
+from .....core.trend import SUMMED_LEVELS, remaining_states
 from ...dialect import Build
 from ...tiering import BackgroundOptimiser, code_cache, load_code
 from ..frontier import WorkItem
@@ -26,31 +27,12 @@ from . import tuning
 if TYPE_CHECKING:
     from .shape import Shape
 
-_WINDOW = 3
-"""Number of levels that are added up, since their sizes often alternate."""
-_MIN_DECAY = 0.01
 _MAX_FORESIGHT = 15
 """The cap on the estimated number of states, as a multiple of those seen. Early estimates are often far too high."""
 _MAX_LANE_BITS = 32
 _MAX_MESSAGES = 512
 _WORDS_PER_WORK = 16
 """The words of a packed state that double the time which interning saves on it."""
-
-
-def remaining_states(levels: Sequence[int]) -> float:
-    """Estimate the states in the last of these levels and beyond, if their growth keeps slowing as it has."""
-    if len(levels) < 3 * _WINDOW:
-        return levels[-1] * levels[-1] / levels[max(-2, -len(levels))]
-    old, middle, new = (math.log(sum(levels[-n * _WINDOW :][:_WINDOW])) for n in (3, 2, 1))
-    growth = (new - middle) / _WINDOW
-    decay = max((2 * middle - old - new) / _WINDOW**2, growth / (2 * len(levels)), _MIN_DECAY)
-    growth -= decay * (_WINDOW - 1)
-    size, total = float(levels[-1]), 0.0
-    while size >= 1 and total < 1e18:
-        total += size
-        growth -= decay
-        size *= math.exp(growth)
-    return total
 
 
 class _PackedSearch(BreadthFirstSearch):
@@ -128,6 +110,8 @@ class EncodingChoice:
     @cached_property
     def _has_kernels(self) -> bool:
         """Whether the kernels for the first widths are in the cache."""
+        if self._options.is_metered:  # its count must not depend on the cache
+            return False
         return Build(*self._shape().source(), code_cache(self._options)).is_cached()
 
     def _review_packed(self, statistics: Statistics, selfcheck: SelfCheck) -> None:
@@ -135,7 +119,9 @@ class EncodingChoice:
         settings, limits = self._tuning, self._options.limits
         levels = [level.frontier for level in statistics.course]
         done = sum(levels[:-1])
-        if sum(levels) < settings.min_states or (limits.depth is not None and limits.depth < len(levels) + _WINDOW):
+        if sum(levels) < settings.min_states or (
+            limits.depth is not None and limits.depth < len(levels) + SUMMED_LEVELS
+        ):
             return
         remaining = min(remaining_states(levels), _MAX_FORESIGHT * sum(levels), (limits.states or math.inf) - done)
         work = remaining * (1 + self._model.code.words / _WORDS_PER_WORK)

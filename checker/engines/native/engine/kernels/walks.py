@@ -33,7 +33,7 @@ from ...contract import (
     state_verdict,
     step,
 )
-from ...dialect.intrinsics import Word, Words, at, copy, ctz, fetch_add, kernel, load, lshr, urem
+from ...dialect.intrinsics import Word, Words, at, copy, ctz, fetch_add, kernel, load, lshr, meter_reading, urem
 from ..control import (
     ACTIONS,
     ARRIVED,
@@ -50,6 +50,7 @@ from ..control import (
     GAVE_UP,
     HAS_MOVES,
     LAST,
+    LAST_READING,
     LENGTH,
     LIMIT,
     LONGEST,
@@ -123,6 +124,8 @@ def walk(shared: Words, worker: Words, starts: Words, path: Words, archive: Word
     while code == DONE and worker[WALK] < worker[LAST] and worker[WALK] < load(shared, LOWEST):
         if load(shared, STOP):
             code = STOPPED
+        elif meter_reading() > shared[LAST_READING]:
+            code = LIMIT
         elif reserve(shared, WALK_BATCH) == 0:
             code = TABLE_FULL
         else:

@@ -13,9 +13,10 @@ from ......models.language import Byzantine, Crash, LostDisk, Partition, Ref, Re
 from ......models.language.records import is_signed
 from ......models.semantics import Envelope, System
 from ......models.semantics.cardinality import cardinality
-from .....core import Options, Statistics, Symmetry
+from .....core import Limits, Options, Statistics, Symmetry
 from .....core.local_moves import forgeable_messages, possible_liars
 from .....core.reduction import MAX_SILENT_DELIVERIES, LocalStateLimit, Sampling
+from .....runtime.meter import LOCAL_STEP_SECONDS, charge
 from ...contract import AFTER_CRASH
 from ...step_notes import AFTER_DISK_FAULT, routes_of
 from ..memory import Region, RegionAllocator
@@ -71,7 +72,9 @@ def analyse_processes(
 
     def analyse(kind: type[_Analysis], sampled: Sampling, moves: int) -> LocalTables:
         with closing(RegionAllocator(2**62, whole=False)) as memory:
-            analysis = kind(system, Group(system, symmetry), silent, linked, memory, moves, heard, sampled)
+            analysis = kind(
+                system, Group(system, symmetry), silent, linked, memory, moves, heard, sampled, options.limits
+            )
             run_cancellable(analysis, replace(options, progress=lambda statistics: None), Statistics())
             return analysis.result()
 
@@ -104,7 +107,9 @@ class _Analysis:
         budget: int,
         heard: Collection[type],
         sampling: Sampling,
+        limits: Limits,
     ) -> None:
+        self._limits = limits
         self._system = system
         self._budget = budget
         self._arena, self._graphs = (
@@ -137,6 +142,7 @@ class _Analysis:
 
     def _decide(self, *event: Any) -> int:
         self._graphs.cells[cells.MOVES] += CPYTHON_COST
+        charge(LOCAL_STEP_SECONDS)
         return self._tables.decide(self._arena.cells, *event)
 
     def _check_move(self, worker: Region, local: int, move: int, code: int) -> None:
@@ -165,8 +171,9 @@ class _Analysis:
             inbox = self._tables.inboxes[process]
             row = {cells.COLUMNS: len(inbox), cells.INBOX: self._arena.add(inbox), cells.IMPLIED: implied.get(first, 0)}
             self._arena.set(row | {cells.IS_ANALYSED: first in self._tables.analysed}, self._row(process))
-        check_random_moves(self._tables, self._caller, self._worker)
-        check_untaken_moves(self._tables, self._caller, self._worker, self._taken)
+        if not self._tables.sampling.seeds:  # Otherwise the first sample has been compared, with the same code.
+            check_random_moves(self._tables, self._caller, self._worker)
+            check_untaken_moves(self._tables, self._caller, self._worker, self._taken)
 
     def _add_letter(self, code: int) -> None:
         self._caller.call("add_letter", self._worker.address, code)
@@ -221,6 +228,7 @@ class _Analysis:
                 self._call("explore_locally", min(budget + 1, graphs[cells.MOVES] + MOVES_PER_CALL))
                 if graphs[cells.MOVES] > budget:
                     return False
+                self._limits.check_counts()
         for kernel in ("predict_queries",) * header[cells.HEARS] + ("analyse_graphs",):
             if not header[cells.STOP]:
                 self._call(kernel)

@@ -15,6 +15,7 @@ from ......models.semantics import Envelope, Outcome, PropertyFailed, State, Ste
 from ......models.semantics.local_transitions import Done, Effect
 from ......models.semantics.steps import Interruption
 from .....core import SelfCheckFailed, UnsoundReduction, is_send_only, without_messages
+from .....runtime.meter import STEP_SECONDS, charge
 from ...contract import LOCAL_DONE, LOCAL_FAILED
 from ...step_notes import decode_point
 from ..memory import Region
@@ -50,6 +51,7 @@ def check_move(
     tables: LocalTables, memory: Cells, worker: Region, local: int, move: int, code: int, status: int = LOCAL_DONE
 ) -> None:
     """Compare the move whose effects are in a worker's local scratch memory."""
+    charge(STEP_SECONDS)
     process, fields = tables.local(memory, local)
     chosen, done = tables.run(memory, local, move, code, worker)
     _require_equal(f"the status of {chosen.step.title}", tables.status(done), status, fields)
@@ -135,6 +137,7 @@ class SearchCheck:
     def step(self, worker: Region, process: int, origin: int, number: int) -> None:
         """Compare the step that a worker has just taken from its message set `number`."""
         model, memory, status = self._model, self._memory, worker.cells[cells.STEP_STATUS]
+        charge(2 * STEP_SECONDS)
         before = model.worker_view(memory, worker.cells, number, process)
         step, move = self._step_of(worker, process, origin)
         row = memory[move + cells.FAULT] if move else -1

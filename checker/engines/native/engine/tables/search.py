@@ -286,6 +286,7 @@ class TableSearch:
         self._memory.use(used - self._accounted, "places")
         self._accounted = used
         self._options.limits.time.check(self._statistics)
+        self._options.limits.check_counts(self._statistics.generated)
         self._report(self._statistics)
 
     def _sweep(self) -> None:

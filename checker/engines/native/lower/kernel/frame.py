@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
-from typing import Any
+from typing import Any, Protocol
 
 from ......models.language import Place
 from ..... import ir
@@ -14,7 +14,7 @@ from ..status import DISABLED, DISABLED_LATE, FALLBACK
 from .cells import Cell
 from .context import Context
 from .sites import FallbackSite
-from .values import Value, bool_cell
+from .values import Flat, Value, bool_cell
 from .writer import CodeBlock, Writer
 
 LoweringRule = Callable[["InlineFrame", Any], Value]
@@ -65,12 +65,23 @@ class Kernel:
         return DISABLED_LATE if self.touched else DISABLED
 
 
+class Variable(Protocol):
+    """A reassigned model local."""
+
+    def read(self) -> Value:
+        """Return the current value."""
+
+
 @dataclass
 class MutableLocal:
-    """A reassigned model local, with its representation and one generated variable per cell."""
+    """A `Variable` with a representation, and one generated variable per cell."""
 
     rep: Rep
     names: tuple[str, ...]
+
+    def read(self) -> Value:
+        """Return the current value."""
+        return Flat(self.rep, self.names)
 
 
 @dataclass
@@ -95,7 +106,7 @@ class InlineFrame:
     owner: Value | None
     function: ir.Function
     locals: dict[str, Value] = field(default_factory=dict)
-    variables: dict[str, MutableLocal] = field(default_factory=dict)
+    variables: dict[str, Variable] = field(default_factory=dict)
     reassigned: frozenset[str] = frozenset()
     stop: str = ""
     early_return: EarlyReturn | None = None

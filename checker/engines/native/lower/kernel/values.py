@@ -129,16 +129,21 @@ class UniformMap(Value):
     value: Value
 
 
+PutEntries = Callable[[Callable[[Value, Value], None]], None]
+
+
 @dataclass(frozen=True)
 class LazyEntries(Value):
     """Lazy map entries. `put` emits code for each entry by passing its key and value to a callback.
 
-    `compute` evaluates the entries immediately, so later assignments do not affect them.
+    `compute` evaluates the entries immediately, so later assignments do not affect them. `list_keys` evaluates them
+    too, and returns each key once.
     """
 
     type: t.Type
-    put: Callable[[Callable[[Value, Value], None]], None]
+    put: PutEntries
     compute: Callable[[], Value]
+    list_keys: Callable[[], LazySequence]
 
 
 @dataclass(frozen=True)

@@ -8,9 +8,10 @@ from ...layout.reps import Rep
 from ..errors import NotNative
 from ..kernel.cells import add, load
 from ..kernel.frame import InlineFrame, MutableLocal
-from ..kernel.values import Flat, ProcessPointer, StatePointer, Value, widen
+from ..kernel.values import Flat, LazyEntries, ProcessPointer, StatePointer, Value, widen
 from ..operations.access import at_memory, is_large, make_temporary, store_value
 from ..operations.coerce import get_item, materialise
+from ..operations.entries import MapVariable
 from ..operations.snapshot import snapshot, snapshot_cell
 from ..operations.types import local_rep
 
@@ -48,15 +49,27 @@ def bind(f: InlineFrame, pattern: ir.Pattern, value: Value) -> None:
 def _assign_variable(f: InlineFrame, target: ir.ToLocal, value: Value) -> None:
     key = variable_key(target.name, target.type)
     if key not in f.variables:
-        rep = _variable_rep(f, target, value)
-        f.variables[key] = MutableLocal(rep, tuple(f.writer.fresh("x") for _ in range(rep.cells)))
-        f.kernel.mutable.update(f.variables[key].names)
+        f.variables[key] = _new_variable(f, target, value)
     variable = f.variables[target.name] = f.variables[key]
+    if isinstance(variable, MapVariable):
+        variable.store(f, value)
+        return
+    assert isinstance(variable, MutableLocal)
     cells = materialise(f, value, variable.rep).cells
     # Read before writing: the new value may be a permutation of the old cells.
     changed = [(name, snapshot_cell(f, cell)) for name, cell in zip(variable.names, cells, strict=True) if cell != name]
     for name, cell in changed:
         f.writer.set(name, cell)
+
+
+def _new_variable(f: InlineFrame, target: ir.ToLocal, value: Value) -> MutableLocal | MapVariable:
+    # A dict display or comprehension has the type of a total map, but may lack keys.
+    if isinstance(value, LazyEntries) and type(target.type) is ir.MapT:
+        return MapVariable(f, target.type)
+    rep = _variable_rep(f, target, value)
+    names = tuple(f.writer.fresh("x") for _ in range(rep.cells))
+    f.kernel.mutable.update(names)
+    return MutableLocal(rep, names)
 
 
 def _variable_rep(f: InlineFrame, target: ir.ToLocal, value: Value) -> Rep:

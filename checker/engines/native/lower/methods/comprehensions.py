@@ -28,7 +28,6 @@ from ..kernel.values import (
     Aggregate,
     ConstValue,
     Flat,
-    LazyEntries,
     LazySequence,
     LazySet,
     Value,
@@ -41,10 +40,10 @@ from ..operations.access import at_memory
 from ..operations.bits import add_bit
 from ..operations.coerce import get_item, materialise, member_index, narrow_int, new_member
 from ..operations.compare import less_than, short_circuit_and
+from ..operations.entries import make_entries
 from ..operations.loops import emit_loop
 from ..operations.types import enumerable_rep, infer_rep, zero_value
 from ..status import FAILED
-from .maps import evaluate_entries
 from .masks import FilteredSet, try_filter
 from .sequences import as_sequence, unify_reps
 from .sets import member_rep
@@ -412,13 +411,13 @@ def _map_of(f: InlineFrame, e: ir.MapOf) -> Value:
         emit_loop_nest(f, e.generators, lambda g: entry(g.value(e.key), g.value(e.value)))
 
     if f.eager:
-        return evaluate_entries(f, put, e)
+        return make_entries(f, e.type, put).compute()
     with f.detached_block() as block:
         put(lambda key, value: None)
     if any(isinstance(item, ExitStmt) for item in block.walk()):
         # Entries are lazy and may never be used, but their failures must still occur.
         f.writer.put(block)
-    return LazyEntries(e.type, put, lambda: evaluate_entries(f, put, e))
+    return make_entries(f, e.type, put)
 
 
 EXPRESSIONS: MappingProxyType[type[ir.Expr], LoweringRule] = MappingProxyType(

@@ -49,8 +49,7 @@ def _literal(f: InlineFrame, e: ir.Literal) -> Value:
 
 def _local(f: InlineFrame, e: ir.Local) -> Value:
     if e.name in f.variables:
-        result = f.variables[variable_key(e.name, e.type)]
-        return Flat(result.rep, result.names)
+        return f.variables[variable_key(e.name, e.type)].read()
     return f.locals[e.name]
 
 

@@ -13,7 +13,7 @@ from ..kernel.frame import InlineFrame, LoweringRule
 from ..kernel.values import NONE_VALUE, Aggregate, Flat, LazyEntries, LazySequence, UniformMap, Value, widen
 from ..operations.access import is_large, make_temporary, select_element
 from ..operations.coerce import existing_key, materialise, new_key, put_entries, spare_bit
-from ..operations.entries import PartialMap
+from ..operations.entries import PartialMap, make_entries
 from ..operations.loops import items_of, key_count
 from ..operations.snapshot import snapshot
 from ..status import FAILED
@@ -36,20 +36,7 @@ def _make_entries(f: InlineFrame, type_: ir.Type, keys: Sequence[Value], values:
     def compute() -> Value:
         return _make_entries(f, type_, [snapshot(f, key) for key in keys], [snapshot(f, item) for item in values])
 
-    return LazyEntries(type_, put, compute)
-
-
-def evaluate_entries(f: InlineFrame, put: Callable[[Callable[[Value, Value], None]], None], e: ir.MapOf) -> LazyEntries:
-    """Evaluate a dict comprehension into a temporary and return its entries."""
-    stored = PartialMap(f, LazyEntries(e.type, put, lambda: NONE_VALUE))
-
-    def again(entry: Callable[[Value, Value], None]) -> None:
-        for position in range(len(stored.rep.keys)):
-            with f.writer.nest(f"if {stored.has(position)}:"):
-                entry(stored.key(position), stored.value(position))
-
-    result = LazyEntries(e.type, again, lambda: result)
-    return result
+    return make_entries(f, type_, put, compute)
 
 
 def _map_item(f: InlineFrame, e: ir.MapItem) -> Value:

@@ -31,7 +31,6 @@ from ..operations.bits import count_bits
 from ..operations.branches import merge_branches
 from ..operations.coerce import materialise, narrow_int
 from ..operations.compare import equal, less_than
-from ..operations.entries import PartialMap
 from ..operations.loops import emit_loop, items_of
 from ..operations.snapshot import snapshot_cell
 from ..operations.types import MAX_CONSTANT, constant_items, infer_rep, zero_value
@@ -54,9 +53,8 @@ def as_sequence(f: InlineFrame, value: Value) -> LazySequence:
             return as_sequence(f, Aggregate(constant_items(value)))
         case Flat(rep=ProductRep()):
             return as_sequence(f, Aggregate(tuple(split(value))))
-        case LazyEntries():
-            stored = PartialMap(f, value)
-            return stored.each(stored.key)
+        case LazyEntries(list_keys=list_keys):
+            return list_keys()
         case LazySet() | Flat(rep=BitSet()):
             raise NotNative("this operation needs an ordered sequence, not a set", f.place)
     temp = materialise(f, value)

@@ -8,10 +8,11 @@ from ...layout.reps import Rep
 from ..errors import NotNative
 from ..kernel.cells import Cell, select
 from ..kernel.frame import InlineFrame
-from ..kernel.values import Flat, Value, join_reps
+from ..kernel.values import Flat, LazyEntries, Value, join_reps
 from ..kernel.writer import CodeBlock
 from .access import allocate, assign
 from .coerce import materialise
+from .entries import MapVariable
 from .types import infer_rep
 
 Branch = tuple[Cell, Callable[[], Value | None]]
@@ -31,6 +32,8 @@ def merge_branches(f: InlineFrame, branches: Sequence[Branch]) -> Value | None:
     if len(written) == 1:
         f.writer.put(written[0][1])
         return written[0][2]
+    if entries := [value for _, _, value in written if isinstance(value, LazyEntries)]:
+        return _merge_entries(f, written, MapVariable(f, entries[0].type))
     if any(value is not None for _, _, value in written):
         return _merge_results(f, written)
     _emit_branches(f, [(test, block) for test, block, _ in written])
@@ -44,6 +47,17 @@ def _emit_branches(f: InlineFrame, written: Sequence[tuple[Cell, CodeBlock]]) ->
         last = number == len(written) - 1
         with f.writer.otherwise(1 if last else test) if number else f.writer.nest(f"if {test}:"):
             f.writer.put(block)
+
+
+def _merge_entries(
+    f: InlineFrame, written: Sequence[tuple[Cell, CodeBlock, Value | None]], merged: MapVariable
+) -> Value:
+    for _, block, value in written:
+        if value is not None:
+            with f.writer.into(block):
+                merged.store(f, value)
+    _emit_branches(f, [(test, block) for test, block, _ in written])
+    return merged.read()
 
 
 def _merge_results(f: InlineFrame, written: Sequence[tuple[Cell, CodeBlock, Value | None]]) -> Value:

@@ -13,6 +13,7 @@ from ..kernel.frame import InlineFrame
 from ..kernel.values import Aggregate, ConstValue, Flat, LazyEntries, LazySequence, UniformMap, Value, join_reps, widen
 from .access import array_item, split, unwrap
 from .coerce import materialise
+from .entries import PartialMap
 from .types import constant_items, constant_rep, infer_rep, item_rep
 
 
@@ -27,6 +28,8 @@ def equal(f: InlineFrame, a: Value, b: Value) -> Cell:
             return 1
         case (LazySequence(most=0), LazySequence(length=length)) | (LazySequence(length=length), LazySequence(most=0)):
             return eq(length, 0)
+        case LazyEntries(), LazyEntries() if a.type == b.type:
+            return PartialMap(f, a).equals(PartialMap(f, b))
     for seq, other in ((a, b), (b, a)):
         if isinstance(seq, LazySequence) and seq.most > MAX_COMPARED_LENGTH:
             return _equal_long_sequence(f, seq, other)

@@ -206,7 +206,8 @@ class MoveBuilder(StepBuilder):
         with writer.nest(f"if {row} < 0:"):
             writer.emit(f"{row} = ~{row}")
             with writer.nest(f"for {index} in range({count}):"):
-                with writer.nest(f"if undo(m, {status(index)}) and add_candidate(m, {row}, {index}):"):
+                is_last = f"undo(m, {status(index)}) and add_candidate(m, {row}, {index})"
+                with writer.nest(f"if {is_last}:"):
                     writer.emit("break")
         return row
 

@@ -1,0 +1,91 @@
+"""The budget of a default check, in the nominal seconds of `meter`, and its division among the runs.
+
+Series that run side by side get fixed shares, because a common pot would depend on which of them is faster. What a
+series leaves passes on only in the order of the plan.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Generator, Iterable, Mapping, Sequence
+from dataclasses import replace
+from typing import Any, NamedTuple
+
+from ...core.runs import Outcome, Run, Search, Walks
+from ..scheduler import Series
+
+BUDGET_SECONDS = 120.0
+"""The budget of all searches and walks: about a minute on two cores."""
+
+SEARCHES_SECONDS, WALKS_SECONDS = 50.0, 45.0
+"""The shares of the searches and of the walks beside them. The walks that follow both get the rest."""
+
+SECONDS_PER_WALK, SECONDS_PER_STATE = 220e-6, 2.5e-6
+"""The most that a run may take for each walk, or each generated state of its limit: about twice what Raft takes."""
+
+MAX_SEARCH_SECONDS = 15.0
+"""The most for one search at raised bounds."""
+
+LEAST_WALKS_SHARE = 0.1
+"""The part of their usual allowance that walks get even if the budget is used up. They cover what no search does."""
+
+
+class Part(NamedTuple):
+    """A series that runs beside others, and its weight in the division of their budget."""
+
+    weight: float
+    series: Plan
+
+
+Plan = Generator[Run | Sequence[Part], Any, Any]
+"""A `Series` whose runs have no allowance yet."""
+
+
+def usual_allowance(run: Run) -> float:
+    """Return the nominal seconds that a run gets if the budget has them."""
+    if isinstance(run, Walks):
+        return SECONDS_PER_WALK * run.count
+    assert isinstance(run, Search)
+    return min(SECONDS_PER_STATE * run.limit, MAX_SEARCH_SECONDS)
+
+
+def weigh(runs: Iterable[Run], series: Plan) -> Part:
+    """Return a series that may do these runs, weighted by their usual allowances."""
+    return Part(sum(map(usual_allowance, runs)), series)
+
+
+def within(seconds: float, plan: Plan, built: Mapping[str, float] | None = None) -> Series:
+    """Give the runs of a plan their allowances out of `seconds`. The builds in `built` have been paid for."""
+    paid = dict(built or {})
+    received = None
+    while True:
+        try:
+            step = plan.send(received)
+        except StopIteration as end:
+            return end.value
+        if isinstance(step, Run):
+            received = yield _allow(step, seconds)
+            seconds -= _pay([received], paid)
+        else:
+            total = sum(each.weight for each in step) or 1
+            received = yield [within(seconds * each.weight / total, each.series, paid) for each in step]
+            seconds -= _pay(received, paid)
+
+
+def _allow(run: Run, left: float) -> Run:
+    if isinstance(run, Search) and run.is_decisive:
+        return run
+    usual = usual_allowance(run)
+    least = LEAST_WALKS_SHARE * usual if isinstance(run, Walks) else 0
+    return replace(run, allowance=max(least, min(usual, left)))
+
+
+def _pay(outcomes: Iterable[Outcome], paid: dict[str, float]) -> float:
+    """Return the cost of some runs, and add their builds to those that are `paid` for."""
+    seconds = 0.0
+    for outcome in outcomes:
+        if isinstance(outcome.run, Search) and outcome.run.is_overtime:
+            continue
+        seconds += outcome.cost.seconds
+        seconds += sum(cost for key, cost in outcome.cost.builds.items() if key not in paid)
+        paid.update(outcome.cost.builds)
+    return seconds

@@ -1,0 +1,56 @@
+"""The search at the declared bounds, which may exceed the budget because no pass is possible without it."""
+
+from __future__ import annotations
+
+import math
+from dataclasses import replace
+
+from ....models.language import MessageSet
+from ...core import Result, StopReason
+from ...core.runs import Outcome, Search
+from ...core.trend import remaining_states
+from .budget import Plan
+
+INITIAL_SECONDS = 20.0
+"""The nominal seconds for the declared bounds on each network, after which the search has to look promising."""
+
+OVERTIME_SECONDS = 400.0
+"""The nominal seconds of a search that goes on. Optimised code takes about four minutes for them."""
+
+HOPELESS = 50
+"""The factor by which the estimated states must exceed those that overtime allows. Estimates are often far too high."""
+
+MAX_UNBOUNDED_STATES = 500_000
+"""The states on an unbounded network beyond which the protocol's own network is tried, in place of overtime."""
+
+
+def persist(run: Search, network: object = None) -> Plan:
+    """Do a search and, if it runs out of work but may finish, repeat it with far more. Return the last outcome."""
+    outcome: Outcome = yield run
+    result = outcome.result
+    if result is None or not is_too_large(outcome) or math.isinf(run.allowance):
+        return outcome
+    has_alternative = run.any_messages and not isinstance(network, MessageSet)
+    if (has_alternative and result.distinct_states >= MAX_UNBOUNDED_STATES) or _is_hopeless(result):
+        return outcome
+    longer = replace(run, purpose="overtime", allowance=OVERTIME_SECONDS, is_overtime=True)
+    if not run.any_messages and result.generated_states:
+        # The first attempt has measured the cost of a state. Without the meter, the search can use several threads.
+        limit = int(result.generated_states * OVERTIME_SECONDS / INITIAL_SECONDS)
+        longer = replace(longer, allowance=math.inf, limit=limit)
+    return (yield longer)
+
+
+def is_too_large(outcome: Outcome) -> bool:
+    """Return whether a search ended at a limit of its own, and not at one of the user or the machine."""
+    result = outcome.result
+    if result is None or result.exhaustive or outcome.unfinished:
+        return False
+    return result.stop_reason is StopReason.STATES
+
+
+def _is_hopeless(result: Result) -> bool:
+    sizes = [level.frontier for level in result.levels]
+    if not sizes:
+        return False
+    return remaining_states(sizes) > HOPELESS * sum(sizes) * OVERTIME_SECONDS / INITIAL_SECONDS

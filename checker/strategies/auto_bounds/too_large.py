@@ -1,0 +1,64 @@
+"""The answer of a default check whose declared bounds are too large to finish: lower bounds, and walks."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ....traces.show import format_bounds, pluralise
+from ...core import Coverage, Parameters
+from ...core.runs import Outcome, Search
+from ...ir.roles import ParameterRole
+from ..bounds import Bounds
+from .budget import SECONDS_PER_STATE, Plan
+from .series import search
+
+LOWER_SECONDS = 24.0
+"""The nominal seconds for all searches at lower bounds."""
+
+LOWER_LIMIT = int(LOWER_SECONDS / 4 / SECONDS_PER_STATE)
+"""The generated states after which one of them gives up."""
+
+
+def search_below(bounds: Bounds, initial: Search) -> Plan:
+    """Raise each bound in turn from its least value towards the declared one, until it is too large.
+
+    Only bounds that merely prune are lowered, so a violation there is one at the declared bounds.
+    """
+    best = _least(bounds)
+    names = [name for name in bounds.order if best[name] < bounds.given[name]]
+    names.sort(key=lambda name: bounds.roles[name] is ParameterRole.FAULTS)
+    run = Search(best, "lower bounds", any_messages=initial.any_messages, limit=LOWER_LIMIT, bounded_limit=LOWER_LIMIT)
+    if not names or not (yield from search(run)).is_exhaustive:
+        return
+    while names:
+        name = names.pop(0)
+        higher = bounds.raise_to(best, {name: min(2 * best[name] or 1, bounds.given[name])})
+        if higher in (best, bounds.given):
+            continue
+        outcome: Outcome = yield from search(replace(run, parameters=higher))
+        if outcome.is_exhaustive:
+            best = higher
+            names.append(name)
+
+
+def _least(bounds: Bounds) -> Parameters:
+    least = bounds.without_faults(bounds.lowest(1))
+    return bounds.set_to(least, {name: min(1, least[name]) for name in bounds.other_ranges})
+
+
+def describe_too_large(coverage: Coverage) -> str:
+    """Return the reason of the result: what was too large, and what was covered instead."""
+    given, lower = coverage.given, coverage.passes_with
+    if lower is None:
+        parts = ["no violation found, but the declared bounds are too large to finish"]
+    else:
+        names = [name for name in given if type(lower[name]) is int and lower[name] != given[name]]
+        parts = [
+            f"no violation found, but too large to finish with {format_bounds({name: given[name] for name in names})}",
+            f"exhaustive with {format_bounds({name: lower[name] for name in names})}",
+        ]
+    if coverage.walked:
+        raised = {name: value for name, value in coverage.widest.items() if value != given[name]}
+        steps = pluralise(coverage.walked, "random step")
+        parts.append(f"{steps}, up to {format_bounds(raised)}" if raised else steps)
+    return "; ".join(parts)
