@@ -35,6 +35,8 @@ from .scheduler import is_violation
 from .unbounded_network import SpuriousTrace, UnconfirmedTrace, check_unbounded, with_room
 from .unsupported_bounds import find_size_assertion, list_remainders
 
+SLOW_ANALYSIS = "the analysis of the processes takes too long at higher bounds"
+
 MOVES_PER_STATE = 8
 """The local moves that the analysis before a search may try for each state of its limit."""
 
@@ -125,11 +127,20 @@ def _attempt(query: SearchQuery, run: Run, end: float) -> Outcome | InvalidBound
         return InvalidBounds.after(error)
     if isinstance(result, InvalidBounds):
         return result
+    if _is_stopped_in_analysis(query, run, result):
+        return Outcome(run, bounded=SLOW_ANALYSIS)
     if unsupported := find_size_assertion(query, run, result):
         return unsupported
     if isinstance(run, Search) and run.stands_for is not None and result.violations:
         return _confirm_on_declared_clusters(query, run, result)
     return Outcome(run, result, is_untraced=not all(each.found for each in result.violations), share=share)
+
+
+def _is_stopped_in_analysis(query: SearchQuery, run: Run, result: Result) -> bool:
+    """Return whether a search at raised bounds has covered nothing, so that a bounded network would do more."""
+    if not isinstance(run, Search) or not run.any_messages or run.is_decisive:
+        return False
+    return query.options.limits.is_out_of_work and not (result.generated_states or result.violations)
 
 
 def _is_brief(run: Run) -> bool:

@@ -22,6 +22,9 @@ SEARCHES_SECONDS, WALKS_SECONDS = 50.0, 45.0
 SECONDS_PER_WALK, SECONDS_PER_STATE = 220e-6, 2.5e-6
 """The most that a run may take for each walk, or each generated state of its limit: about twice what Raft takes."""
 
+WALKS_SETUP_SECONDS, SEARCH_SETUP_SECONDS, THOROUGH_SETUP_SECONDS = 0.5, 1.0, 3.0
+"""What a run gets besides, for its cross-checks and for the analysis of each process."""
+
 MAX_SEARCH_SECONDS = 15.0
 """The most for one search at raised bounds."""
 
@@ -43,9 +46,10 @@ Plan = Generator[Run | Sequence[Part], Any, Any]
 def usual_allowance(run: Run) -> float:
     """Return the nominal seconds that a run gets if the budget has them."""
     if isinstance(run, Walks):
-        return SECONDS_PER_WALK * run.count
+        return WALKS_SETUP_SECONDS + SECONDS_PER_WALK * run.count
     assert isinstance(run, Search)
-    return min(SECONDS_PER_STATE * run.limit, MAX_SEARCH_SECONDS)
+    setup = THOROUGH_SETUP_SECONDS if run.is_thorough else SEARCH_SETUP_SECONDS
+    return min(setup + SECONDS_PER_STATE * run.limit, MAX_SEARCH_SECONDS)
 
 
 def weigh(runs: Iterable[Run], series: Plan) -> Part:

@@ -22,6 +22,9 @@ from .series import least_bounds
 ROUNDS = 15
 """The highest round. It is the most that fits four bits."""
 
+MANY_ROUNDS = 4
+"""The declared rounds from which one decision seems to take several. Other protocols declare one or two."""
+
 LENGTHS = (5, 3, 2, 1)
 """The lengths of sequences to try. Long ones may make states too large, or a message too wide for the native engine."""
 
@@ -81,14 +84,15 @@ def round_bounds(program: Program, bounds: Bounds, base: Parameters) -> Paramete
     return combined_bounds(program, bounds, third, is_varied=False)
 
 
-def many_round_bounds(program: Program, bounds: Bounds, base: Parameters) -> Parameters:
-    """Return `base` with room for several chains of rounds, if the model declares as many as one chain takes.
+def many_round_bounds(program: Program, bounds: Bounds) -> Parameters:
+    """Return the declared bounds with nearly twice the rounds, if they have many already.
 
     A protocol that commits only after several rounds in a row declares that many, and a conflict takes two such chains.
     """
-    ranges = {name: bounds.given[name] for name in _ranges(bounds) if name not in bounds.lengths}
-    raised = {name: min(2 * value - 1, ROUNDS) for name, value in ranges.items() if value >= COMBINED_ROUNDS - 1}
-    return _raise_all(program, bounds, base, raised, 0, COMBINED_MESSAGES) if raised else base
+    given = bounds.given
+    names = [name for name in (bounds.rounds, *bounds.other_ranges) if name and given[name] >= MANY_ROUNDS]
+    raised = {name: min(2 * given[name] - 1, ROUNDS) for name in names if given[name] < ROUNDS}
+    return _raise_all(program, bounds, given, raised, 0, COMBINED_MESSAGES) if raised else given
 
 
 def handover_bounds(program: Program, bounds: Bounds, faults: int) -> Parameters:

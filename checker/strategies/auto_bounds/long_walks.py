@@ -39,8 +39,8 @@ LONG_WALKS = 32_768
 HARM_RUNS = 15
 """The runs on a large cluster that are added once a rule has broken. About one in eight finds a late reply's harm."""
 
-MANY_ROUND_RUNS = 4
-"""The runs by rounds with far more rounds than declared."""
+MANY_ROUND_SERIES, MANY_ROUND_RUNS = 2, 5
+"""The series of runs with far more rounds than declared, and the runs in each. One in four finds a fork in HotStuff."""
 
 HANDOVER_FAULTS = 4 * (1, 0, 1)
 """The faults in each run that hands over a lease. A run often misses a stale read, and a longer one hardly helps."""
@@ -105,11 +105,16 @@ class LongWalks:
         """Walk on large and usual clusters, and with the declared values, after the `earlier` short walks."""
         reached = reached_by(earlier)
         by_rounds = [replace(each, seed=next(self._round_seeds)) for each in self._by_rounds(self._phased(reached))]
-        yield [*self._together(self._exploring(reached)), *map(self._part, by_rounds)]
+        parts = [*self._together(self._exploring(reached)), *map(self._part, by_rounds)]
+        for run in MANY_ROUND_SERIES * list(self._many_rounds(self._phased(reached))):
+            runs = [replace(run, seed=next(self._round_seeds)) for _ in range(MANY_ROUND_RUNS)]
+            parts.append(weigh(runs, self._while_fruitful(runs)))
+        yield parts
 
     def repeat(self, seed: int) -> Iterator[Walks]:
         """Yield the usual long walks again and again with new seeds, for spare time and remote cores."""
-        runs = [*self._exploring({}), *self._by_rounds(self._phased({})), *self._handovers(())]
+        phased = self._phased({})
+        runs = [*self._exploring({}), *self._by_rounds(phased), *self._many_rounds(phased), *self._handovers(())]
         distinct = {(run.purpose, *run.parameters.values()): run for run in runs if not run.follows_lead}
         # Each worker has its own seed, and so begins with another kind.
         kinds = Random(seed).sample(list(distinct.values()), len(distinct))
@@ -187,6 +192,15 @@ class LongWalks:
             outcome: Outcome = yield run
             if not outcome.lacks_native:
                 break
+        return outcome
+
+    def _while_fruitful(self, runs: Iterable[Walks]) -> Plan:
+        """Take one batch after another, until one runs out of new values to seek."""
+        for run in runs:
+            outcome: Outcome = yield from self._walk(run)
+            result = outcome.result
+            if result is None or result.engine != "native" or result.generated_states < outcome.share * run.count:
+                return
 
     def _with_lower_ranges(self, run: Walks) -> Iterator[Walks]:
         """Yield the run, and then the same with its ranges ever closer to the initial ones."""
@@ -225,18 +239,22 @@ class LongWalks:
         return larger
 
     def _by_rounds(self, phased: Focus) -> Iterator[Walks]:
-        """Yield walks by rounds: with faults on the usual cluster, on a large one, and with many more rounds."""
+        """Yield walks by rounds: with faults on the usual cluster, and on a large one."""
         program, bounds = self._query.program, self._bounds
         if not has_messages(program):
             return
         wanted = [(each, LONG_WALKS // 2) for each in self.combined_bounds[:1]]
         if len(self.combined_bounds) > 1:
             wanted.append((round_bounds(program, bounds, self._with_voters(LARGE_CLUSTER)), LONG_WALKS))
-        if (many := many_round_bounds(program, bounds, bounds.given)) != bounds.given:
-            wanted += MANY_ROUND_RUNS * [(many, LONG_WALKS)]
         focus = replace(phased, seeks_values=True, by_rounds=True)
         for parameters, walks in wanted:
             yield replace(self._run(parameters, walks, LONG_STEPS, focus), purpose="by rounds")
+
+    def _many_rounds(self, phased: Focus) -> Iterator[Walks]:
+        program, bounds = self._query.program, self._bounds
+        if has_messages(program) and (parameters := many_round_bounds(program, bounds)) != bounds.given:
+            focus = replace(phased, seeks_values=True, by_rounds=True, is_frugal=True)
+            yield replace(self._run(parameters, LONG_WALKS // 2, LONG_STEPS, focus), purpose="many rounds")
 
     def _handovers(self, earlier: Sequence[Outcome]) -> Iterator[Walks]:
         """Yield walks with a second leader at bounds that no search covered, since timers multiply the states."""

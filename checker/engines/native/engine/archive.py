@@ -34,7 +34,8 @@ class WalkArchive:
         marks = first_node + nodes * node
         favoured = marks + layout.MARK_CELLS * (steps + 1)
         held = favoured + len(code.titles)
-        self.region = memory.take(held + (focus.by_rounds << NAME_BITS), "paths")
+        records = held + (2**NAME_BITS if focus.by_rounds else 0)
+        self.region = memory.take(records + (layout.RECORDS if focus.is_frugal else 0), "paths")
         self.region.write(favoured, [title in focus.titles for title in code.titles])
         cells = self.region.cells
         cells[layout.NODE_LIMIT], cells[layout.GOALS_AT], cells[layout.NODES_AT] = nodes, goals, first_node
@@ -44,6 +45,7 @@ class WalkArchive:
         cells[layout.STEP_GUIDES] = _mask(code.step_properties, focus) << STEPS_AT
         cells[layout.SKIPS_ERRORS], cells[layout.PHASED] = focus.skips_errors, focus.phased
         cells[layout.SEEKS_VALUES], cells[layout.TABLE_SIZE] = focus.seeks_values, features
+        cells[layout.RECORDS_AT] = records if focus.is_frugal else 0
         cells[layout.HELD_AT] = held if focus.by_rounds else 0
 
     def broken_guides(self) -> list[str]:

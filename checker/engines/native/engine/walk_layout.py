@@ -35,6 +35,12 @@ LOSSY_SHARE, LATE_SHARE = 2, 8
 ALL_LATE = 2
 IDLE_ROUND = 4
 """Number of steps of PATIENCE that a round without a new feature uses up."""
+RECORDS = 2**14
+"""Number of cells for the records of frugal walks."""
+SLACK = 8
+"""A frugal walk may be shorter than the record by one part in this many."""
+TRUSTED_HITS = 8
+"""Number of times that a digest must have occurred before its longest walk says anything."""
 MAX_PRUNED = 16
 """Number of moves that a bound may prune in one state before a round gives up."""
 PROMPTNESS = 5
@@ -99,7 +105,9 @@ UNSAVED = 30
 """The address of a new feature of the state in which the round began, or -1."""
 HELD_AT = 31
 """Set by the driver, and 0 unless walks go by rounds. Per hash of a message, the last ROUND that held it back."""
-DIGESTS = 32
+RECORDS_AT = 32
+"""Set by the driver, and 0 unless walks are frugal. Per digest, its hits and the longest walk that led to it."""
+DIGESTS = 33
 GOAL_COUNTS = DIGESTS + 64
 ENTRY_LENGTHS = GOAL_COUNTS + STAGES
 """Per stage, the length of the shortest walk that reached it."""

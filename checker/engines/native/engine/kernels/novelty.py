@@ -9,7 +9,17 @@ from __future__ import annotations
 
 from ...contract import changed_fields, field_digest, stale_digests
 from ...dialect.intrinsics import Word, Words, ctz, kernel
-from ..walk_layout import DIGEST_COUNT, DIGESTS, HITS_AT, SHORTEST, VALUE_FEATURES
+from ..walk_layout import (
+    DIGEST_COUNT,
+    DIGESTS,
+    HITS_AT,
+    RECORDS,
+    RECORDS_AT,
+    SHORTEST,
+    SLACK,
+    TRUSTED_HITS,
+    VALUE_FEATURES,
+)
 
 
 @kernel
@@ -24,8 +34,8 @@ def count_feature(archive: Words, feature: Word, length: Word, otherwise: Word) 
 
 
 @kernel
-def count_values(archive: Words, table: Word, before: Words, after: Words, length: Word) -> Word:
-    """Count the pairs with a field that has changed. Return the address of one that is new or sooner, or -1."""
+def update_digests(archive: Words, before: Words, after: Words) -> Word:
+    """Compute the digests of the later of two states, and return the mask of the fields in which they differ."""
     changed = changed_fields(before, after)
     stale = stale_digests(changed) if archive[DIGEST_COUNT] else -1
     while stale != 0:
@@ -35,6 +45,29 @@ def count_values(archive: Words, table: Word, before: Words, after: Words, lengt
         if archive[DIGESTS + field] == 0:
             archive[DIGEST_COUNT] = field
             stale = 0
+    return changed
+
+
+@kernel
+def rate_frugality(archive: Words, changed: Word, length: Word) -> Word:
+    """Return 1 if a changed field came to its value about as late as in any walk, -1 if none did, or 0 if unknown.
+
+    A counter that reaches a value late has skipped few values on the way, so the walk has made much of its bounds.
+    """
+    found = 0
+    while changed != 0:
+        record = archive[RECORDS_AT] + (archive[DIGESTS + ctz(changed)] & (RECORDS - 1))
+        longest = archive[record] & SHORTEST
+        if archive[record] >> HITS_AT >= TRUSTED_HITS and found != 1:
+            found = 1 if SLACK * length >= (SLACK - 1) * longest else -1
+        archive[record] += (1 << HITS_AT) + (length - longest if length > longest else 0)
+        changed &= changed - 1
+    return found
+
+
+@kernel
+def count_values(archive: Words, table: Word, changed: Word, length: Word) -> Word:
+    """Count the pairs with a field that has changed. Return the address of one that is new or sooner, or -1."""
     new = -1
     while changed != 0:
         own = archive[DIGESTS + ctz(changed)]

@@ -27,6 +27,7 @@ from ..walk_layout import (
     MARKS_AT,
     MUTED,
     PATIENCE,
+    RECORDS_AT,
     ROUND,
     ROUND_STEPS,
     STAGES_USED,
@@ -34,7 +35,7 @@ from ..walk_layout import (
     UNSAVED,
 )
 from .moves import draw, draw_weights
-from .novelty import count_values
+from .novelty import count_values, rate_frugality, update_digests
 from .steering import keep_walk
 
 
@@ -65,8 +66,13 @@ def end_round(worker: Words, archive: Words, path: Words) -> Word:
     if steps:
         keep_walk(archive, path, length - steps, stage_at(archive, length - steps), archive[UNSAVED])
         table = HITS + stage_at(archive, length) * archive[TABLE_SIZE]
-        # A round in which more processes take part is longer, but no worse. So all lengths count as 1.
-        new = count_values(archive, table, at(path, (length - 1 - steps) * WORDS), at(path, (length - 1) * WORDS), 1)
+        changed = update_digests(archive, at(path, (length - 1 - steps) * WORDS), at(path, (length - 1) * WORDS))
+        frugality = rate_frugality(archive, changed, length) if archive[RECORDS_AT] else 1
+        if frugality < 0:
+            archive[IDLE_STEPS] = PATIENCE
+        elif frugality > 0:
+            # A round in which more processes take part is longer, but no worse. So all lengths count as 1.
+            new = count_values(archive, table, changed, 1)
         archive[IDLE_STEPS] = archive[IDLE_STEPS] + IDLE_ROUND if new < 0 else 0
     else:
         archive[IDLE_STEPS] += PATIENCE + (archive[LATE] != 0)

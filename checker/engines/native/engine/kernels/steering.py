@@ -54,6 +54,8 @@ from ..walk_layout import (
     NODE_PARENT,
     NODES_AT,
     PHASED,
+    RECORDS,
+    RECORDS_AT,
     ROUND_CONTENDERS,
     ROUND_STEPS,
     SAME_PROCESS,
@@ -66,7 +68,7 @@ from ..walk_layout import (
     WINDOW,
 )
 from .moves import draw
-from .novelty import count_feature, count_values
+from .novelty import count_feature, count_values, update_digests
 from .table import mix
 
 
@@ -79,6 +81,8 @@ def clear_archive(archive: Words) -> Word:
     archive[NODE_COUNT] = 0
     archive[TOP_STAGE] = 0
     archive[LONGEST_ROUND] = 0
+    for record in range(RECORDS if archive[RECORDS_AT] else 0):
+        archive[archive[RECORDS_AT] + record] = 0
     archive[IDLE_WALKS] = 0
     for stage in range(STAGES):
         archive[GOAL_COUNTS + stage] = 0
@@ -128,7 +132,7 @@ def record_step(worker: Words, archive: Words, path: Words, mark: Word, broken: 
         table = HITS + stage * archive[TABLE_SIZE]
         if archive[SEEKS_VALUES]:
             before = at(path, (length - 2) * WORDS)
-            new = count_values(archive, table, before, at(before, WORDS), length)
+            new = count_values(archive, table, update_digests(archive, before, at(before, WORDS)), length)
         elif archive[PHASED] and length > archive[ENTRY_LENGTHS + stage] + WINDOW + udiv(saved, GOALS_PER_STEP):
             return 0  # Ever longer walks would fill the archive with states that have no rounds left.
         else:

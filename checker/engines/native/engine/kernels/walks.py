@@ -100,7 +100,7 @@ from ..walk_layout import (
     STEP_GUIDES_BROKEN,
 )
 from .moves import draw, draw_move, draw_phase, draw_weights, is_in_round, offer_moves, weigh_move, withdraw_move
-from .novelty import count_feature, count_values
+from .novelty import count_feature, count_values, rate_frugality, update_digests
 from .rounds import begin_round, end_round, stage_at
 from .search import differ
 from .steering import (
@@ -360,7 +360,7 @@ def extend(worker: Words, s: Words, path: Words, table: Words, mask: Word) -> Wo
 KERNELS = (
     *(walk, walk_batch, end_walk, start_walk, advance_walk, try_moves, choose, weigh, is_violating, take, arrive),
     *(extend, without_guides, draw, draw_weights, draw_phase, weigh_move, offer_moves, draw_move, withdraw_move),
-    *(begin_round, end_round, is_in_round, keep_walk, stage_at),
+    *(begin_round, end_round, is_in_round, keep_walk, stage_at, rate_frugality, update_digests),
     *(
         clear_archive,
         count_kind,
