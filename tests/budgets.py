@@ -24,7 +24,6 @@ def ample_time():
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(scheduler, "RUN_SECONDS", AMPLE)
         patch.setattr(shrinking, "SHRINK_SECONDS", AMPLE)
-        patch.setattr(budget, "RECOVERY_SECONDS", AMPLE)
         patch.setattr(budget, "REPORT_SECONDS", AMPLE)
         patch.setattr(explosion, "MAX_SECONDS", AMPLE)
         yield
@@ -69,9 +68,9 @@ def stop_after(until_decided, monkeypatch):
         monkeypatch.setattr(LongWalks, name, lambda *_: ())
 
     def set_limit(searches):
-        def raise_bounds(bounds, start, nodes, budget=0, kept=(), earlier=()):
+        def raise_bounds(bounds, start, budget=0, kept=(), earlier=()):
             if not (kept or math.isinf(budget)):
-                yield from raising.raise_bounds(bounds, start, 0, budget=(searches - 1) * raising.LEAST_CHARGE)
+                yield from raising.raise_bounds(bounds, start, budget=(searches - 1) * raising.LEAST_CHARGE)
 
         monkeypatch.setattr(driver, "raise_bounds", raise_bounds)
 

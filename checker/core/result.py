@@ -269,6 +269,8 @@ class Result:
             rows.append(("literal", f"{', '.join(self.literals)}: higher values are not checked"))
         if self.coverage:
             rows += [("left out", each) for each in self.coverage.left_out]
+        if any(each.ignores_durations for each in self.recovery):
+            rows.append(("left out", "stalls that durations cause: in a recovery, timers expire in any order"))
         return rows
 
     @property

@@ -67,3 +67,13 @@ def measuring() -> Iterator[Cost]:
         _open.pop()
         cost.seconds = work_done()
         COUNTER.value += before
+
+
+@contextmanager
+def uncounted() -> Iterator[None]:
+    """Leave out the work of a block. It is for work that falls to whichever run comes first."""
+    before = COUNTER.value
+    try:
+        yield
+    finally:
+        COUNTER.value = before

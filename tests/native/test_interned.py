@@ -9,8 +9,8 @@ import pytest
 from quorate.checker import Limits, SelfCheckFailed, Verdict
 from quorate.checker import check as check_by
 from quorate.checker.core import Ceiling, Options
+from quorate.checker.core.trend import remaining_states
 from quorate.checker.engines.native.engine.interned import shape
-from quorate.checker.engines.native.engine.interned.choice import remaining_states
 from quorate.checker.engines.native.engine.interned.tuning import Tuning, Widths
 from quorate.checker.engines.native.engine.selfcheck import SelfCheck
 from quorate.checker.engines.native.lower.kernel.frame import InlineFrame

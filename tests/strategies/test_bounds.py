@@ -93,7 +93,7 @@ def test_even_widening_is_skipped_without_clusters() -> None:
 def raised(protocol, answer, **options):
     """Return the values of the parameters in each search that raises a bound."""
     start = ended(Search(protocol.parameters, ""), cut=protocol.parameters)
-    runs = runs_of(raise_bounds(make_bounds(protocol), start, 0, **options), answer)
+    runs = runs_of(raise_bounds(make_bounds(protocol), start, **options), answer)
     return [tuple(run.parameters.values()) for run in runs]
 
 

@@ -81,6 +81,7 @@ class FallbackLog:
         self._sites = (_UNKNOWN, *sites)
         self._attempt = attempt
         self._counts: Counter[FallbackSite] = Counter()
+        self._unavoidable: set[FallbackSite] = set()
         self.generated: Callable[[], int] = int
 
     def record(self, number: int, fails: bool = False) -> None:
@@ -93,13 +94,19 @@ class FallbackLog:
         site, room = self._sites[number], self._attempt.options.room
         self._counts[site] += 1
         levels = {need: room.get(need, 0) + 1 for need in site.needs if room.get(need, 0) < MAX_LEVEL}
-        if levels and self._attempt.may_restart and (self._counts[site] + 10) * REFERENCE_COST > self.generated():
+        if not levels or not self._attempt.may_restart:
+            self._unavoidable.add(site)
+        elif (self._counts[site] + 10) * REFERENCE_COST > self.generated():
             raise SlotOverflow(self._attempt.slots) if MESSAGES in levels else NeedsRoom({**room, **levels})
 
     @property
     def warnings(self) -> tuple[str, ...]:
-        """A warning for each line that caused fallbacks. It has no count, so that equal warnings merge."""
-        return tuple(dict.fromkeys(_describe(site) for site, _ in self._counts.most_common()))
+        """A warning for each line that caused fallbacks, unless they were too rare to be worth more room.
+
+        It has no count, so that equal warnings merge.
+        """
+        sites = (site for site, _ in self._counts.most_common() if site in self._unavoidable)
+        return tuple(dict.fromkeys(map(_describe, sites)))
 
 
 def _describe(site: FallbackSite) -> str:

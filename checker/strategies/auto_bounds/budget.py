@@ -28,7 +28,7 @@ WALKS_SETUP_SECONDS, SEARCH_SETUP_SECONDS, THOROUGH_SETUP_SECONDS = 0.5, 1.0, 3.
 MAX_SEARCH_SECONDS = 15.0
 """The most for one search at raised bounds."""
 
-LEAST_WALKS_SHARE = 0.1
+LEAST_WALKS_SHARE = 0.5
 """The part of their usual allowance that walks get even if the budget is used up. They cover what no search does."""
 
 
@@ -73,6 +73,11 @@ def within(seconds: float, plan: Plan, built: Mapping[str, float] | None = None)
             total = sum(each.weight for each in step) or 1
             received = yield [within(seconds * each.weight / total, each.series, paid) for each in step]
             seconds -= _pay(received, paid)
+
+
+def total_cost(outcomes: Iterable[Outcome]) -> float:
+    """Return what the budget has paid for some runs."""
+    return _pay(outcomes, {})
 
 
 def _allow(run: Run, left: float) -> Run:

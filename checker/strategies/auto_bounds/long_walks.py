@@ -244,7 +244,8 @@ class LongWalks:
         if not has_messages(program):
             return
         wanted = [(each, LONG_WALKS // 2) for each in self.combined_bounds[:1]]
-        if len(self.combined_bounds) > 1:
+        # No timer expires within a round, so a model with timers gains more from its handovers.
+        if len(self.combined_bounds) > 1 and program.timing is None:
             wanted.append((round_bounds(program, bounds, self._with_voters(LARGE_CLUSTER)), LONG_WALKS))
         focus = replace(phased, seeks_values=True, by_rounds=True)
         for parameters, walks in wanted:

@@ -1,5 +1,6 @@
 """Run the product's searches in this process, with lower limits."""
 
+import math
 import typing
 from contextlib import contextmanager
 from dataclasses import replace
@@ -7,14 +8,13 @@ from functools import cache, partial
 
 import pytest
 
-from quorate.checker.core.runs import Walks
-from quorate.checker.pipeline import budget, execute
+from quorate.checker.core.runs import WALK_STEPS, Walks
+from quorate.checker.pipeline import execute
 from quorate.checker.pipeline.proving import goal as proof_goal
 from quorate.checker.pipeline.proving import search as proof_search
 from quorate.checker.strategies import exhaustive, perform, probes, problem
 from quorate.checker.strategies.auto_bounds import driver
 
-from ...budgets import AMPLE
 from ...programs import compile_once
 
 STATES, WALKS = 800, 4
@@ -23,9 +23,10 @@ STATES, WALKS = 800, 4
 
 def _perform_briefly(query, run, end):
     if isinstance(run, Walks):
-        small = replace(run, count=WALKS * perform.REFERENCE_WALK_SLOWDOWN)
+        small = replace(run, count=math.ceil(WALKS * min(1, WALK_STEPS / run.steps)))
     else:
-        small = replace(run, states=STATES * perform.REFERENCE_SLOWDOWN)
+        small = replace(run, limit=math.ceil(run.limit / 100))
+        query = replace(query, options=replace(query.options, limits=replace(query.options.limits, states=STATES)))
     outcome = perform.perform(query, small, end)
     return replace(outcome, run=replace(run, parameters=outcome.run.parameters))
 
@@ -57,7 +58,6 @@ def counted_work():
         for module in (execute, proof_search):
             patch.setattr(module, "shrink_result", lambda result, *_: result)
         patch.setattr(execute, "diagnose", lambda *_: None)
-        patch.setattr(budget, "RECOVERY_SECONDS", AMPLE)
         # For a tiny model, reading its classes again in each mode would take most of the time.
         patch.setattr(typing, "get_type_hints", _remember_hints(typing.get_type_hints))
         for module in (problem, proof_goal):

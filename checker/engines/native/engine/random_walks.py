@@ -98,7 +98,7 @@ class RandomWalks:
         self._guides, self._family = options.focus.guides, family_size(options.focus)
         self._chunks = iter(range(0, count, self._family))
         self._count = count
-        self._selfcheck = SelfCheck(model, memory)
+        self._selfcheck = SelfCheck(model, memory, options.ceiling.store if options.ceiling else None)
         self._memory = memory
         self._statistics = statistics
         self._pool = ThreadPool(threads)

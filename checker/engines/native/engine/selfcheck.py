@@ -11,6 +11,8 @@ from .....models.semantics import Outcome, State, Step, StepFailed, System
 from .....models.semantics.steps import DUPLICATE, INTERRUPTED
 from ....core import SelfCheckFailed
 from ....core.limits import charge_state
+from ....runtime.meter import uncounted
+from ....runtime.shared_store import SharedStore
 from ..contract import (
     CUT,
     ERROR,
@@ -44,11 +46,14 @@ _MAX_IMAGES = 120
 class SelfCheck:
     """Compares both engines on coverage samples, on the first states of a run, and on a state of some later levels.
 
+    Runs that share a `store` compare each branch of the same code only once.
+
     Every method raises `SelfCheckFailed` if they differ.
     """
 
-    def __init__(self, model: NativeModel, memory: RegionAllocator) -> None:
+    def __init__(self, model: NativeModel, memory: RegionAllocator, store: SharedStore | None = None) -> None:
         self._model = model
+        self._store = store
         self._levels = 0
         self._left = _FIRST
         self._checker = _Comparison(model, memory)
@@ -62,10 +67,20 @@ class SelfCheck:
             with self._model.lock:
                 if probe not in self._probes and (title, *words) not in self._compared:
                     state = self._model.code.decode(words)
-                    self._checker.compare_steps(state, words, title)
+                    self._compare_once(probe, state, words, title)
                     self._model.samples.append((state, title))
                     self._compared.add((title, *words))
                 self._probes.add(probe)
+
+    def _compare_once(self, probe: int, state: State, words: list[int], title: str) -> None:
+        if self._store is None:
+            self._checker.compare_steps(state, words, title)
+            return
+        key = f"compared-{hash(self._model.code.text)}-{probe}"
+        if self._store.get(key) is None:
+            with uncounted():
+                self._checker.compare_steps(state, words, title)
+            self._store.put(key, b"yes")
 
     def reserve(self, states: Iterable[list[int]]) -> None:
         """Keep states for `finish`."""
