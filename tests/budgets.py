@@ -62,9 +62,8 @@ def stop_after(until_decided, monkeypatch):
         driver, "plan_required", lambda *given: required.Required(required.plan_required(*given).walks[:1], (), ())
     )
     monkeypatch.setattr(driver, "random_walks", lambda *_: ())
-    for name in ("explore", "pursue"):
-        monkeypatch.setattr(LongWalks, name, nothing)
-    for name in ("doubts", "warnings"):
+    monkeypatch.setattr(LongWalks, "pursue", nothing)
+    for name in ("plan_exploration", "doubts", "warnings"):
         monkeypatch.setattr(LongWalks, name, lambda *_: ())
 
     def set_limit(searches):

@@ -21,7 +21,7 @@ RECOVERY_SHARE = 0.25
 USUAL_SECONDS = 30.0
 """The time that a default check of a protocol such as Raft takes on one core."""
 
-WATCHDOG_SECONDS = 2400.0
+WATCHDOG_SECONDS = 1500.0
 """The time after which a default check is aborted. It has no budget, so this only ends a model that hangs."""
 
 REPORT_SECONDS = 20.0

@@ -82,7 +82,7 @@ class TemporalSearch:
                 if not self._open_names or (name in raised and states <= 0):
                     return last
                 limit = FIRST_ROUND_STATES if name not in raised else 0 if self._budget else int(states)
-                run = Search(bounds.increase(last.parameters, name), "higher bounds", states=limit, raises=name)
+                run = Search(bounds.increase(last.parameters, name), "higher bounds", limit=limit, raises=name)
                 result = (yield replace(run, is_required=bool(limit))).result
                 if result is not None:
                     self._consider(result, may_lead=not kept)
@@ -114,7 +114,7 @@ class TemporalSearch:
     def _perform(self, run: Run, end: float) -> Iterator[Outcome]:
         assert isinstance(run, Search)
         left = Deadline.until(end)
-        limits = replace(self._limits, states=run.states or self._limits.states, seconds=left.seconds, since=left.since)
+        limits = replace(self._limits, states=run.limit or self._limits.states, seconds=left.seconds, since=left.since)
         is_users = self._state_limit is not None and self._state_limit <= (limits.states or math.inf)
         if is_users:
             limits = replace(limits, states=self._state_limit)

@@ -1,11 +1,13 @@
 """Helpers that run a plan on prepared outcomes, or change what its workers do."""
 
+import math
 from types import SimpleNamespace
 
 from quorate.checker.core import Options, Stop, StopReason
 from quorate.checker.core.runs import Outcome
 from quorate.checker.frontend import compile_model
 from quorate.checker.strategies.auto_bounds import driver, required
+from quorate.checker.strategies.auto_bounds.budget import within
 from quorate.checker.strategies.auto_bounds.long_walks import LongWalks
 from quorate.checker.strategies.bounds import Bounds
 from quorate.checker.strategies.perform import perform
@@ -41,7 +43,7 @@ def ended(run, generated=1, *, exhaustive=True, cut=()):
 
 def runs_of(series, answer):
     """Return the runs that a plan asks for, if `answer` gives their outcomes."""
-    log = Scheduler(0).finish(Work(series, lambda run, end: [answer(run)]))
+    log = Scheduler(0).finish(Work(within(math.inf, series), lambda run, end: [answer(run)]))
     return [each.run for each in log.outcomes]
 
 
@@ -70,5 +72,5 @@ def keep_only(monkeypatch, keep, *, walks_far=False):
     monkeypatch.setattr(driver, "plan_required", kept)
     monkeypatch.setattr(driver, "raise_bounds", nothing)
     if not walks_far:
-        monkeypatch.setattr(LongWalks, "explore", nothing)
+        monkeypatch.setattr(LongWalks, "plan_exploration", lambda *_: [])
         monkeypatch.setattr(LongWalks, "pursue", nothing)

@@ -8,7 +8,7 @@ import pytest
 
 from quorate.checker import check, check_for
 from quorate.checker.core.runs import Outcome, Walks
-from quorate.checker.strategies.auto_bounds import driver
+from quorate.checker.strategies.auto_bounds import driver, overtime
 from quorate.checker.strategies.perform import perform
 from quorate.models.language import Cluster, Process, Protocol, Range, action, cluster, durable, fits, invariant
 from quorate.models.raft.membership import MembershipRaft
@@ -156,7 +156,8 @@ def test_unfinished_required_run_is_a_warning_with_an_explicit_budget(monkeypatc
 
 @pytest.mark.usefixtures("given_bounds")
 def test_state_limit_falls_back_to_bounded_messages(monkeypatch):
-    monkeypatch.setattr(driver, "MAX_UNBOUNDED_STATES", 2)
+    monkeypatch.setattr(overtime, "MAX_UNBOUNDED_STATES", 0)
+    intercept(monkeypatch, lambda run, do: do(replace(run, limit=1) if getattr(run, "any_messages", False) else run))
     result = check_for(Hearing(room=1))
     assert (result.verdict, result.bounded, result.coverage.minimum_met) == ("holds", driver.TOO_MANY_STATES, True)
 

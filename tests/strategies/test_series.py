@@ -29,7 +29,6 @@ from quorate.models.language import (
     require,
 )
 
-from ..budgets import nothing
 from .plans import bounds_of, ended, intercept, keep_only, plan, runs_of
 
 Reign = Annotated[int, Range(0, "reigns")]
@@ -121,7 +120,7 @@ def followed(reigns, answer):
 def searches_only(monkeypatch):
     """Run only the searches that any model gets."""
     keep_only(monkeypatch, lambda run: isinstance(run, Search) and run.purpose != "next sizes")
-    monkeypatch.setattr(driver, "lowest_walks", nothing)
+    monkeypatch.setattr(driver, "lowest_walks", lambda *_: ())
 
 
 @pytest.mark.parametrize(
@@ -180,7 +179,7 @@ def test_a_pass_names_the_other_bounds_that_it_covered():
 
 
 def test_walks_for_an_exploding_model_start_at_the_lowest_bounds():
-    runs = list(islice(lowest_walks(bounds_of(Realm()), 0), 4))
+    runs = list(islice(lowest_walks(bounds_of(Realm()), 0, [1, 2]), 4))
     assert [run.parameters["reigns"] for run in runs] == [0, 1, 0, 1]
     assert len({run.seed for run in runs}) == 4
 

@@ -10,6 +10,7 @@ from quorate.checker.core import ANY
 from quorate.checker.core.focus import Focus
 from quorate.checker.core.runs import Outcome, Search
 from quorate.checker.strategies import shrinking
+from quorate.checker.strategies.auto_bounds.budget import within
 from quorate.checker.strategies.auto_bounds.driver import AutomaticCheck
 from quorate.checker.strategies.auto_bounds.long_walks import LONG_STEPS, LONG_WALKS, LongWalks
 from quorate.checker.strategies.scheduler import Scheduler, Work, is_violation
@@ -54,7 +55,7 @@ def test_only_a_search_that_covers_them_replaces_them(servers, exhaustive, any_m
 def test_they_find_the_stale_read_of_a_published_bug(changed, monkeypatch):
     model = TimedLeaseRaft.with_process(changed)
     check = AutomaticCheck(replace(query_of(model()), properties=("read_current",)), bounds_of(model()), 0)
-    log = Scheduler(0).finish(Work(handovers(model), check.perform, is_violation))
+    log = Scheduler(0).finish(Work(within(0, handovers(model)), check.perform, is_violation))
     [last] = filter(is_violation, log.outcomes)
     assert (last.run.purpose, last.run.focus.guides, last.result.violation.name) == ("handover", (), "read_current")
     monkeypatch.setattr(shrinking._Shrinker, "_search", lambda self: False)  # deleting steps must suffice

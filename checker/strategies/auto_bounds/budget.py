@@ -52,6 +52,11 @@ def usual_allowance(run: Run) -> float:
     return min(setup + SECONDS_PER_STATE * run.limit, MAX_SEARCH_SECONDS)
 
 
+def single(run: Run) -> Plan:
+    """Return the plan of one run."""
+    yield run
+
+
 def weigh(runs: Iterable[Run], series: Plan) -> Part:
     """Return a series that may do these runs, weighted by their usual allowances."""
     return Part(sum(map(usual_allowance, runs)), series)
@@ -81,7 +86,7 @@ def total_cost(outcomes: Iterable[Outcome]) -> float:
 
 
 def _allow(run: Run, left: float) -> Run:
-    if isinstance(run, Search) and run.is_decisive:
+    if isinstance(run, Search) and (run.is_decisive or not run.limit):  # the latter is limited by the user's time
         return run
     usual = usual_allowance(run)
     least = LEAST_WALKS_SHARE * usual if isinstance(run, Walks) else 0

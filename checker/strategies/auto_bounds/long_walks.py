@@ -98,18 +98,18 @@ class LongWalks:
 
     @property
     def needs_short_walks(self) -> bool:
-        """Whether `explore` depends on the earlier walks: on the rules that they broke, or the changes they took."""
+        """Whether the exploration depends on the rules that earlier walks broke, or on the changes they took."""
         return bool(self._guides or self._missing({}))
 
-    def explore(self, earlier: Sequence[Outcome]) -> Plan:
-        """Walk on large and usual clusters, and with the declared values, after the `earlier` short walks."""
+    def plan_exploration(self, earlier: Sequence[Outcome]) -> list[Part]:
+        """Return walks on large and usual clusters, and with the declared values, after the `earlier` short walks."""
         reached = reached_by(earlier)
         by_rounds = [replace(each, seed=next(self._round_seeds)) for each in self._by_rounds(self._phased(reached))]
         parts = [*self._together(self._exploring(reached)), *map(self._part, by_rounds)]
         for run in MANY_ROUND_SERIES * list(self._many_rounds(self._phased(reached))):
             runs = [replace(run, seed=next(self._round_seeds)) for _ in range(MANY_ROUND_RUNS)]
             parts.append(weigh(runs, self._while_fruitful(runs)))
-        yield parts
+        return parts
 
     def repeat(self, seed: int) -> Iterator[Walks]:
         """Yield the usual long walks again and again with new seeds, for spare time and remote cores."""

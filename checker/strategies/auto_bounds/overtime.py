@@ -8,7 +8,7 @@ from dataclasses import replace
 from ....models.language import MessageSet
 from ...core import Result, StopReason
 from ...core.runs import Outcome, Search
-from ...core.trend import remaining_states
+from ...core.trend import WINDOW_LEVELS, growth, remaining_states
 from .budget import Plan
 
 INITIAL_SECONDS = 20.0
@@ -19,6 +19,9 @@ OVERTIME_SECONDS = 400.0
 
 HOPELESS = 50
 """The factor by which the estimated states must exceed those that overtime allows. Estimates are often far too high."""
+
+SLOWING = 0.8
+"""The part of its rate at half the depth to which growth must have fallen, before an estimate is trusted."""
 
 MAX_UNBOUNDED_STATES = 500_000
 """The states on an unbounded network beyond which the protocol's own network is tried, in place of overtime."""
@@ -51,6 +54,9 @@ def is_too_large(outcome: Outcome) -> bool:
 
 def _is_hopeless(result: Result) -> bool:
     sizes = [level.frontier for level in result.levels]
-    if not sizes:
+    if len(sizes) < 2 * WINDOW_LEVELS:
+        return False
+    # A state space that grows at a steady rate, as the lists up to some length do, may end at any level.
+    if math.log(growth(sizes)) > SLOWING * math.log(growth(sizes[: len(sizes) // 2])):
         return False
     return remaining_states(sizes) > HOPELESS * sum(sizes) * OVERTIME_SECONDS / INITIAL_SECONDS
