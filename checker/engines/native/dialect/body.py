@@ -101,16 +101,22 @@ class FunctionBuilder:
         self.charge()
         self.odds = odds
 
-    def metered(self, statements: Sequence[ast.stmt], least: int = 0) -> None:
-        """Lower the body of a function or loop, which adds its estimate to the meter if that is above `least`."""
-        self.charge()
-        outer, at = (self.work, self.odds), len(self.lines)
-        self.work, self.odds = 0.0, 1.0
+    def reserve_line(self) -> int:
+        """Leave a line for `metered` to fill, and return its position."""
         self.lines.append("")
+        return len(self.lines) - 1
+
+    def metered(self, statements: Sequence[ast.stmt], at: int, times: str = "1", least: int = 0) -> None:
+        """Lower the body of a function or loop. Line `at` adds `times` its estimate, if that is above `least`."""
+        self.charge()
+        outer = self.work, self.odds
+        self.work, self.odds = 0.0, 1.0
         self.block(statements)
         if self.work > least and METERED in self.names.constants:
             self.lines[at] = (
-                f"%w{at} = load i64, ptr @{METER}\n%w{at}.next = add i64 %w{at}, {round(self.work) + 2}\n"
+                f"%w{at} = load i64, ptr @{METER}\n"
+                f"%w{at}.more = mul i64 {times}, {round(self.work) + 2}\n"
+                f"%w{at}.next = add i64 %w{at}, %w{at}.more\n"
                 f"store i64 %w{at}.next, ptr @{METER}"
             )
         self.work, self.odds = outer

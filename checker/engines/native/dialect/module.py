@@ -61,7 +61,7 @@ def _check_names(names: ModuleSymbols, exports: Iterable[str]) -> None:
 def _body(function: ast.FunctionDef, names: ModuleSymbols) -> FunctionBuilder:
     body = FunctionBuilder(function.name, FORMS, names)
     body.words, body.pointers = locals_of(function, names.functions[function.name])
-    body.metered(function.body, least=METERED_WORK)
+    body.metered(function.body, body.reserve_line(), least=METERED_WORK)
     return body
 
 

@@ -6,7 +6,7 @@ import ast
 from collections.abc import Callable
 from typing import Any
 
-from .body import FunctionBuilder, LoopLabels
+from .body import METERED, FunctionBuilder, LoopLabels
 from .expressions import binary, cell, pointer
 from .locals import is_array, is_pointer
 
@@ -127,12 +127,13 @@ def _for(b: FunctionBuilder, s: ast.For) -> None:
     first, end = _range(b, s.iter)
     head, body, following, out = b.label(), b.label(), b.label(), b.label()
     counter = f"%i.{head}"
+    ahead = _meter_ahead(b, s, first, end)
     before = b.here
     b.jump(head)
     b.start(head, {})
     b.lines.append(f"{counter} = phi i64 [{first}, %{before}], [{counter}.next, %{following}]")
     b.branch(b.emit(f"icmp slt i64 {counter}, {end}"), body, out)
-    _loop(b, [_LoopStart(s.target.id, counter), *s.body], {}, LoopLabels(following, out), body)
+    _loop(b, [_LoopStart(s.target.id, counter), *s.body], {}, LoopLabels(following, out), body, ahead)
     b.jump(following)
     b.start(following, {})
     b.lines.append(f"{counter}.next = add nsw i64 {counter}, 1")
@@ -153,10 +154,36 @@ def _loop_start(b: FunctionBuilder, s: _LoopStart) -> None:
     b.set_word(s.name, s.operand)
 
 
-def _loop(b: FunctionBuilder, statements: list[ast.stmt], known: dict[str, str], loop: LoopLabels, body: str) -> None:
+def _meter_ahead(b: FunctionBuilder, s: ast.For, first: str, end: str) -> tuple[int, str] | None:
+    """Return a line before a loop that takes all its turns, and their number. Metering each would slow a short body."""
+    if METERED not in b.names.constants or _may_leave(s.body):
+        return None
+    is_entered = b.emit(f"icmp slt i64 {first}, {end}")
+    turns = b.emit(f"select i1 {is_entered}, i64 {b.emit(f'sub i64 {end}, {first}')}, i64 0")
+    return b.reserve_line(), turns
+
+
+def _may_leave(statements: list[ast.stmt]) -> bool:
+    for each in statements:
+        if isinstance(each, ast.Break | ast.Return):
+            return True
+        if isinstance(each, ast.If | ast.For | ast.While) and _may_leave([*each.body, *each.orelse]):
+            return True
+    return False
+
+
+def _loop(
+    b: FunctionBuilder,
+    statements: list[ast.stmt],
+    known: dict[str, str],
+    loop: LoopLabels,
+    body: str,
+    ahead: tuple[int, str] | None = None,
+) -> None:
     b.start(body, known)
     b.loops.append(loop)
-    b.metered(statements)
+    at, times = ahead or (b.reserve_line(), "1")
+    b.metered(statements, at, times)
     b.loops.pop()
 
 
