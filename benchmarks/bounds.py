@@ -12,7 +12,8 @@ The rules were written with these bugs in view, so each bug is run again on a mo
 break a guarantee. `guarantees.txt` has those violations for the bugs whose own record names only a rule.
 
 The bugs in `benchmarks/held_out` are for measuring the search, never for tuning it, so only `--kind held-out` runs
-them. They have no rules, and their fixed twins count as controls.
+them. Those of HotStuff, KurrentDB and EPaxos were used for tuning all the same, and no longer count as unseen.
+They have no rules, and their fixed twins count as controls.
 
 `--minimum` does only the required runs, without long walks, one at a time, stops at the first violation and does not
 shrink it. It takes a fraction of the time, and finds the same bugs on every machine. It also ignores a violation whose

@@ -11,7 +11,21 @@ from hypothesis import strategies as st
 from quorate.checker import Limits, check, simulate
 from quorate.checker.strategies.recovery.undecided import advise
 from quorate.models.byzantine.tendermint import Tendermint
-from quorate.models.language import ModelError, Protocol, Range, action, recovery_goal, require, shared
+from quorate.models.language import (
+    Cluster,
+    ModelError,
+    Process,
+    Protocol,
+    Range,
+    Ref,
+    action,
+    cluster,
+    durable,
+    failure,
+    recovery_goal,
+    require,
+    shared,
+)
 from quorate.models.language.recovery import recovery_goals
 from quorate.models.raft import Raft
 from quorate.models.semantics import State, System
@@ -78,6 +92,39 @@ def test_explanation_names_the_blocking_guard_and_the_unmet_part_of_the_goal():
     assert any(r.expression == "self.paused" and ("blocks", "writers[0] write()") in r.bindings for r in blocked)
     lagging = recover(mirror.Lossy).violation.trace.why
     assert any("mirror.version == writer.version" in reason.expression for reason in lagging)
+
+
+class Member(Process):
+    suspects: set[Ref["Member"]] = durable(set())
+
+    @action
+    @failure
+    def suspect(self, peer: Ref["Member"]) -> None:
+        require(peer != self.id)
+        self.suspects.add(peer)
+
+    @action
+    def forgive(self, peer: Ref["Member"], reason: bool) -> None:
+        require(peer != self.id and reason and len(self.suspects) > 1)
+        self.suspects.discard(peer)
+
+    @action
+    def greet(self, peer: Ref["Member"]) -> None:
+        require(peer != self.id)
+
+
+class Suspicious(Protocol):
+    members: Cluster[Member] = cluster(2)
+
+    @recovery_goal()
+    def all_trusted(self) -> bool:
+        return all(len(each.suspects) == 0 for each in self.members)
+
+
+def test_explanation_has_the_arguments_that_get_furthest_and_no_guard_without_a_field():
+    reasons = [each for each in recover(Suspicious).violation.trace.why if "blocks" in dict(each.bindings)]
+    blocked = [(each.expression, dict(each.bindings)["blocks"]) for each in reasons]
+    assert blocked == [("len(self.suspects) > 1", "members[0] forgive(members[1], True)")]
 
 
 def test_exact_bounds_skip_recovery_and_say_so():

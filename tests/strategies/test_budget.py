@@ -1,0 +1,209 @@
+"""A default check has one budget of counted work, and still answers if the declared bounds are too large."""
+
+from __future__ import annotations
+
+import math
+from dataclasses import replace
+from itertools import islice
+from typing import Annotated
+
+import pytest
+
+from quorate.checker import check, check_for
+from quorate.checker.core import Options
+from quorate.checker.core.runs import Outcome, Search, Walks
+from quorate.checker.engines.native.engine import watch
+from quorate.checker.reporting import brief
+from quorate.checker.runtime.meter import Cost
+from quorate.checker.strategies import perform as performing
+from quorate.checker.strategies.auto_bounds import budget, driver, overtime
+from quorate.checker.strategies.auto_bounds.budget import Part, single, usual_allowance, within
+from quorate.checker.strategies.perform import perform
+from quorate.checker.strategies.scheduler import Scheduler, Work
+from quorate.models.language import AtMost, Protocol, Range, action, invariant, shared
+from quorate.models.paxos import Paxos
+from quorate.models.raft import Raft
+
+from ..native.test_walks_by_rounds import RollCall
+from .plans import bounds_of, keep_only, query_of
+
+
+class Grid(Protocol):
+    """Six independent counters, so that the levels first grow and then shrink."""
+
+    top: int = 5
+    a: Annotated[int, Range(0, "top")] = shared(0)
+    b: Annotated[int, Range(0, "top")] = shared(0)
+    c: Annotated[int, Range(0, "top")] = shared(0)
+    d: Annotated[int, Range(0, "top")] = shared(0)
+    e: Annotated[int, Range(0, "top")] = shared(0)
+    f: Annotated[int, Range(0, "top")] = shared(0)
+
+    @action
+    def count(self, which: Annotated[int, Range(0, 5)]) -> None:
+        self.a += int(which == 0)
+        self.b += int(which == 1)
+        self.c += int(which == 2)
+        self.d += int(which == 3)
+        self.e += int(which == 4)
+        self.f += int(which == 5)
+
+    @invariant
+    def is_natural(self) -> bool:
+        return self.a >= 0
+
+
+class LargeGrid(Grid):
+    top: int = 60
+
+
+class FarCorner(Grid):
+    @invariant
+    def is_natural(self) -> bool:
+        return self.a + self.b + self.c + self.d + self.e + self.f < 6 * self.top
+
+
+class Words(Protocol):
+    """Levels that double until the last, which no estimate can foresee."""
+
+    length: int = 17
+    word: Annotated[list[bool], AtMost("length")] = shared([])
+
+    @action
+    def write(self, letter: bool) -> None:
+        self.word.append(letter)
+
+    @invariant
+    def fits(self) -> bool:
+        return len(self.word) >= 0
+
+
+def run_once(protocol, run):
+    query = query_of(protocol)
+    return perform(replace(query, options=Options(threads=1)), run, math.inf)
+
+
+RUNS = {
+    "states": (Grid(top=9), Search({"top": 9}, "", limit=200_000, allowance=100)),
+    "work": (Grid(top=9), Search({"top": 9}, "", allowance=0.1)),
+    "tables": (Paxos(ballots=3), Search(Paxos(ballots=3).parameters, "", any_messages=True, allowance=0.2)),
+    "walks": (Grid(top=9), Walks({"top": 9}, "", count=10**6, allowance=0.1)),
+}
+
+
+@pytest.mark.parametrize("name", RUNS)
+def test_a_run_stops_at_the_same_count_however_often_it_is_polled(name, monkeypatch):
+    ends = []
+    for seconds in (1e-4, 60):  # The second run also finds its code in the cache.
+        monkeypatch.setattr(watch, "_POLL_SECONDS", seconds)
+        outcome = run_once(*RUNS[name])
+        assert not outcome.is_exhaustive
+        ends.append((outcome.result.generated_states, outcome.share, outcome.cost))
+    assert ends[0] == ends[1]
+    assert ends[0][0] > 0
+    assert ends[0][2].builds
+
+
+def test_the_reference_engine_pays_for_its_steps(monkeypatch):
+    on_engine = performing.run_on_engine
+    monkeypatch.setattr(performing, "run_on_engine", lambda _, *given, **named: on_engine("reference", *given, **named))
+    outcome = run_once(Grid(), Walks({"top": 5}, "", count=1000, allowance=0.1))
+    assert outcome.result.engine == "reference"
+    assert 0 < outcome.share < 0.02
+
+
+def test_a_violation_within_the_allowance_keeps_its_trace():
+    run = Search({"top": 5}, "", allowance=100)
+    passing = run_once(Grid(), run).cost.seconds
+    outcome = run_once(FarCorner(), replace(run, allowance=1.3 * passing))
+    assert outcome.result.violation.length == 30
+
+
+def allowances(plan, seconds, cost):
+    log = Scheduler(0).finish(Work(within(seconds, plan), lambda run, end: [Outcome(run, cost=cost(run))]))
+    return [each.run.allowance for each in log.outcomes]
+
+
+LARGE = Search({}, "", limit=10**9)
+
+
+def test_series_get_fixed_shares_and_pass_on_what_they_leave():
+    def twice():
+        yield LARGE
+        yield LARGE
+
+    def plan():
+        yield [Part(1, twice()), Part(3, single(LARGE))]
+        yield LARGE
+
+    assert allowances(plan(), 12, lambda run: Cost(2)) == [3, 1, 9, 6]
+
+
+def test_a_build_is_paid_for_once():
+    def plan():
+        for _ in range(3):
+            yield LARGE
+
+    assert allowances(plan(), 10, lambda run: Cost(1, {"shared": 4})) == [10, 5, 4]
+
+
+def test_an_empty_budget_skips_searches_but_not_walks_or_a_decisive_search():
+    walks = Walks({}, "", count=1000)
+
+    def plan():
+        yield LARGE
+        yield walks
+        yield replace(LARGE, is_decisive=True, allowance=7)
+
+    assert allowances(plan(), 0, lambda run: Cost()) == [0, budget.LEAST_WALKS_SHARE * usual_allowance(walks), 7]
+    assert run_once(Grid(), replace(LARGE, allowance=0)).is_skipped
+
+
+@pytest.fixture
+def small_budget(monkeypatch):
+    keep_only(monkeypatch, lambda run: isinstance(run, Walks) and run.purpose == "wider bounds")
+    monkeypatch.setattr(driver, "LOWEST_TURNS", range(1, 2))
+    monkeypatch.setattr(driver, "LOWER_SECONDS", 1.0)
+    for module in (driver, overtime):
+        monkeypatch.setattr(module, "INITIAL_SECONDS", 0.03)
+    monkeypatch.setattr(overtime, "OVERTIME_SECONDS", 0.6)
+
+
+@pytest.mark.usefixtures("small_budget")
+@pytest.mark.parametrize(("model", "states"), [(Grid, 6**6), (Words, 2**18 - 1)])
+def test_an_initial_search_that_can_finish_exceeds_the_budget(model, states):
+    result = check_for(model())
+    assert (result.verdict, result.distinct_states) == ("holds", states)
+    searches = [(each.purpose, each.outcome) for each in result.coverage.runs if each.kind == "search"]
+    assert searches[:2] == [("initial bounds", "too many states"), ("overtime", f"all {states:,} states")]
+
+
+@pytest.mark.usefixtures("small_budget")
+def test_overtime_finds_a_violation():
+    assert check_for(FarCorner()).violation.name == "is_natural"
+
+
+@pytest.mark.usefixtures("small_budget")
+def test_too_large_names_the_bounds_that_pass_and_the_way_on():
+    result = check_for(LargeGrid())
+    top = result.coverage.passes_with["top"]
+    assert (result.verdict, result.exhaustive, result.coverage.seen) == ("inconclusive", False, None)
+    assert f"too large to finish with top=60; exhaustive with top={top}; " in result.reason
+    assert result.reason.endswith("random steps, up to top=62")
+    assert (result.passing, result.follow_up) == (("-p", f"top={top}"), ("--time", "900"))
+    assert f"quorate check LargeGrid -p top={top}" in brief.report(result, str)
+    assert check(LargeGrid(top=top))
+
+
+def test_spare_time_repeats_every_kind_of_long_walk_with_new_seeds():
+    automatic = driver.AutomaticCheck(query_of(Raft()), bounds_of(Raft()), 0)
+    runs = list(islice(automatic.endless_walks(7), 40))
+    assert {run.purpose for run in runs} == {"random bounds", "long walks", "combination", "by rounds"}
+    assert len({(run.purpose, run.seed) for run in runs}) == len(runs)
+    assert not any(run.is_required for run in runs)
+
+
+def test_a_model_that_declares_many_rounds_gets_walks_with_more():
+    automatic = driver.AutomaticCheck(query_of(RollCall()), bounds_of(RollCall()), 0)
+    [run, *_] = (each for each in islice(automatic.endless_walks(0), 20) if each.purpose == "many rounds")
+    assert (run.parameters["calls"], run.focus.is_frugal) == (11, True)
