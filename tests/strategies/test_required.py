@@ -157,7 +157,11 @@ def test_unfinished_required_run_is_a_warning_with_an_explicit_budget(monkeypatc
 @pytest.mark.usefixtures("given_bounds")
 def test_state_limit_falls_back_to_bounded_messages(monkeypatch):
     monkeypatch.setattr(overtime, "MAX_UNBOUNDED_STATES", 0)
-    intercept(monkeypatch, lambda run, do: do(replace(run, limit=1) if getattr(run, "any_messages", False) else run))
+
+    def give_up(run, do):
+        return do(replace(run, limit=1, is_thorough=True) if getattr(run, "any_messages", False) else run)
+
+    intercept(monkeypatch, give_up)
     result = check_for(Hearing(room=1))
     assert (result.verdict, result.bounded, result.coverage.minimum_met) == ("holds", driver.TOO_MANY_STATES, True)
 
