@@ -19,6 +19,9 @@ class Unbounded(Enum):
 
 ANY: Final = Unbounded.any
 
+OVERTIME = "overtime"
+"""The purpose of a search that repeats the initial one beyond the budget."""
+
 
 @dataclass(frozen=True)
 class PartialSearch:

@@ -12,7 +12,7 @@ from ...models.language import ModelError
 from ...traces import Trace
 from ...traces.show import format_keyword_call, show
 from ..runtime.stop import StopReason
-from .coverage import Coverage
+from .coverage import OVERTIME, Coverage
 from .diagnosis import Diagnosis, DisabledOptimisation
 from .finding import FindingKind
 from .plots import notebook
@@ -269,6 +269,8 @@ class Result:
             rows.append(("literal", f"{', '.join(self.literals)}: higher values are not checked"))
         if self.coverage:
             rows += [("left out", each) for each in self.coverage.left_out]
+            if any(each.purpose == OVERTIME for each in self.coverage.runs):
+                rows.append((OVERTIME, "the declared bounds alone exceed the usual budget; lower ones check faster"))
         if any(each.ignores_durations for each in self.recovery):
             rows.append(("left out", "stalls that durations cause: in a recovery, timers expire in any order"))
         return rows

@@ -19,8 +19,8 @@ from .problem import CompiledProblem
 MAX_DELIVERIES = 20_000
 """The number of dead messages to try on a handler before assuming that it may accept one."""
 
-BRIEF_SECONDS = 0.05
-"""The nominal seconds for each probe after one of the many short searches of a check, any of which may take a step."""
+PROBE_SECONDS, BRIEF_SECONDS = 10.0, 0.05
+"""The nominal seconds for a probe, and for one after each of the many short searches of a check."""
 
 
 def count_idle_handlers(result: Result, unbounded: CompiledProblem, options: Options) -> Result:
@@ -45,8 +45,8 @@ def count_idle_handlers(result: Result, unbounded: CompiledProblem, options: Opt
     problem = replace(unbounded.problem, reduction=replace(reduction, kept=reduce(or_, masks.values(), 0)))
     small, large = exhaustive_probes(result.engine)
     probes = [large] if reduction.sampled else [small, large]
-    if options.brief:
-        probes = [each._replace(seconds=BRIEF_SECONDS) for each in probes]
+    seconds = BRIEF_SECONDS if options.brief else PROBE_SECONDS
+    probes = [each._replace(seconds=min(each.seconds, seconds)) for each in probes]
     stop = pursue(targets, unbounded._replace(problem=problem), probes, options, ())
     taken = {name: targets.taken[name] for name in masks if targets.taken[name]}
     unknown = [] if targets.is_exhausted else targets.steps

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections import Counter
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field, replace
@@ -37,7 +38,7 @@ class Probe(NamedTuple):
     engine: Engine
     generated: int
     walks: bool = False
-    seconds: float = 10.0
+    seconds: float = math.inf
 
 
 def exhaustive_probes(engine: str) -> tuple[Probe, Probe]:
@@ -99,9 +100,8 @@ def _run(probe: Probe, targets: Targets, compiled: CompiledProblem, options: Opt
         if is_reached and not targets.condition:
             raise LimitExceeded(Stop.at_states(probe.generated))
 
-    limits = replace(
-        options.limits, depth=None, states=None, generated=probe.generated, work=work_done() + probe.seconds
-    )
+    work = work_done() + probe.seconds if math.isfinite(probe.seconds) else None
+    limits = replace(options.limits, depth=None, states=None, generated=probe.generated, work=work)
     observe = targets.observe if targets.condition else None
     options = replace(options, limits=limits, progress=stop_if_done, brief=True, sharded=False, is_target=observe)
     compiled = compiled._replace(problem=replace(compiled.problem, evaluator=evaluator))

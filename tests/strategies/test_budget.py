@@ -176,6 +176,7 @@ def test_an_initial_search_that_can_finish_exceeds_the_budget(model, states):
     assert (result.verdict, result.distinct_states) == ("holds", states)
     searches = [(each.purpose, each.outcome) for each in result.coverage.runs if each.kind == "search"]
     assert searches[:2] == [("initial bounds", "too many states"), ("overtime", f"all {states:,} states")]
+    assert "overtime: the declared bounds alone exceed" in str(result)
 
 
 @pytest.mark.usefixtures("small_budget")
