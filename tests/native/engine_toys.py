@@ -93,6 +93,7 @@ class NetworklessSystem:
     """A system that is its own protocol and has no network."""
 
     network = None
+    protocol_steps = ()
 
     @property
     def protocol(self) -> object:
