@@ -103,6 +103,8 @@ MORE_CASES = (
     ),
     Case("membership", "check raft.membership -p servers=3 -p terms=2 --symmetry --time-limit 120", ("cold CPU s",)),
     Case("reads", "check raft.reads -p servers=4 --symmetry --time-limit 120", ("cold CPU s",)),
+    Case("default-tendermint", "check tendermint", ("cold CPU s", "cold wall s", "steps")),
+    Case("default-fast-paxos", "check fast_paxos", ("cold CPU s", "cold wall s", "steps")),
     Case("cold-small", "check raft -p messages=2"),
 )
 """The cases that run only on request."""

@@ -19,7 +19,9 @@ from quorate.checker.engines.native.engine.tables import analysis, crosscheck, s
 from quorate.checker.engines.native.engine.tables.events import Events
 from quorate.checker.engines.native.engine.tables.linking import kernel_source
 from quorate.checker.engines.native.tiering import load_code
+from quorate.checker.frontend import compile_model
 from quorate.checker.loading.model import load
+from quorate.checker.reduction.network_reads import find_network_reads
 from quorate.models.language import (
     Cluster,
     Crash,
@@ -351,7 +353,11 @@ def test_one_thread_stops_at_the_same_counts(monkeypatch: pytest.MonkeyPatch) ->
 def test_engines_agree_on_mixtures_of_features(seed: int) -> None:
     with tempfile.TemporaryDirectory() as folder, pytest.MonkeyPatch.context() as monkeypatch:
         monkeypatch.setattr(search, "MIN_SHARED", 1)
-        problem = problem_of(mixture(seed, Path(folder)), symmetry=seed % 4 != 0)
+        protocol = mixture(seed, Path(folder))
+        # A drawn property may raise an error with some messages only, and such a model has no table search.
+        program = compile_model(protocol)
+        assume(not find_network_reads(program, [each.name for each in program.invariants]).why_not)
+        problem = problem_of(protocol, symmetry=seed % 4 != 0)
         faults = type(problem.system.protocol).faults
         if seed % 5 == 0 and faults and isinstance(faults[0], Crash) and not faults[0].stays_down:
             problem = replace(problem, reduction=replace(problem.reduction, uncounted={0: faults[0].times}))

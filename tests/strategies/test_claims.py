@@ -233,7 +233,7 @@ def test_a_counterexample_that_stays_unconfirmed_is_shown(monkeypatch):
 
 
 def give_up(first):
-    return (yield Search(first.run.parameters, "initial bounds", is_initial=True, states=1, capacity=first.needs))
+    return (yield Search(first.run.parameters, "initial bounds", is_initial=True, limit=1, capacity=first.needs))
 
 
 Round = Annotated[int, Range(0, "rounds")]
