@@ -28,7 +28,8 @@ def _perform_briefly(query, run, end):
         small = replace(run, limit=math.ceil(run.limit / 100))
         query = replace(query, options=replace(query.options, limits=replace(query.options.limits, states=STATES)))
     outcome = perform.perform(query, small, end)
-    return replace(outcome, run=replace(run, parameters=outcome.run.parameters))
+    share = outcome.share * small.count / run.count if isinstance(run, Walks) else 1.0
+    return replace(outcome, run=replace(run, parameters=outcome.run.parameters), share=share)
 
 
 def _prefer_reference(run, engine, *arguments, **options):
