@@ -138,7 +138,7 @@ def _list_reduced_runs(log: Log) -> Iterator[str]:
         elif isinstance(run, Search) and run.limit and result.engine == "reference":
             has_lower_limits = True
     if has_lower_limits:
-        yield "larger searches: on the reference engine, each gives up about 100 times sooner"
+        yield "larger searches: on the reference engine, each gives up far sooner"
     if taken < 0.9 * planned:
         cause = "the reference engine is slower" if is_slow else "the steps of this model are costly"
         yield f"{min(99.9, 100 - 100 * taken / planned):.1f}% of the random walks, because {cause}"

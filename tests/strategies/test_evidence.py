@@ -226,7 +226,7 @@ def test_a_pass_on_the_reference_engine_names_the_work_that_it_lost(variant, qui
     summary = brief.report(result, str)
     for part in (
         "% of the random walks",
-        "gives up 100 times sooner",
+        "gives up far sooner",
         "the size of nodes is fixed",
     ):
         assert any(part in each for each in as_data(result)["coverage"]["left_out"]), part

@@ -94,7 +94,9 @@ def test_an_optional_run_may_run_out_of_time_but_not_lose_its_worker():
 
 def test_skipped_and_weakened_runs_are_warnings():
     skipped = Outcome(Search({"height": 3}, "higher"), invalid="skipped")
-    assert decided(skipped, Outcome(Walks({"height": 3}, "walks", shortfall="fewer"))).warnings == ("skipped", "fewer")
+    lost = Walks({"height": 3}, "walks", is_required=False, shortfall="fewer")
+    assert decided(skipped, Outcome(lost)).warnings == ("skipped", "fewer")
+    assert decided(Outcome(replace(lost, is_required=True))).coverage.left_out == ("fewer",)
 
 
 @pytest.mark.parametrize(
