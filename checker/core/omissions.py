@@ -41,7 +41,7 @@ def list_gaps(log: Log) -> Iterator[str]:
     yield from (each.invalid for each in skipped.values())
     if capped := [each.capped for each in log.outcomes if each.capped and not each.run.is_required]:
         yield f"{capped[0]} in {len(capped)} of the optional searches at higher bounds; they cover nothing"
-    yield from (each.run.shortfall for each in log.outcomes if each.run.shortfall and not each.run.is_required)
+    yield from (each.run.shortfall for each in log.outcomes if each.run.shortfall and not each.lacks_native)
 
 
 def list_unfinished(log: Log) -> Iterator[str]:
@@ -96,8 +96,6 @@ def list_left_out(log: Log, scope: Scope, *, is_final: bool) -> Iterator[str]:
             listed += f"; and {len(missing) - MAX_LISTED} more"
         yield f"exhaustive searches at {listed} (too large for this check)"
     yield from _list_reduced_runs(log)
-    lowered = (each.run for each in log.outcomes if each.run.is_required and not each.lacks_native)
-    yield from dict.fromkeys(run.shortfall for run in lowered if run.shortfall)
 
 
 def _unexplored(log: Log, scope: Scope, explored: Sequence[Parameters]) -> list[str]:

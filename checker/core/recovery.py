@@ -30,8 +30,6 @@ class RecoveryResult:
     """The amount by which bounds were raised before a state counted as stuck."""
     down: tuple[str, ...] = ()
     """The processes that stay down in the counterexample."""
-    ignores_durations: bool = False
-    """Whether the model has timers. They expired in any order, so a stall that their durations cause was not sought."""
 
     def __str__(self) -> str:
         if self.certain is not None:

@@ -271,8 +271,6 @@ class Result:
             rows += [("left out", each) for each in self.coverage.left_out]
             if any(each.purpose == OVERTIME for each in self.coverage.runs):
                 rows.append((OVERTIME, "the declared bounds alone exceed the usual budget; lower ones check faster"))
-        if any(each.ignores_durations for each in self.recovery):
-            rows.append(("left out", "stalls that durations cause: in a recovery, timers expire in any order"))
         return rows
 
     @property

@@ -232,7 +232,8 @@ class _GoalCheck:
         literals = list_literals(self._compiled.program, result)
         result = replace(result, warnings=(*result.warnings, *model_caveats(self._compiled.program)), literals=literals)
         if self._compiled.program.timing:
-            result = replace(result, recovery=tuple(replace(each, ignores_durations=True) for each in result.recovery))
+            caveat = "recovery ignores durations: timers expire in any order, so it can miss a stall that they cause"
+            result = replace(result, warnings=(*result.warnings, caveat))
         return replace(result, follow_up=follow_up_arguments(planned, result))
 
 

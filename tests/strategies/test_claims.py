@@ -273,7 +273,7 @@ def test_long_walks_take_fewer_rounds_if_a_message_is_too_wide_and_say_so(monkey
     monkeypatch.setattr("quorate.checker.strategies.auto_bounds.long_walks.LONG_WALKS", 64)
     result = check_for(Certified())
     assert (result.verdict, result.coverage.widest["rounds"], result.fallbacks) == ("holds", 6, ())
-    assert "long walks beyond voters=3 rounds=6" in " ".join(result.coverage.left_out)
+    assert "the long walks reached only voters=3 rounds=6" in " ".join(result.warnings)
 
 
 def test_only_an_invariant_that_reads_no_state_counts_as_constant():

@@ -94,9 +94,7 @@ def test_an_optional_run_may_run_out_of_time_but_not_lose_its_worker():
 
 def test_skipped_and_weakened_runs_are_warnings():
     skipped = Outcome(Search({"height": 3}, "higher"), invalid="skipped")
-    lost = Walks({"height": 3}, "walks", is_required=False, shortfall="fewer")
-    assert decided(skipped, Outcome(lost)).warnings == ("skipped", "fewer")
-    assert decided(Outcome(replace(lost, is_required=True))).coverage.left_out == ("fewer",)
+    assert decided(skipped, Outcome(Walks({"height": 3}, "walks", shortfall="fewer"))).warnings == ("skipped", "fewer")
 
 
 @pytest.mark.parametrize(

@@ -224,7 +224,7 @@ def test_recovery_says_that_it_ignores_durations(build):
     """
     result = check(build("self.short, self.long = Timer(1), Timer(5)", protocol=protocol), recovery=True)
     assert result.verdict == "holds"
-    assert "left out: stalls that durations cause" in str(result)
+    assert any("ignores durations" in each for each in result.warnings)
 
 
 def test_lemma_about_deadlines_is_inferred(build):

@@ -212,7 +212,7 @@ class LongWalks:
             values = {name: given[name] + math.ceil(part * (run.parameters[name] - given[name])) for name in ranges}
             if (lower := bounds.update(run.parameters, values)) != run.parameters:
                 reached = format_bounds({name: lower[name] for name in (*bounds.clusters, *ranges)})
-                gap = f"long walks beyond {reached}, because the native engine cannot run higher bounds"
+                gap = f"the long walks reached only {reached}, because the native engine cannot run higher bounds"
                 yield replace(run, parameters=lower, shortfall=gap)
 
     def _phased(self, reached: Mapping[object, Parameters]) -> Focus:

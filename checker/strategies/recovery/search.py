@@ -200,6 +200,11 @@ class StuckSearch:
         name, checked = self._goal.name, enumerated.checked
         if sample.is_short or checked.is_short:
             yield _SHORT_WARNING
+        elif enumerated.is_spent:
+            yield (
+                f"{name} was checked in only the first {checked.states:,} states within the initial bounds; "
+                "to check all, add --exactly --symmetry --recovery, give a longer --time, or lower the bounds"
+            )
         if needed := tuple(sorted(checked.needed | sample.needed)):
             yield (
                 f"some states reached {name} only with a higher {' or '.join(needed)}; if the protocol itself has that "
