@@ -23,7 +23,7 @@ SECONDS_PER_WALK, SECONDS_PER_STATE = 220e-6, 2.5e-6
 """The most that a run may take for each walk, or each generated state of its limit: about twice what Raft takes."""
 
 WALKS_SETUP_SECONDS, SEARCH_SETUP_SECONDS, THOROUGH_SETUP_SECONDS = 0.5, 1.0, 3.0
-"""What a run gets besides, for its cross-checks and for the analysis of each process."""
+"""The nominal seconds added to a run's allowance for its set-up: cross-checks and the analysis of each process."""
 
 MAX_SEARCH_SECONDS = 15.0
 """The most for one search at raised bounds."""
