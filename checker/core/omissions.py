@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from ...traces.show import format_bounds, format_changes
 from .coverage import ANY, Coverage, Parameters
 from .runs import Log, Outcome, Scope, Search, Walks, is_within
-from .warning import TaggedWarning, WarningKind, select_warnings
+from .warning import ENGINE_FALLBACKS, TaggedWarning, WarningKind, select_warnings
 
 MAX_LISTED = 4
 """The most searches that a summary names. `-v` lists every run."""
@@ -21,7 +21,7 @@ def list_fallbacks(log: Log) -> Iterator[str]:
     """Yield a warning for each run that covered less because it was slower or lost a reduction."""
     for outcome in log.outcomes:
         if outcome.result is not None:
-            yield from select_warnings(outcome.result.warnings, WarningKind.ENGINE_FALLBACK)
+            yield from select_warnings(outcome.result.warnings, *ENGINE_FALLBACKS)
         if (reason := outcome.bounded) and isinstance(outcome.run, Search) and not outcome.run.is_initial:
             place = reason.place if isinstance(reason, TaggedWarning) else None
             yield TaggedWarning(reason, WarningKind.NETWORK_FALLBACK, str(reason), place)
@@ -94,7 +94,8 @@ def list_left_out(log: Log, scope: Scope, *, is_final: bool) -> Iterator[str]:
         listed = "; ".join(missing[:MAX_LISTED])
         if len(missing) > MAX_LISTED:
             listed += f"; and {len(missing) - MAX_LISTED} more"
-        yield f"exhaustive searches at {listed} (too large for this check)"
+        cause = "the check stopped early" if log.shortfall else "too large for this check"
+        yield f"exhaustive searches at {listed} ({cause})"
     yield from _list_reduced_runs(log)
 
 

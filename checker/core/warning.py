@@ -15,8 +15,13 @@ class WarningKind(Enum):
     IDLE_STEP = auto()
     VACUOUS_PROPERTY = auto()
     ENGINE_FALLBACK = auto()
+    RARE_FALLBACK = auto()
+    """Steps that the reference engine took because that was faster than starting again. No work was removed."""
     NETWORK_FALLBACK = auto()
     SYMMETRY_FALLBACK = auto()
+
+
+ENGINE_FALLBACKS = WarningKind.ENGINE_FALLBACK, WarningKind.RARE_FALLBACK
 
 
 class TaggedWarning(str):

@@ -8,7 +8,7 @@ from dataclasses import replace
 from ...models.language import Fifo, MessageSet, Network, Place
 from ..core import Result
 from ..core.diagnosis import DisabledOptimisation
-from ..core.warning import WarningKind, select_warnings
+from ..core.warning import ENGINE_FALLBACKS, WarningKind, select_warnings
 from .diagnosis.optimisations import lost_network_reduction, lost_symmetry, wants_symmetry
 from .phases import PhaseResult
 from .request import BoundsMode
@@ -23,8 +23,12 @@ def with_fallbacks(result: Result, ran: Sequence[PhaseResult]) -> Result:
     engine: dict[tuple[str, Place | None], str] = {}
     for warning in select_warnings(warnings, WarningKind.ENGINE_FALLBACK):
         engine.setdefault((warning.subject, warning.place), warning)
-    moved = select_warnings(warnings, WarningKind.ENGINE_FALLBACK, WarningKind.NETWORK_FALLBACK)
+    moved = select_warnings(warnings, *ENGINE_FALLBACKS, WarningKind.NETWORK_FALLBACK)
     fallbacks = [DisabledOptimisation("native_engine", *cause, is_warning=True) for cause in engine]
+    for rare in select_warnings(warnings, WarningKind.RARE_FALLBACK):
+        if (rare.subject, rare.place) not in engine:
+            reason = f"the reference engine took a few steps, and no work was left out: {rare.subject}"
+            fallbacks.append(DisabledOptimisation("native_engine", reason, rare.place))
     fallbacks += [fallback for each in ran for fallback in _lost_reductions(each)]
     # These networks have no bound to fall back to, so only the speed was lost.
     networks = (each.compiled.program.network for each in ran if each.compiled)

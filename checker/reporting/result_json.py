@@ -99,6 +99,7 @@ def _coverage(coverage: Coverage) -> dict[str, Any]:
     return {
         "given": _plain(coverage.given),
         "seen": coverage.seen and _plain(coverage.seen),
+        "passes_with": coverage.passes_with and _plain(coverage.passes_with),
         "begun": [_search(each) for each in coverage.begun],
         "walked": {"steps": coverage.walked, "on_cluster": coverage.on_cluster, "widest": _plain(coverage.widest)},
         "next": _plain(coverage.next),

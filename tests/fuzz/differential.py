@@ -100,6 +100,12 @@ class Sample:
         self.protocol, self.program, self.counts = protocol, program, counts
         self.system = System(protocol)
         self.steps = {}
+        nodes = list(ir.walk(*program.functions.values()))
+        consumed = {id(node.value) for node in nodes if isinstance(node, ir.ToSeq | ir.ToSet | ir.Sorted)}
+        # The encoding compares the lengths even if a loop leaves early. That can only block a proof.
+        self.has_lazy_strict_zip = any(
+            isinstance(node, ir.Zip) and node.strict and id(node) not in consumed for node in nodes
+        )
         *_, (_, initial) = self.system.attempts(None)  # with a Byzantine fault, the last process is faulty
         state = initial.state
         for number in range(STATES):
@@ -181,6 +187,10 @@ class Sample:
         missing, extra = expected.keys() - actual.keys(), actual.keys() - expected.keys()
         # The encoding also charges the failure of a step to its interruptions at later sync points.
         extra -= {(title + INTERRUPTED, None) for title, successor in expected if successor is None}
+        if self.has_lazy_strict_zip:
+            failing = {title for title, successor in extra if successor is None}
+            missing = {each for each in missing if each[0] not in failing}
+            extra -= {(title, None) for title in failing}
         if missing or extra:
             kinds = [
                 min(map(side.get, keys), default="no step") for side, keys in ((expected, missing), (actual, extra))
@@ -255,7 +265,7 @@ class Sample:
                 solver.add(*map(as_term, formulas))
                 answer = solver.check()
                 solver.pop()
-                if answer == wrong and actual == "failed" and has_quantifier:
+                if answer == wrong and actual == "failed" and (has_quantifier or self.has_lazy_strict_zip):
                     answer = z3.unknown
                 if answer == wrong:
                     raise self._mismatch(state, expected, actual, "")

@@ -4,6 +4,7 @@ import pytest
 
 from quorate.checker import ModelFailed, Scale, check, simulate
 from quorate.checker.core.warning import WarningKind, select_warnings
+from quorate.checker.engines.native import fallbacks
 from quorate.checker.engines.native.engine import NativeModel
 from quorate.checker.engines.native.layout import room
 
@@ -35,6 +36,15 @@ def test_reference_engine_expands_one_state_before_the_restart(monkeypatch):
     monkeypatch.setattr(NativeModel, "expanded", lambda self, words: states.append(words) or expanded(self, words))
     result = check(overflowing.SetMember(terms=6), exactly=True, engine="native", threads=1)
     assert (result.distinct_states, result.cut, len(states)) == (127, {"terms": 128}, 1)
+
+
+def test_steps_too_rare_for_a_restart_are_reported_without_a_warning(monkeypatch):
+    monkeypatch.setattr(fallbacks, "REFERENCE_COST", 0)
+    result = check(overflowing.SetMember(), exactly=True, engine="native")
+    (fallback,) = result.fallbacks
+    assert (result.distinct_states, result.warnings, fallback.is_warning) == (7, (), False)
+    assert fallback.place.source().strip() == "self.seen.add((flag, self.term))"
+    assert "no work was left out" in str(result)
 
 
 def test_discarded_step_with_too_many_messages_gets_more_slots():

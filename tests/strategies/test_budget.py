@@ -13,7 +13,7 @@ from quorate.checker import check, check_for
 from quorate.checker.core import Options
 from quorate.checker.core.runs import Outcome, Search, Walks
 from quorate.checker.engines.native.engine import watch
-from quorate.checker.reporting import brief
+from quorate.checker.reporting import brief, result_json
 from quorate.checker.runtime.meter import Cost
 from quorate.checker.strategies import perform as performing
 from quorate.checker.strategies.auto_bounds import budget, driver, overtime
@@ -194,6 +194,7 @@ def test_too_large_names_the_bounds_that_pass_and_the_way_on():
     assert (result.passing, result.follow_up) == (("-p", f"top={top}"), ("--time", "900"))
     assert f"quorate check LargeGrid -p top={top}" in brief.report(result, str)
     assert check(LargeGrid(top=top))
+    assert result_json.as_data(result)["coverage"]["passes_with"] == {"top": top}
 
 
 def test_spare_time_repeats_every_kind_of_long_walk_with_new_seeds():

@@ -101,14 +101,12 @@ class FallbackLog:
 
     @property
     def warnings(self) -> tuple[str, ...]:
-        """A warning for each line that caused fallbacks, unless they were too rare to be worth more room.
+        """A warning for each line that caused fallbacks. It has no count, so that equal warnings merge."""
+        return tuple(dict.fromkeys(self._describe(site) for site, _ in self._counts.most_common()))
 
-        It has no count, so that equal warnings merge.
-        """
-        sites = (site for site, _ in self._counts.most_common() if site in self._unavoidable)
-        return tuple(dict.fromkeys(map(_describe, sites)))
-
-
-def _describe(site: FallbackSite) -> str:
-    text = f"the slower reference engine took some steps: {site.what}" + (f", at {site.place}" if site.place else "")
-    return TaggedWarning(text, WarningKind.ENGINE_FALLBACK, site.what, site.place)
+    def _describe(self, site: FallbackSite) -> str:
+        kind = WarningKind.ENGINE_FALLBACK if site in self._unavoidable else WarningKind.RARE_FALLBACK
+        text = f"the slower reference engine took some steps: {site.what}"
+        if site.place:
+            text += f", at {site.place}"
+        return TaggedWarning(text, kind, site.what, site.place)

@@ -34,7 +34,7 @@ from ...core.claims import highest
 from ...core.recovery import RecoveryResult
 from ...core.runs import Log, Outcome, Run, Search, Walks
 from ...core.verdict import as_sample
-from ...core.warning import WarningKind, select_warnings
+from ...core.warning import ENGINE_FALLBACKS, select_warnings
 from ...runtime.deadline import Deadline
 from ..scheduler import Series, alone
 from .detector import Effort, StuckDetector
@@ -165,7 +165,7 @@ class StuckSearch:
         is_exhaustive = result.exhaustive and not undecided
         report = RecoveryResult(name, result.parameters, states, is_exhaustive, sample.states, undecided)
         is_shortest = bool(result.violations) and result.violations[0].shortest
-        fallbacks = tuple(select_warnings(result.warnings, WarningKind.ENGINE_FALLBACK))
+        fallbacks = tuple(select_warnings(result.warnings, *ENGINE_FALLBACKS))
         result = replace(as_sample(result), warnings=fallbacks, recovery=(report,))
         result = replace(result, stop_reason=stop.reason, interrupted=stop.reason is StopReason.INTERRUPTED)
         if sample.found is not None:

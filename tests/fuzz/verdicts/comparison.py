@@ -124,8 +124,8 @@ def _describe(error):
 def choose_modes(seed):
     """Return the modes for a seed. Machine code takes longer to compile than all the others take to run."""
     native = [mode for mode in MODES if mode.startswith("native")]
-    cheap = [mode for mode in MODES if not mode.startswith(("native", "command"))]
-    return [*cheap, *VARIANTS, *native[seed % 24 :][:1]]
+    cheap = [mode for mode in MODES if not mode.startswith(("native", "command", "starved"))]
+    return [*cheap, *VARIANTS, *[*native, "starved"][seed % 24 :][:1]]
 
 
 def choose_twin_modes(seed):

@@ -3,12 +3,14 @@
 A mode takes a `Case` and bounds, raises `MismatchError` if the oracle refutes the verdict, and otherwise returns it.
 """
 
+from dataclasses import replace
 from functools import partial
 from itertools import islice
 from unittest.mock import patch
 
 from quorate.checker import check, check_for, prove, replay
 from quorate.checker.core import Ceiling, Limits, NotReducible, Options, Verdict, WalkOptions
+from quorate.checker.core.coverage import OVERTIME
 from quorate.checker.core.focus import Focus
 from quorate.checker.core.proof import Answer
 from quorate.checker.engines.native import running
@@ -16,7 +18,9 @@ from quorate.checker.engines.native.engine import NativeWalker
 from quorate.checker.frontend import compile_model
 from quorate.checker.pipeline import execute
 from quorate.checker.pipeline.real_time import without_impossible
+from quorate.checker.runtime.meter import STEP_SECONDS
 from quorate.checker.strategies import shrinking
+from quorate.checker.strategies.auto_bounds import driver, overtime
 from quorate.checker.strategies.exhaustive import explore, run_on_engine
 from quorate.checker.strategies.problem import build_problem
 from quorate.checker.strategies.unbounded_network import check_unbounded
@@ -93,14 +97,16 @@ def sampled(case, bounds):
 
 
 def walks(case, bounds):
-    """Take walks that seek values, in a bag that soon overflows. They may miss a violation, but not invent one."""
+    """Take each kind of walk that seeks values, in a small bag. They may miss a violation, but not invent one."""
     problem = build_problem(compile_model(case.model), case.model(**bounds), None)
-    options = Options(threads=1, brief=True, focus=Focus(phased=True, seeks_values=True, prunes_overflow=True))
-    with patch.object(running, "MAX_WALK_SLOTS", 3):
-        walker = partial(NativeWalker, walks=WalkOptions(512, 60))
-        result = run_on_engine("native", problem, options, None, walker, walks=True).result()
-    for violation in without_impossible(result).violations:
-        case.confirm_violation(violation, bounds)
+    plain = Focus(phased=True, seeks_values=True, prunes_overflow=True)
+    walker = partial(NativeWalker, walks=WalkOptions(512, 60))
+    for focus in (replace(plain, by_rounds=True, is_frugal=True), replace(plain, by_rounds=True), plain):
+        options = Options(threads=1, brief=True, focus=focus)
+        with patch.object(running, "MAX_WALK_SLOTS", 3):
+            result = run_on_engine("native", problem, options, None, walker, walks=True).result()
+        for violation in without_impossible(result).violations:
+            case.confirm_violation(violation, bounds)
     return "missed" if case.truth(bounds).findings and not result.violations else result.verdict.value
 
 
@@ -184,6 +190,26 @@ def automatic(case, _):
     return result.verdict.value
 
 
+def starved(case, _):
+    """Check with so little work that the declared bounds need overtime, or are too large even for that."""
+    initial = STEP_SECONDS * len(case.truth({}).states) / 4
+    with (
+        patch.object(driver, "INITIAL_SECONDS", initial),
+        patch.object(overtime, "INITIAL_SECONDS", initial),
+        patch.object(overtime, "OVERTIME_SECONDS", initial * (1000 if len(case.source) % 2 else 2)),
+    ):
+        result = check_for(case.model(), recovery=False, threads=1)
+    case.confirm(result)
+    claims.confirm_claim(case, result)
+    coverage = result.coverage
+    if coverage.passes_with is not None and not result.violations:
+        case.confirm_pass(coverage.passes_with, "untrue lower bounds")
+        return "too large, passes below"
+    if any(run.purpose == OVERTIME for run in coverage.runs):
+        return f"{result.verdict.value} after overtime"
+    return result.verdict.value
+
+
 def _confirm_complete(case, result):
     """Confirm that higher bounds add no states, apart from the constants that the result lists."""
     names = [name for name in case.numbers if name not in result.coverage.fixed]
@@ -247,6 +273,7 @@ MODES = {
     "recovery": (recovery, lambda case: bool(case.goals)),
     "shrink": (shrink, lambda case: "is_faulty(" in case.source or "heard(" in case.source),
     "automatic": (automatic, _stays_small),
+    "starved": (starved, _stays_small),
     "subclass": (claims.subclass, _always),
     "patched": (claims.patched, _always),
     "waive": (claims.waive, claims.rules_of),
@@ -268,5 +295,5 @@ MODES = {
 }
 """Each mode, and the models to which it applies."""
 
-RAISE_BOUNDS = ("automatic", "prove", "prove-any", "prove-inferred", "command", "command-pass")
+RAISE_BOUNDS = ("automatic", "starved", "prove", "prove-any", "prove-inferred", "command", "command-pass")
 """The modes that start from the declared bounds and must cover higher ones by themselves."""

@@ -78,6 +78,16 @@ def test_fixed_bounds_match_the_oracle_on_a_few_models(mode, tmp_path):
     assert_mostly_decided(run_seeds(seeds, lambda _: [mode], tmp_path), mode, 0.5)
 
 
+def test_overtime_and_lower_bounds_match_the_oracle(tmp_path):
+    counts = run_seeds([0, 2, 7, 27], lambda _: ["starved"], tmp_path)
+    assert {name.removeprefix("starved: ") for name in counts if name.startswith("starved")} == {
+        "violated after overtime",
+        "inconclusive after overtime",
+        "holds after overtime",
+        "too large, passes below",
+    }
+
+
 def test_every_mode_matches_the_oracle(monkeypatch, tmp_path):
     monkeypatch.setattr(modes, "PROOF_SECONDS", AMPLE)
     models = 12
