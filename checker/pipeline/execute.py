@@ -52,6 +52,7 @@ from .recovery import plan_budget, plan_enumeration
 from .request import BoundsMode, CheckRequest
 from .rules import as_undecided, describe_later_error, find_earlier_violation, note_earlier_violation
 from .temporal import check_temporal_properties
+from .vacuity import warn_about_vacuity
 
 PREVIEW_STATES = 100_000
 """The limit of an early search for a deadlock or a temporal violation. Its phase repeats it."""
@@ -104,7 +105,9 @@ def _run_phases(protocol: Protocol, request: CheckRequest, progress: Progress, s
         elif phase is not None:
             skipped.append(phase)
     ranking = Ranking(ran, skipped, request.expected)
-    return _with_diagnosis(with_fallbacks(combine(ranking, goals), ran), ranking.lead)
+    result = with_fallbacks(combine(ranking, goals), ran)
+    result = warn_about_vacuity(result, ranking.main, partial(_search_again, scheduler, progress))
+    return _with_diagnosis(result, ranking.lead)
 
 
 def _plan_previews(protocol: Protocol, phases: Sequence[Phase], goals: Mapping[str, _GoalCheck]) -> dict[Work, Phase]:
@@ -149,7 +152,8 @@ def _check_safety(
     started = time.monotonic()
     broken = earlier[0].result if phase.kind is PhaseKind.GUARANTEES else None
     try:
-        result = explain_pruned_steps(_search(scheduler, plan, search, compiled, progress, broken), compiled)
+        result = _search(scheduler, plan, search, compiled, progress, broken)
+        result = explain_pruned_steps(_shrink(plan, search, result, progress), compiled)
     except ModelFailed as error:
         if broken is None:
             note_earlier_violation(error)
@@ -288,19 +292,27 @@ def _search(
         if search.bounds is BoundsMode.AUTOMATIC:
             focus = LongWalks(query, Bounds.of(compiled.program, plan.protocol), request.seed).focus()
             query = replace(query, options=replace(options, focus=focus))
-        result = run_simulation(query, search.engine, request.walks, wider=search.bounds is BoundsMode.AUTOMATIC)
-    elif search.bounds is BoundsMode.AUTOMATIC:
+        return run_simulation(query, search.engine, request.walks, wider=search.bounds is BoundsMode.AUTOMATIC)
+    if search.bounds is BoundsMode.AUTOMATIC:
         query = replace(query, symmetry=True, any_messages=search.unbounded_network, cluster=request.cluster)
         query = replace(query, ignored=plan.ignored)
         if request.state_limit:  # `perform` applies it, to the searches alone
             query = replace(query, options=replace(options, limits=replace(options.limits, states=None)))
         lead = next((each.found for each in broken.violations), None) if broken is not None else None
-        result = _search_automatically(scheduler, plan, search, compiled, query, lead)
-    else:
-        result = _explore(_resume_if_started(search, request), compiled, options)
-        if not (search.shrink and result.any_messages):  # on a bounded network the trace is already a shortest one
-            return result
-    return shrink_result(result, plan.protocol.parameters, replace(options, limits=Limits()), begin)
+        return _search_automatically(scheduler, plan, search, compiled, query, lead)
+    return _explore(_resume_if_started(search, request), compiled, options)
+
+
+def _search_again(scheduler: Scheduler, progress: Progress, plan: Plan) -> Result:
+    return _search(scheduler, plan, plan.main, _compile(plan), progress, None)
+
+
+def _shrink(plan: Plan, search: SearchPlan, result: Result, progress: Progress) -> Result:
+    is_single_search = not plan.request.walks and search.bounds is BoundsMode.FIXED
+    if is_single_search and not (search.shrink and result.any_messages):
+        return result  # on a bounded network the trace is already a shortest one
+    options = replace(_options(plan, search, progress), limits=Limits())
+    return shrink_result(result, plan.protocol.parameters, options, TracePrefix.of(plan.request.begin))
 
 
 def _search_automatically(

@@ -1,0 +1,54 @@
+"""The warnings of a pass about properties that nothing exercised, although they declare no witness."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable
+from dataclasses import replace
+
+from ...models.language.never import NEVER_PREFIX, NeverInvariant
+from ...models.language.protocol import as_instance_of, with_never
+from ..core import Result, Verdict
+from ..strategies.vacuity.search import OtherViolation, WitnessSearch
+from .commands import follow_up_arguments
+from .phases import PhaseResult
+from .plan import Plan
+
+IN_MEMORY_STATES = 10_000_000
+"""The generated states after which the repetition of a search on disk or on a cluster gives up."""
+
+EXTRA_SECONDS = 5.0
+"""The most that a search for witnesses adds to the user's time budget."""
+
+
+def warn_about_vacuity(result: Result, main: PhaseResult, search: Callable[[Plan], Result]) -> Result:
+    """Return a pass with its warnings, or the failed assertion that the `search` for a witness came across."""
+    plan, compiled = main.phase.searches, main.compiled
+    if result.verdict is not Verdict.HOLDS or result.interrupted or plan is None or compiled is None:
+        return result
+    if plan.request.begin is not None:  # the steps before the start state may have exercised the property
+        return result
+    started = time.monotonic()
+    names = [name for name in main.result.properties if not name.startswith(NEVER_PREFIX)]
+    try:
+        witnesses = WitnessSearch(compiled.program, compiled.problem.system, names)
+        warnings = witnesses.warnings(lambda never: search(_plan_search(plan, never)))
+    except KeyboardInterrupt:
+        return replace(result, interrupted=True)
+    except OtherViolation as other:
+        verdicts = {each.name: Verdict.VIOLATED for each in other.result.violations}
+        return replace(other.result, properties=verdicts, follow_up=follow_up_arguments(plan, other.result))
+    seconds = result.elapsed_seconds + time.monotonic() - started
+    return replace(result, warnings=(*result.warnings, *warnings), elapsed_seconds=seconds)
+
+
+def _plan_search(plan: Plan, never: NeverInvariant) -> Plan:
+    """Return the plan's widest search for safety violations, in memory and with `never` as its only property."""
+    search = replace(plan.safety or plan.main, deadlock=False)
+    if search.scale is not None:
+        search = replace(search, scale=None, limits=replace(search.limits, generated=IN_MEMORY_STATES))
+    if search.seconds is not None:
+        search = replace(search, seconds=min(search.seconds, EXTRA_SECONDS), limits=replace(search.limits, since=None))
+    protocol = as_instance_of(with_never(type(plan.protocol), never), plan.protocol)
+    request = replace(plan.request, deadlock=False, keep_going=False, cluster=None)
+    return Plan(protocol, (str(never),), request, search, None)

@@ -1,0 +1,178 @@
+"""Read the candidate witnesses of a property off its IR."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from enum import Enum
+from typing import NamedTuple
+
+from ....models.language import Map, Place
+from ....models.language.records import is_record_like, record_fields
+from ....models.semantics import State, System
+from ....models.semantics.domains import Domain, EnumDomain, MapDomain
+from ....models.semantics.shape import ProcessShape, Shape
+from ... import ir
+from ...ir.callgraph import fields_written, walk_reachable
+from ...ir.value_flow import Value, ValueFlow
+
+
+class Slot(NamedTuple):
+    """The place of one field in a state. `process` is None for a field of the protocol."""
+
+    process: int | None
+    position: int
+    domain: Domain
+    initial: object
+
+    def read(self, state: State) -> object:
+        """Return the field's value."""
+        fields = state.shared if self.process is None else state.processes[self.process]
+        return fields[self.position]
+
+    def write(self, state: State, value: object) -> State:
+        """Return the state with another value in the field."""
+        fields = list(state.shared if self.process is None else state.processes[self.process])
+        fields[self.position] = value
+        if self.process is None:
+            return state.with_shared(tuple(fields))
+        processes = list(state.processes)
+        processes[self.process] = tuple(fields)
+        return state._replace(processes=tuple(processes))
+
+
+@dataclass(frozen=True)
+class DerivedWitness:
+    """A field that differs from its default in some process of the `clusters`, or that contains a `case` of an enum.
+
+    A field of the protocol has no clusters.
+    """
+
+    clusters: tuple[str, ...]
+    field: str
+    case: Enum | None = None
+
+    def slots(self, system: System) -> list[Slot]:
+        """Return the field's place in each process."""
+        shape = system.shape
+        owners: list[tuple[int | None, Shape | ProcessShape]] = [(None, shape)]
+        if self.clusters:
+            owners = [
+                (n, shape.shapes[ref.cluster]) for n, ref in enumerate(shape.refs) if ref.cluster in self.clusters
+            ]
+        slots = []
+        for process, owner in owners:
+            for position, field in enumerate(owner.fields):
+                if field.name == self.field:
+                    slots.append(Slot(process, position, field.domain, owner.initial[position]))
+        return slots
+
+    def is_shown_by(self, slot: Slot, value: object) -> bool:
+        """Return whether this value of the field satisfies the witness."""
+        if self.case is None:
+            return value != slot.initial
+        return contains_case(value, self.case)
+
+
+def derive_witnesses(program: ir.Program, system: System, declared: ir.Property) -> list[DerivedWitness]:
+    """Return a witness for each field that a property reads, and for each case of such a field that it names."""
+    nodes = list(walk_reachable(program, *program.functions[declared.function].body))
+    constants = fields_written(program, *(program.functions[name] for name in program.initial))
+    literals = [node.value for node in nodes if isinstance(node, ir.Literal)]
+    cases, changes = [], []
+    for changed in dict.fromkeys(_fields_read(program, nodes)):
+        slots = changed.slots(system)
+        if not slots:
+            continue
+        if changed.field not in constants:
+            changes.append(changed)
+        for case in cases_of(slots[0].domain):
+            if any(contains_case(literal, case) for literal in literals):
+                cases.append(DerivedWitness(changed.clusters, changed.field, case))
+    return [*cases, *changes]
+
+
+def _fields_read(program: ir.Program, nodes: list[ir.Node]) -> Iterator[DerivedWitness]:
+    """Yield the fields that the model declares. The engines keep others for disks and timers."""
+    for node in nodes:
+        if not isinstance(node, ir.ReadField):
+            continue
+        if isinstance(node.owner.type, ir.ProcessT):
+            classes = {cls for cls in node.owner.type.classes if hasattr(cls, node.name)}
+            clusters = tuple(each.name for each in program.clusters if classes.intersection(each.process.classes))
+            if clusters:
+                yield DerivedWitness(clusters, node.name)
+        elif hasattr(program.cls, node.name):
+            yield DerivedWitness((), node.name)
+
+
+def cases_of(domain: Domain) -> list[Enum]:
+    """Return the members of the enums and `Literal` types within a domain."""
+    if isinstance(domain, EnumDomain):
+        return list(domain.values())
+    return list(dict.fromkeys(case for part in value_parts(domain) for case in cases_of(part)))
+
+
+def value_parts(domain: Domain) -> tuple[Domain, ...]:
+    """Return the component domains, without the keys of a map, which every value has."""
+    return (domain.item,) if isinstance(domain, MapDomain) else domain.parts
+
+
+def contains_case(value: object, case: Enum) -> bool:
+    """Return whether a frozen value is the case, or has it at any depth."""
+    if isinstance(value, Map):
+        return any(contains_case(item, case) for item in value.values())
+    if isinstance(value, tuple | frozenset):
+        return any(contains_case(item, case) for item in value)
+    if is_record_like(type(value)):
+        return any(contains_case(getattr(value, name), case) for name in record_fields(type(value)))
+    return isinstance(value, str | Enum) and value == case
+
+
+class Assignments:
+    """The lines of a program that assign each field."""
+
+    def __init__(self, program: ir.Program) -> None:
+        self._program = program
+        self._flow = ValueFlow(program, ())
+
+    def setters(self, witness: DerivedWitness) -> list[Place]:
+        """Return the assignments that may satisfy a witness. Those that name its case come first."""
+        named, others = [], []
+        for value in self._stored(witness):
+            origins = [each.expr for each in self._flow.origins([value])]
+            if witness.case is None:
+                others.append(value.expr.place)
+            elif any(_names(node, witness.case) for node in ir.walk(*origins)):
+                named.append(value.expr.place)
+            elif not all(isinstance(each, ir.Literal) for each in origins):
+                others.append(value.expr.place)
+        return [*named, *others]
+
+    def declaration(self, witness: DerivedWitness) -> Place:
+        """Return the line that declares the field."""
+        fields = list(self._program.shared)
+        if witness.clusters:
+            classes = self._classes(witness)
+            fields = [
+                field for each in self._program.processes if classes & {*each.type.classes} for field in each.fields
+            ]
+        return next(each.place for each in fields if each.name == witness.field)
+
+    def _classes(self, witness: DerivedWitness) -> set[type]:
+        chosen = (each for each in self._program.clusters if each.name in witness.clusters)
+        return {cls for each in chosen for cls in each.process.classes}
+
+    def _stored(self, witness: DerivedWitness) -> Iterator[Value]:
+        classes = self._classes(witness)
+        for (owner, name), values in self._flow.stored.items():
+            if isinstance(owner, ir.ProcessT):
+                is_own = not classes.isdisjoint(owner.classes)
+            else:
+                is_own = isinstance(owner, ir.ProtocolT) and not witness.clusters
+            if is_own and name == witness.field:
+                yield from values
+
+
+def _names(node: ir.Node, case: Enum) -> bool:
+    return isinstance(node, ir.Literal) and contains_case(node.value, case)

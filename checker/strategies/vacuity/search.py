@@ -1,0 +1,177 @@
+"""Look for the derived witnesses of a passing check, and warn about each property that lacks one.
+
+Nearly all show up within a few walks in CPython. Only for the rest, and only if a property depends on them, are the
+searches of the check repeated.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
+from functools import cached_property
+from itertools import cycle, islice
+from random import Random
+
+from ....models.language import ModelError, Place
+from ....models.language.literals import StringLiteral
+from ....models.language.never import NeverInvariant
+from ....models.semantics import Outcome, PropertyFailed, State, Step, System
+from ....traces import Moment
+from ....traces.show import format_source_path, show
+from ...core import Result
+from ...core.vacuity import describe_vacuous
+from ...ir import Program
+from ..bounds import Bounds
+from ..recovery.walks import take_walk
+from .derivation import Assignments, DerivedWitness, Slot, derive_witnesses
+from .expressions import never_any
+from .relevance import Relevance
+
+FIRST_WALKS = 4
+"""The walks at the given bounds, and then at wider ones, before the properties are sampled."""
+
+MORE_WALKS = 60
+"""The further walks for witnesses that a property needs. They take a fraction of the time of a compilation."""
+
+MAX_INITIAL_STATES = 100
+
+Seek = Callable[[NeverInvariant], Result]
+"""Repeat the searches of the check with this invariant alone."""
+
+
+class OtherViolation(Exception):
+    """The search for a witness made an assertion fail."""
+
+    def __init__(self, result: Result) -> None:
+        super().__init__(result.reason)
+        self.result = result
+
+
+class WitnessSearch:
+    """The derived witnesses of the named properties, except those that declare their own."""
+
+    def __init__(self, program: Program, system: System, names: Sequence[str]) -> None:
+        self._program, self._given, self._random = program, system, Random(0)
+        self._witnesses: dict[str, list[DerivedWitness]] = {}
+        for each in (*program.invariants, *program.step_invariants):
+            if each.name in names and each.witness is None:
+                self._witnesses[each.name] = derive_witnesses(program, system, each)
+        self._unseen = {each for own in self._witnesses.values() for each in own}
+        self._slots: dict[tuple[System, DerivedWitness], list[Slot]] = {}
+        self._reached: dict[System, list[tuple[Step, State]]] = {}
+        self._relevance: dict[str, Relevance] = {}
+
+    def warnings(self, seek: Seek) -> list[str]:
+        """Return a warning for each vacuous property. Raises: `OtherViolation`, `ModelFailed`, `KeyboardInterrupt`."""
+        for _ in range(FIRST_WALKS):
+            self._walk(self._given)
+        if not self._unseen:
+            return []
+        systems = self._systems()
+        for _ in range(FIRST_WALKS):
+            self._walk(systems[-1])
+        self._sample()
+        for system in islice(cycle(systems), MORE_WALKS):
+            if not self._open():
+                break
+            self._walk(system)
+        is_decided = self._search(seek)
+        return [self._describe(name, needed, is_decided=is_decided) for name, needed in self._needs()]
+
+    def _systems(self) -> list[System]:
+        """Return the given system and a wider one. A field may change only at higher bounds, or after a fault."""
+        protocol = self._given.protocol
+        with suppress(ModelError):  # the model need not support wider bounds
+            wider = type(protocol)(**Bounds.of(self._program, protocol).widen())
+            return [self._given, System(wider, self._given.without)]
+        return [self._given]
+
+    def _walk(self, system: System) -> None:
+        if not self._unseen:
+            return
+        with suppress(ModelError, PropertyFailed):
+            attempts = islice(system.attempts(None), MAX_INITIAL_STATES)
+            initial = [Moment(step, (), tried.state) for step, tried in attempts if isinstance(tried, Outcome)]
+            if not initial:
+                return
+            for moment in take_walk(system, self._random.choice(initial), self._random):
+                assert moment.state is not None
+                self._observe(system, moment.state)
+                if not moment.step.is_crash:  # some step invariants do not apply to a crash
+                    self._reached.setdefault(system, []).append((moment.step, moment.state))
+
+    def _observe(self, system: System, state: State) -> None:
+        for witness in list(self._unseen):
+            if (system, witness) not in self._slots:
+                self._slots[system, witness] = witness.slots(system)
+            if any(witness.is_shown_by(slot, slot.read(state)) for slot in self._slots[system, witness]):
+                self._unseen.remove(witness)
+
+    def _sample(self) -> None:
+        if not self._reached:
+            return
+        system, reached = list(self._reached.items())[-1]
+        for name, witnesses in self._witnesses.items():
+            if not self._unseen.isdisjoint(witnesses):
+                self._relevance[name] = Relevance(system, name, witnesses)
+                self._relevance[name].sample(reached, self._unseen)
+
+    def _needs(self) -> Iterator[tuple[str, list[DerivedWitness]]]:
+        """Yield each property that is vacuous so far, with the witnesses of which it needs one."""
+        for name, relevance in self._relevance.items():
+            if needed := relevance.needed(self._unseen):
+                yield name, needed
+
+    @cached_property
+    def _assignments(self) -> Assignments:
+        return Assignments(self._program)
+
+    def _open(self) -> list[DerivedWitness]:
+        """Return the needed witnesses that some line may still satisfy."""
+        needed = dict.fromkeys(each for _, own in self._needs() for each in own)
+        return [each for each in needed if self._assignments.setters(each)]
+
+    def _search(self, seek: Seek) -> bool:
+        """Search for the open witnesses until none is found. Return whether that search finished."""
+        while sought := self._open():
+            never = never_any(self._given, sought)
+            try:
+                result = seek(never)
+            except ModelError:  # the expression may be outside the compiled subset
+                return False
+            if result.interrupted:
+                raise KeyboardInterrupt
+            if any(each.name != str(never) for each in result.violations):
+                raise OtherViolation(result)
+            if not result.violations:
+                return result.exhaustive and (result.coverage is None or result.coverage.minimum_met)
+            trace = result.violations[0].found
+            if trace is not None and (state := trace.moments[-1].state) is not None:
+                self._observe(trace.system, state)
+            if self._unseen.issuperset(sought):  # a limit ended the search before it had the trace
+                self._unseen.difference_update(sought)
+        return True
+
+    def _describe(self, name: str, needed: Sequence[DerivedWitness], *, is_decided: bool) -> str:
+        events = " or ".join(map(_describe_event, needed))
+        setters = [place for each in needed for place in self._assignments.setters(each)]
+        if not setters:
+            declared = _describe_place(self._assignments.declaration(needed[0]))
+            cause = f"no step makes that assignment ({needed[0].field} is declared at {declared})"
+            return describe_vacuous(name, f"is vacuous: it can fail only after {events}, but {cause}")
+        line = f"it is set at {_describe_place(setters[0])}"
+        if is_decided:
+            return describe_vacuous(name, f"is vacuous: it can fail only after {events}, but no run got there; {line}")
+        cause = "no run got there before the search stopped"
+        return describe_vacuous(name, f"may be vacuous: it can fail only after {events}, but {cause}; {line}")
+
+
+def _describe_event(witness: DerivedWitness) -> str:
+    if witness.case is None:
+        return f"{witness.field} changes"
+    case = f'"{witness.case}"' if isinstance(witness.case, StringLiteral) else show(witness.case)
+    return f"{witness.field} takes the value {case}"
+
+
+def _describe_place(place: Place) -> str:
+    return f"{format_source_path(place.file)}:{place.line}"
