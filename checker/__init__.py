@@ -19,6 +19,8 @@ if TYPE_CHECKING:
     from .strategies.shrinking import shrink
     from .strategies.test_generation import Tour, tour
     from .strategies.trace_migration import Refound, refind
+    from .workflows.mutation.analysis import mutate
+    from .workflows.mutation.result import Fate, Mutation
 else:
     _EXPORTS = {
         "strategies.trace_migration": ("Refound", "refind"),
@@ -31,6 +33,8 @@ else:
         "pipeline.proving.api": ("bmc", "prove"),
         "core": ("Limits", "ModelFailed", "Result", "Scale", "SelfCheckFailed", "Verdict", "Violation"),
         "core.proof": ("Answer", "Proof", "ProofOutcome"),
+        "workflows.mutation.analysis": ("mutate",),
+        "workflows.mutation.result": ("Fate", "Mutation"),
     }
 
     def __getattr__(name):
@@ -44,9 +48,11 @@ else:
 __all__ = [
     "Answer",
     "Executable",
+    "Fate",
     "Function",
     "Limits",
     "ModelFailed",
+    "Mutation",
     "Proof",
     "ProofOutcome",
     "Refound",
@@ -60,6 +66,7 @@ __all__ = [
     "bmc",
     "check",
     "check_for",
+    "mutate",
     "prove",
     "refind",
     "replay",

@@ -20,7 +20,7 @@ LAYERS = [
     ["checker/cli", "testing"],
 ]
 LAYER = {package: number for number, packages in enumerate(LAYERS) for package in packages}
-FACADES = {"checker/__init__.py": "checker/pipeline", "checker/__main__.py": "checker/cli"}
+FACADES = {"checker/__init__.py": "checker/workflows", "checker/__main__.py": "checker/cli"}
 
 ENGINE_IMPORTS = {
     "reference": [],

@@ -25,6 +25,7 @@ SUBCOMMANDS = {
         "ci": "Replay the saved counterexamples, then run every configured check.",
         "config": "Show the checks that quorate ci runs and the source of each setting.",
         "compare": "Compare a candidate change with its BASE protocol.",
+        "mutate": "Break one line of MODEL at a time, and list the edits that no property catches.",
     },
     "Inspect a model": {
         "list": "List the bundled models and their default parameters.",

@@ -28,12 +28,11 @@ from .quantities import as_seconds
     "seconds",
     callback=as_seconds,
     metavar="TIME",
-    help="Time budget for a search with automatic bounds: 90 (s), 5m, 2h.  [default: 10, unless bounds are fixed]",
+    help="Time budget for a search with automatic bounds: 90 (s), 5m, 2h.",
 )
 @options.exactly
 @options.properties
-@click.option("--waive", multiple=True, metavar="NAME", help="Skip a design rule, never a guarantee. Repeatable.")
-@click.option("--waive-rules", is_flag=True, help="Skip every design rule.")
+@options.waivers
 @options.never
 @options.without
 @options.begin

@@ -180,6 +180,11 @@ properties = click.option(
     help="Check only this property; may be repeated. Default: all except lemmas.",
 )
 
+waivers = compose(
+    click.option("--waive", multiple=True, metavar="NAME", help="Skip a design rule, never a guarantee. Repeatable."),
+    click.option("--waive-rules", is_flag=True, help="Skip every design rule."),
+)
+
 exactly = click.option("--exactly", is_flag=True, help="Use the model's default bounds as fixed bounds.")
 
 without = click.option(
@@ -253,14 +258,24 @@ solver = compose(
     click.option("--seed", type=int, default=0, show_default=True, help="Random seed for the solver."),
 )
 
+result_file = click.option(
+    "--output",
+    metavar="FILE",
+    callback=parse_path,
+    help="Write the result to FILE in the chosen format; text still goes to standard output.",
+)
+
+progress = click.option(
+    "--progress",
+    type=click.Choice(["auto", "live", "plain", "off"]),
+    default="auto",
+    show_default=True,
+    help="Progress on standard error: one updating line, periodic lines, or none.",
+)
+
 reporting = compose(
     text_or_json,
-    click.option(
-        "--output",
-        metavar="FILE",
-        callback=parse_path,
-        help="Write the result to FILE in the chosen format; text still goes to standard output.",
-    ),
+    result_file,
     click.option(
         "--trace",
         metavar="FILE",
@@ -274,13 +289,7 @@ reporting = compose(
         help="Save each counterexample in FOLDER under a stable name, as a regression trace.",
     ),
     click.option("-q", "--quiet", is_flag=True, help="Print only the verdict, with warnings on standard error."),
-    click.option(
-        "--progress",
-        type=click.Choice(["auto", "live", "plain", "off"]),
-        default="auto",
-        show_default=True,
-        help="Progress on standard error: one updating line, periodic lines, or none.",
-    ),
+    progress,
     click.option("--allow-inconclusive", is_flag=True, help="Exit with 0 instead of 3 if a limit stops the run."),
 )
 

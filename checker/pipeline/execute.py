@@ -308,6 +308,8 @@ def _search_again(scheduler: Scheduler, progress: Progress, plan: Plan) -> Resul
 
 
 def _shrink(plan: Plan, search: SearchPlan, result: Result, progress: Progress) -> Result:
+    if plan.request.is_brief:
+        return result
     is_single_search = not plan.request.walks and search.bounds is BoundsMode.FIXED
     if is_single_search and not (search.shrink and result.any_messages):
         return result  # on a bounded network the trace is already a shortest one

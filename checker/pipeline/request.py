@@ -82,6 +82,8 @@ class CheckRequest:
     # Choices that the signatures of the Python functions make; None leaves them to the planner
     bounds: BoundsMode | None = None
     network: NetworkMode | None = None
+    is_brief: bool = False
+    """Whether only the verdict matters, so that no trace is shrunk and no search is repeated for a warning."""
 
     def for_model(self, model: ModelSpec) -> CheckRequest:
         """Return this request with the bounds and start state that a model specification names."""

@@ -32,7 +32,9 @@ def warn_about_vacuity(result: Result, main: PhaseResult, search: Callable[[Plan
     names = [name for name in main.result.properties if not name.startswith(NEVER_PREFIX)]
     try:
         witnesses = WitnessSearch(compiled.program, compiled.problem.system, names)
-        warnings = witnesses.warnings(lambda never: search(_plan_search(plan, never)))
+        warnings = witnesses.warnings(
+            None if plan.request.is_brief else lambda never: search(_plan_search(plan, never))
+        )
     except KeyboardInterrupt:
         return replace(result, interrupted=True)
     except OtherViolation as other:

@@ -47,6 +47,11 @@ def prepare_loops(function: FunctionType, reorderings: Iterable[orders.Reorderin
         vars(function)["__quorate_definition__"] = written[0]
 
 
+def forget_loops(function: FunctionType) -> None:
+    """Let `prepare_loops` recompile a function again, since it has been rewritten."""
+    _prepared.pop(function, None)
+
+
 class _Reordering(ast.NodeTransformer):
     def __init__(self, levels: Mapping[ast.expr | None, int]) -> None:
         self._levels = levels

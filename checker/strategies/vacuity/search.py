@@ -61,7 +61,7 @@ class WitnessSearch:
         self._reached: dict[System, list[tuple[Step, State]]] = {}
         self._relevance: dict[str, Relevance] = {}
 
-    def warnings(self, seek: Seek) -> list[str]:
+    def warnings(self, seek: Seek | None) -> list[str]:
         """Return a warning for each vacuous property. Raises: `OtherViolation`, `ModelFailed`, `KeyboardInterrupt`."""
         for _ in range(FIRST_WALKS):
             self._walk(self._given)
@@ -75,7 +75,7 @@ class WitnessSearch:
             if not self._open():
                 break
             self._walk(system)
-        is_decided = self._search(seek)
+        is_decided = seek is not None and self._search(seek)
         return [self._describe(name, needed, is_decided=is_decided) for name, needed in self._needs()]
 
     def _systems(self) -> list[System]:
@@ -162,7 +162,7 @@ class WitnessSearch:
         line = f"it is set at {_describe_place(setters[0])}"
         if is_decided:
             return describe_vacuous(name, f"is vacuous: it can fail only after {events}, but no run got there; {line}")
-        cause = "no run got there before the search stopped"
+        cause = "none of the runs that were tried got there"
         return describe_vacuous(name, f"may be vacuous: it can fail only after {events}, but {cause}; {line}")
 
 

@@ -3,6 +3,8 @@
 A mode takes a `Case` and bounds, raises `MismatchError` if the oracle refutes the verdict, and otherwise returns it.
 """
 
+import re
+from collections import defaultdict
 from dataclasses import replace
 from functools import partial
 from itertools import islice
@@ -18,12 +20,15 @@ from quorate.checker.engines.native.engine import NativeWalker
 from quorate.checker.frontend import compile_model
 from quorate.checker.pipeline import execute
 from quorate.checker.pipeline.real_time import without_impossible
+from quorate.checker.pipeline.vacuity import warn_about_vacuity
 from quorate.checker.runtime.meter import STEP_SECONDS
 from quorate.checker.strategies import shrinking
 from quorate.checker.strategies.auto_bounds import driver, overtime
 from quorate.checker.strategies.exhaustive import explore, run_on_engine
 from quorate.checker.strategies.problem import build_problem
 from quorate.checker.strategies.unbounded_network import check_unbounded
+from quorate.models.semantics import Outcome, System
+from quorate.models.semantics.traversal import BreadthFirst
 from quorate.traces import Replay
 
 from ...native.interning import tuned
@@ -160,6 +165,32 @@ def interned(case, bounds):
     return result.verdict.value
 
 
+def vacuity(case, bounds):
+    """Look for derived witnesses. A warning must name only fields and cases that no reachable state has."""
+    with patch.object(execute, "warn_about_vacuity", warn_about_vacuity):
+        result = _check(case, bounds)
+    claims_made = [each for each in result.warnings if " is vacuous: it can fail only after " in each]
+    if not claims_made:
+        return result.verdict.value
+    system = System(case.model(**bounds))
+
+    def successors(state):
+        outcomes = (tried for _, tried in system.attempts(state) if isinstance(tried, Outcome))
+        return [each.state for each in outcomes if system.within(each.state)]
+
+    owners = [system.shape, *(system.shape.shapes[ref.cluster] for ref in system.refs)]
+    values = defaultdict(set)
+    for state in filter(None, BreadthFirst([None], successors)):
+        for number, (owner, stored) in enumerate(zip(owners, (state.shared, *state.processes), strict=True)):
+            for field, value in zip(owner.fields, stored, strict=True):
+                values[field.name, number].add(value)
+    for text in claims_made:
+        for name in re.findall(r"(\w+) changes", text):
+            if all(len(seen) > 1 for (field, _), seen in values.items() if field == name):
+                raise MismatchError("false vacuity warning", text)
+    return "vacuous"
+
+
 def shrink(case, bounds):
     """Shrink a counterexample, which other modes do not. It must still be one, also after it is saved and replayed."""
     with patch.object(execute, "shrink_result", shrinking.shrink_result):
@@ -274,6 +305,7 @@ MODES = {
     "shrink": (shrink, lambda case: "is_faulty(" in case.source or "heard(" in case.source),
     "automatic": (automatic, _stays_small),
     "starved": (starved, _stays_small),
+    "vacuity": (vacuity, lambda case: not case.truth({}).findings),
     "subclass": (claims.subclass, _always),
     "patched": (claims.patched, _always),
     "waive": (claims.waive, claims.rules_of),

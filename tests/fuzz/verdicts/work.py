@@ -59,6 +59,7 @@ def counted_work():
         for module in (execute, proof_search):
             patch.setattr(module, "shrink_result", lambda result, *_: result)
         patch.setattr(execute, "diagnose", lambda *_: None)
+        patch.setattr(execute, "warn_about_vacuity", lambda result, *_: result)  # it has a mode of its own
         # For a tiny model, reading its classes again in each mode would take most of the time.
         patch.setattr(typing, "get_type_hints", _remember_hints(typing.get_type_hints))
         for module in (problem, proof_goal):

@@ -1,0 +1,167 @@
+"""The plan of a mutation analysis: a short search of every edit first, and then the full check of the rest."""
+
+from __future__ import annotations
+
+import math
+import time
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import dataclass, replace
+
+from ....models.language import ModelError, Protocol
+from ....models.language.protocol import explicit_parameters
+from ...core import Limits, Options, Result, StopReason, Verdict
+from ...core.runs import Outcome, Run
+from ...frontend import compile_model
+from ...pipeline.execute import run_check
+from ...pipeline.request import BoundsMode, CheckRequest
+from ...runtime.deadline import Deadline
+from ...runtime.resources import divide_memory
+from ...strategies.scheduler import Scheduler, Series, Work, alone
+from .behaviour import BehaviourSample
+from .edits import list_edits
+from .mistakes import EditKind
+from .result import EditResult, Fate, Mutation
+from .trial import Trial, judge, try_edit
+
+SHORT_STATES = 100_000
+"""The states of the short search. It catches most edits within a few hundred."""
+
+_SHORT, _FULL, _ORIGINAL = "short search", "full check", "original"
+
+
+@dataclass(frozen=True)
+class _Check(Run):
+    """A check of the edit with this number, or of the original."""
+
+    number: int = -1
+
+
+def mutate(
+    protocol: Protocol,
+    seconds: float | None = None,
+    *,
+    properties: Iterable[str] | None = None,
+    waive: Iterable[str] = (),
+    waive_rules: bool = False,
+    threads: int | None = None,
+) -> Mutation:
+    """Break one line of a protocol at a time, and return which edits its check catches: `mutate(Election())`.
+
+    The check is that of `check_for` or, if you set a parameter, the search within those bounds. If the protocol is a
+    candidate change, only its own lines are edited. Edits are made in worker processes, and never in files. After
+    `seconds`, the remaining edits are left unchecked. The other arguments are those of `check`.
+
+    Raises: `ModelError` if the model is invalid, or has no line to edit.
+    """
+    request = CheckRequest(
+        explicit=explicit_parameters(protocol),
+        properties=None if properties is None else tuple(properties),
+        waive=tuple(waive),
+        waive_rules=waive_rules,
+        threads=threads,
+    )
+    return Analysis(protocol, request).run(seconds)
+
+
+class Analysis:
+    """The checks of a protocol and of its edits. Raises: `ModelError` if it is invalid, or has no line to edit."""
+
+    def __init__(self, protocol: Protocol, request: CheckRequest) -> None:
+        self._started = request.since or time.monotonic()
+        self._protocol, self._program = protocol, compile_model(protocol)
+        self._edits = list_edits(self._program)
+        if not self._edits:
+            what = f"{self._program.name} has no condition, assignment or durable field to edit"
+            raise ModelError("no-edits", what, instead="name a model or a candidate change whose steps have some")
+        self._workers = divide_memory(None, Options(Limits(), threads=request.threads).workers, at_least=1)
+        # Each check has its own clock, and its share of the memory.
+        self._full = replace(request, threads=1, since=None, memory_limit=self._workers.each, is_brief=True)
+        self._short = replace(self._full, bounds=BoundsMode.FIXED, symmetry=True, keep_going=True)
+        self._short = replace(self._short, state_limit=SHORT_STATES)
+        self._sample: BehaviourSample | None = None
+        self._original: Result | None = None
+        self._trials: dict[int, Trial] = {}
+        self._invalid: set[int] = set()
+        self._searched: set[int] = set()
+
+    def run(self, seconds: float | None, progress: Callable[[Callable[[], str]], None] = lambda line: None) -> Mutation:
+        """Check until all edits are decided, the time is over or the user interrupts. Raises: as `run_check`."""
+        # This finds a broken model at once, and leaves the workers with the modules and kernels that they share.
+        first = run_check(self._protocol, replace(self._short, keep_going=False))
+        if first.violations or first.interrupted:
+            self._original = first if first.violations else None
+            return self._result(is_interrupted=first.interrupted)
+        work = Work(self._plan(), self._perform, self._note, Deadline.after(seconds or math.inf, self._started))
+        with Scheduler(self._workers.workers) as scheduler:
+            log = scheduler.finish(work, lambda _: progress(self._describe_progress))
+        return self._result(is_interrupted=log.stop.reason is StopReason.INTERRUPTED, first=first)
+
+    def _plan(self) -> Series:
+        yield [alone(_Check({}, _ORIGINAL)), self._check_edits()]
+
+    def _check_edits(self) -> Series:
+        yield [alone(_Check({}, _SHORT, number=number)) for number in self._open()]
+        if numbers := self._open():
+            self._sample = BehaviourSample(self._program, self._protocol)
+        # If the time runs out, the edits that are likeliest to matter have been checked.
+        numbers.sort(key=lambda number: list(EditKind).index(self._edits[number].kind))
+        yield [alone(_Check({}, _FULL, number=number)) for number in numbers]
+
+    def _open(self) -> list[int]:
+        needed = [number for number, edit in enumerate(self._edits) if not (edit.is_harmless or edit.lacks_fault)]
+        return [number for number in needed if number not in self._trials and number not in self._invalid]
+
+    def _perform(self, run: Run, end: float) -> Iterator[Outcome]:
+        assert isinstance(run, _Check)
+        if run.purpose == _ORIGINAL:
+            yield Outcome(run, detail=run_check(self._protocol, self._full))
+        elif run.purpose == _SHORT:
+            yield Outcome(run, detail=try_edit(self._protocol, self._edits[run.number], self._short, None))
+        else:
+            yield Outcome(run, detail=try_edit(self._protocol, self._edits[run.number], self._full, self._sample))
+
+    def _note(self, outcome: Outcome) -> bool:
+        """Record an outcome, and return whether the original has failed."""
+        run, found = outcome.run, outcome.detail
+        assert isinstance(run, _Check)
+        if outcome.stop.reason is StopReason.WORKER_LOST and run.purpose == _FULL:
+            self._trials[run.number] = Trial(None, reason=str(outcome.stop))
+        if outcome.stop:
+            return False
+        if run.purpose == _ORIGINAL:
+            self._original = None if found.interrupted else found
+            return self._original is not None and not found
+        self._searched.add(run.number)
+        if found is None:
+            self._invalid.add(run.number)
+        elif run.purpose == _FULL or found.verdict is Verdict.VIOLATED:
+            self._trials[run.number] = found
+        return False
+
+    def _describe_progress(self) -> str:
+        verdicts = [each.verdict for each in self._trials.values()]
+        waiting = self._open()
+        passed = len(self._searched.intersection(waiting))
+        counts = f"{verdicts.count(Verdict.VIOLATED)} caught, {verdicts.count(Verdict.HOLDS)} survived"
+        return f"{counts}, {len(waiting)} to go, of which {passed} passed a short search"
+
+    def _result(self, *, is_interrupted: bool, first: Result | None = None) -> Mutation:
+        seconds, original = time.monotonic() - self._started, self._original
+        result = Mutation(self._program.name, original, interrupted=is_interrupted, elapsed_seconds=seconds)
+        if first is None or (original is not None and not original):
+            return result
+        known = first if original is None else original
+        names = [*known.properties, *(each.goal for each in known.recovery)]
+        return replace(result, edits=tuple(self._judge_all(Trial.of(known))), properties=tuple(dict.fromkeys(names)))
+
+    def _judge_all(self, original: Trial) -> Iterator[EditResult]:
+        for number, edit in enumerate(self._edits):
+            if edit.is_harmless:
+                yield EditResult(edit, Fate.HARMLESS)
+            elif edit.lacks_fault:
+                yield EditResult(edit, Fate.NEEDS_FAULT)
+            elif number in self._trials:
+                yield judge(edit, self._trials[number], original)
+            elif number not in self._invalid:
+                reason = "it passed a short search" if number in self._searched else ""
+                yield EditResult(edit, Fate.UNCHECKED, reason=reason)

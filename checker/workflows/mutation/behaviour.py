@@ -1,0 +1,104 @@
+"""Compare the steps of an edited model with those of the original, in a sample of the original's states.
+
+Any behaviour that an edit adds begins with a new step in a state that the original reaches. The edited classes are
+the same objects, so states can be compared as they are.
+"""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Iterator
+from contextlib import suppress
+from itertools import islice
+from random import Random
+from typing import NamedTuple
+
+from ....models.language import ModelError, Protocol
+from ....models.semantics import Outcome, PropertyFailed, State, Step, System
+from ....traces import Moment
+from ....traces.formatting import format_whole_step
+from ....traces.steps import encode_step
+from ...ir import Program
+from ...strategies.bounds import Bounds
+from ...strategies.recovery.walks import take_walk
+
+NEAREST_STATES = 300
+"""The states that are taken in breadth-first order, so that the runs to early differences are shortest."""
+
+WALKS = 30
+"""The walks that add deeper states, at the given bounds and again at wider ones."""
+
+
+class Difference(NamedTuple):
+    """A `run` whose last step the original cannot take, if one was found, and whether the edit `removes` a step."""
+
+    run: tuple[str, ...] = ()
+    removes: bool = False
+
+
+class BehaviourSample:
+    """States of the original at the given bounds and at wider ones, each with its successors."""
+
+    def __init__(self, program: Program, protocol: Protocol) -> None:
+        self._graphs = [_Graph(protocol)]
+        with suppress(ModelError, PropertyFailed):  # the model need not support wider bounds
+            wider = type(protocol)(**Bounds.of(program, protocol).widen())
+            if wider.parameters != protocol.parameters:
+                self._graphs.append(_Graph(wider))
+
+    def compare(self) -> Difference:
+        """Return how the model differs now that it has been edited."""
+        removes = False
+        for graph in self._graphs:
+            with suppress(ModelError, PropertyFailed):
+                difference = graph.compare()
+                if difference.run:
+                    return difference
+                removes |= difference.removes
+        return Difference(removes=removes)
+
+
+class _Graph:
+    def __init__(self, protocol: Protocol) -> None:
+        self._protocol = protocol
+        system, random = System(protocol), Random(0)
+        self._successors: dict[State | None, set[State]] = {}
+        queue: deque[State | None] = deque([None])
+        while queue and len(self._successors) < NEAREST_STATES:
+            if (state := queue.popleft()) not in self._successors:
+                queue += self._add(system, state)
+        initial = [Moment(step, (), state) for step, state in islice(_steps(system, None), NEAREST_STATES)]
+        for _ in range(WALKS if initial else 0):
+            for moment in take_walk(system, random.choice(initial), random):
+                if moment.state not in self._successors:
+                    self._add(system, moment.state)
+
+    def _add(self, system: System, state: State | None) -> list[State]:
+        successors = [after for _, after in _steps(system, state)]
+        self._successors[state] = set(successors)
+        return successors
+
+    def compare(self) -> Difference:
+        """Search the sampled states that the edited model reaches too, breadth-first."""
+        system, removes = System(self._protocol), False
+        runs: dict[State | None, tuple[Step, ...]] = {None: ()}
+        queue: deque[State | None] = deque([None])
+        while queue:
+            state = queue.popleft()
+            known, reached = self._successors[state], {state}
+            for step, after in _steps(system, state):
+                run = (*runs[state], step)
+                if after != state and after not in known:
+                    return Difference(tuple(format_whole_step(encode_step(system, each)) for each in run[1:] or run))
+                reached.add(after)
+                if after in self._successors and after not in runs:
+                    runs[after] = run
+                    queue.append(after)
+            removes |= not known <= reached
+        return Difference(removes=removes)
+
+
+def _steps(system: System, state: State | None) -> Iterator[tuple[Step, State]]:
+    for step, tried in system.attempts(state):
+        if isinstance(tried, Outcome) and system.within(tried.state):
+            yield step, tried.state

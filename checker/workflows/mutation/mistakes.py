@@ -1,0 +1,181 @@
+"""The mistakes that can be made in one function, as replacements of nodes of its syntax tree."""
+
+from __future__ import annotations
+
+import ast
+import copy
+from collections.abc import Collection, Iterator, Sequence
+from enum import Enum
+from typing import NamedTuple
+
+from ....models.language.parsing import parse_python
+
+
+class EditKind(Enum):
+    """The kind of a mistake. Reports list the kinds in this order."""
+
+    QUORUM = "quorum"
+    CONDITION = "condition"
+    COMPARISON = "comparison"
+    SYNC = "sync"
+    DURABLE = "durable"
+    ASSIGNMENT = "assignment"
+
+
+class Mistake(NamedTuple):
+    """A `node` and what to put in its place. Of several `replacements`, the first that compiles is used."""
+
+    kind: EditKind
+    node: ast.expr | ast.stmt
+    replacements: Sequence[ast.AST]
+    description: str
+
+
+_OFF_BY_ONE: dict[type[ast.cmpop], type[ast.cmpop]] = {
+    ast.Lt: ast.LtE,
+    ast.LtE: ast.Lt,
+    ast.Gt: ast.GtE,
+    ast.GtE: ast.Gt,
+}
+
+_CHANGING_METHODS = frozenset(
+    {"add", "append", "clear", "discard", "extend", "insert", "pop", "remove", "setdefault", "update"}
+)
+
+
+class MistakeFinder:
+    """A search for mistakes in the functions of one file.
+
+    `ghosts` names the fields that are no part of the protocol, `classes` the process classes that the file can name,
+    and `counts` has the line and column of each `len` of a set of processes.
+    """
+
+    def __init__(self, ghosts: Collection[str], classes: Sequence[str], counts: Collection[tuple[int, int]]) -> None:
+        self._ghosts, self._classes, self._counts = ghosts, classes, counts
+
+    def find(self, node: ast.AST) -> Iterator[Mistake]:
+        """Yield the mistakes in a function, or in a part of one. Assertions are properties, and stay as they are."""
+        match node:
+            case ast.Assert() | ast.Raise() | ast.arguments():
+                return
+            case ast.If(test=test, body=[*_, ast.Return() | ast.Continue() | ast.Break()], orelse=[]):
+                yield from _ignore_parts(test, ast.Or, value=False)
+            case ast.If(test=test, body=body) if not isinstance(body[-1], ast.Raise):
+                yield from _ignore_parts(test, ast.And, value=True)
+            case ast.Expr(value=ast.Call(args=[test, *_]) as call) if _name_of(call) == "require":
+                yield from _ignore_parts(test, ast.And, value=True)
+            case ast.Return(value=ast.BoolOp(op=ast.And()) as test):
+                yield from _ignore_parts(test, ast.And, value=True)
+            case ast.Expr(value=ast.Call() as call) if _name_of(call) == "sync":
+                yield _omit(EditKind.SYNC, node)
+            case ast.Assign() | ast.AugAssign() | ast.Delete() | ast.Expr() if self._changes_a_field(node):
+                yield _omit(EditKind.ASSIGNMENT, node)
+            case ast.Call(args=[members]) if _name_of(node) == "is_quorum":
+                yield self._weaken_quorum(node, members)
+            case ast.Compare(ops=[_]):
+                yield from self._weaken_count(node)
+                yield from _shift(node)
+        for child in ast.iter_child_nodes(node):
+            yield from self.find(child)
+
+    def _changes_a_field(self, statement: ast.stmt) -> bool:
+        match statement:
+            case ast.Assign(targets=targets) | ast.Delete(targets=targets):
+                changed = list(targets)
+            case ast.AugAssign(target=target):
+                changed = [target]
+            case ast.Expr(value=ast.Call(func=ast.Attribute(value=owner, attr=method))) if method in _CHANGING_METHODS:
+                changed = [owner]
+            case _:
+                return False
+        return any(name not in self._ghosts for target in changed for name in _fields_in(target))
+
+    def _weaken_quorum(self, call: ast.Call, members: ast.expr) -> Mistake:
+        """Accept a set that any one further process would make a quorum, which suits every quorum rule."""
+        clusters = ["self.peers | {self.id}", *(f"self.members({name})" for name in self._classes)]
+        template = "any(FUNCTION(frozenset(MEMBERS) | {{one_more}}) for one_more in {})"
+        replacements = [_fill(template.format(each), FUNCTION=call.func, MEMBERS=members) for each in clusters]
+        return Mistake(EditKind.QUORUM, call, replacements, f"`{ast.unparse(call)}` accepts one process too few")
+
+    def _weaken_count(self, test: ast.Compare) -> Iterator[Mistake]:
+        left, (operator,), (right,) = test.left, test.ops, test.comparators
+        description = f"`{ast.unparse(test)}` accepts one process too few"
+        for larger, smaller, operators in ((left, right, ast.Gt | ast.GtE), (right, left, ast.Lt | ast.LtE)):
+            if not isinstance(operator, operators | ast.Eq):
+                continue
+            if isinstance(smaller, ast.Call) and _name_of(smaller) == "members":
+                weaker = _fill("len(ALL - frozenset(SOME)) <= 1", ALL=smaller, SOME=larger)
+                yield Mistake(EditKind.QUORUM, test, [weaker], description)
+                return
+            if count := next(filter(self._is_count_of_replies, ast.walk(larger)), None):
+                assert isinstance(count, ast.expr)
+                yield Mistake(EditKind.QUORUM, count, [_fill("COUNT + 1", COUNT=count)], description)
+                return
+
+    def _is_count_of_replies(self, node: ast.AST) -> bool:
+        if not isinstance(node, ast.Call) or (node.lineno, node.col_offset) not in self._counts:
+            return False
+        return _name_of(node) == "len"
+
+
+def _name_of(call: ast.Call) -> str:
+    return str(getattr(call.func, "id", getattr(call.func, "attr", "")))
+
+
+def _fields_in(target: ast.expr) -> Iterator[str]:
+    match target:
+        case ast.Attribute(value=ast.Name(id="self"), attr=name):
+            yield name
+        case ast.Attribute(value=owner) | ast.Subscript(value=owner):
+            yield from _fields_in(owner)
+        case ast.Tuple(elts=items):
+            for item in items:
+                yield from _fields_in(item)
+
+
+def _ignore_parts(test: ast.expr, connective: type[ast.boolop], *, value: bool) -> Iterator[Mistake]:
+    """Yield a mistake for each condition that keeps the code from going on."""
+    parts = test.values if isinstance(test, ast.BoolOp) and isinstance(test.op, connective) else [test]
+    for part in parts:
+        description = f"`{ast.unparse(part)}` is always {str(value).lower()}"
+        yield Mistake(EditKind.CONDITION, part, [ast.Constant(value)], description)
+
+
+def _shift(test: ast.Compare) -> Iterator[Mistake]:
+    if operator := _OFF_BY_ONE.get(type(test.ops[0])):
+        changed = ast.Compare(test.left, [operator()], test.comparators)
+        yield Mistake(EditKind.COMPARISON, test, [changed], f"`{ast.unparse(test)}` becomes `{ast.unparse(changed)}`")
+
+
+def _omit(kind: EditKind, statement: ast.stmt) -> Mistake:
+    return Mistake(kind, statement, [ast.Pass()], f"`{ast.unparse(statement)}` is omitted")
+
+
+def _fill(template: str, **parts: ast.expr) -> ast.expr:
+    """Return an expression with these nodes in place of their names. Only they have a location."""
+    tree = parse_python(template, mode="eval").body
+    for node in ast.walk(tree):
+        for name in node._attributes:
+            delattr(node, name)
+
+    class Filling(ast.NodeTransformer):
+        def visit_Name(self, node: ast.Name) -> ast.expr:
+            return copy.deepcopy(parts.get(node.id, node))
+
+    filled: ast.expr = Filling().visit(tree)
+    return filled
+
+
+def substitute(definition: ast.FunctionDef, old: ast.expr | ast.stmt, new: ast.AST) -> None:
+    """Put `new` in the place of the node that has the class and location of `old`."""
+
+    def locate(node: ast.AST) -> tuple[object, ...]:
+        return type(node), *(getattr(node, name, None) for name in old._attributes)
+
+    class Substitution(ast.NodeTransformer):
+        def visit(self, node: ast.AST) -> ast.AST:
+            if locate(node) == locate(old):
+                return ast.fix_missing_locations(ast.copy_location(copy.deepcopy(new), node))
+            return self.generic_visit(node)
+
+    definition.body = [Substitution().visit(each) for each in copy.deepcopy(definition.body)]

@@ -1,0 +1,91 @@
+"""Check one edit, in a worker whose copy of the model it changes."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field, replace
+
+from ....models.language import ModelError, Protocol
+from ....traces.show import format_bounds
+from ...core import Result, Verdict
+from ...core.warning import WarningKind, select_warnings
+from ...frontend import compile_model
+from ...pipeline.execute import run_check
+from ...pipeline.request import CheckRequest
+from .behaviour import BehaviourSample, Difference
+from .edits import Edit
+from .result import EditResult, Fate
+
+
+@dataclass(frozen=True)
+class Trial:
+    """The facts about one check that decide the fate of an edit. Without a `verdict`, the model raised an error."""
+
+    verdict: Verdict | None
+    violated: tuple[str, ...] = ()
+    reason: str = ""
+    is_vacuous: bool = False
+    unexercised: Mapping[str, str] = field(default_factory=dict)
+    """The warning about each step that was never taken, and each vacuous property."""
+    states: Mapping[str, int] = field(default_factory=dict)
+    """The number of states of the exhaustive search that the result reports, by its bounds."""
+    difference: Difference = field(default_factory=Difference)
+
+    @classmethod
+    def of(cls, result: Result) -> Trial:
+        """Return the facts of a result."""
+        warnings = select_warnings(result.warnings, WarningKind.IDLE_STEP, WarningKind.VACUOUS_PROPERTY)
+        return cls(
+            result.verdict,
+            tuple(each.name for each in result.violations),
+            result.reason,
+            any(each.is_vacuity for each in result.doubts),
+            {each.subject: str(each) for each in warnings},
+            {format_bounds(result.parameters): result.distinct_states} if result.exhaustive else {},
+        )
+
+
+def try_edit(protocol: Protocol, edit: Edit, request: CheckRequest, sample: BehaviourSample | None) -> Trial | None:
+    """Make an edit and check the model. Return None if the edit does not compile. Raises: `KeyboardInterrupt`."""
+    if not _apply(protocol, edit):
+        return None
+    try:
+        result = run_check(protocol, request)
+    except ModelError as error:
+        return Trial(None, reason=f"the edited model fails: {error.what}")
+    if result.interrupted and not result.violations:
+        raise KeyboardInterrupt
+    trial = Trial.of(result)
+    return replace(trial, difference=sample.compare()) if result and sample else trial
+
+
+def _apply(protocol: Protocol, edit: Edit) -> bool:
+    for change in edit.ways:
+        change()
+        try:
+            compile_model(protocol)
+        except ModelError:
+            continue
+        return True
+    return False
+
+
+def judge(edit: Edit, trial: Trial, original: Trial) -> EditResult:
+    """Return the fate of an edit, from its full check and that of the original."""
+    if trial.verdict is Verdict.VIOLATED:
+        return EditResult(edit, Fate.CAUGHT, trial.violated)
+    if trial.verdict is not Verdict.HOLDS:
+        # A check that finds the model dead fails a gate just as a violation does.
+        return EditResult(edit, Fate.CAUGHT if trial.is_vacuous else Fate.UNDECIDED, reason=trial.reason)
+    if lost := [text for name, text in trial.unexercised.items() if name not in original.unexercised]:
+        return EditResult(edit, Fate.STOPS_PROGRESS, reason=lost[0])
+    if trial.difference.run:
+        return EditResult(edit, Fate.ADDS_BEHAVIOUR, run=trial.difference.run)
+    for bounds, states in trial.states.items():
+        before = original.states.get(bounds, states)
+        if states != before:
+            fate = Fate.ADDS_BEHAVIOUR if states > before else Fate.STOPS_PROGRESS
+            return EditResult(edit, fate, reason=f"{states:,} states instead of {before:,}")
+    if trial.difference.removes:
+        return EditResult(edit, Fate.STOPS_PROGRESS, reason="it only removes steps")
+    return EditResult(edit, Fate.CHANGES_NOTHING)

@@ -1,0 +1,164 @@
+"""`quorate mutate` and `mutate`: the edits, their fates, and the report."""
+
+import json
+from pathlib import Path
+
+from quorate.checker import Fate
+from quorate.checker.frontend import compile_model
+from quorate.checker.loading.model import load
+from quorate.checker.pipeline.request import CheckRequest
+from quorate.checker.workflows.mutation.analysis import Analysis
+from quorate.checker.workflows.mutation.edits import list_edits
+
+MODEL = """\
+from __future__ import annotations
+from typing import Annotated
+from quorate.models.language import *
+
+@message
+class Ask:
+    pass
+
+@message
+class Grant:
+    pass
+
+class Voter(Process):
+    has_voted: bool = durable(False)
+    noted: bool = ghost(False)
+
+    @receive
+    def on_ask(self, m: Ask, sender: Ref[Candidate]) -> None:
+        if self.has_voted:
+            return
+        self.has_voted = True
+        self.noted = True
+        self.send(sender, Grant())
+
+class Candidate(Process):
+    has_asked: bool = volatile(False)
+    votes: set[Ref[Voter]] = volatile(set())
+    leads: bool = volatile(False)
+    is_proud: bool = volatile(False)
+
+    @action
+    def ask(self) -> None:
+        require(not self.has_asked)  # mutate: harmless
+        self.has_asked = True  # mutate: harmless
+        self.broadcast(Ask(), to=Voter)
+
+    @receive
+    def on_grant(self, m: Grant, sender: Ref[Voter]) -> None:
+        self.votes.add(sender)
+        if self.is_quorum(self.votes):
+            self.leads = True
+        if self.leads and len(self.votes) >= 0:
+            self.is_proud = True
+
+class Vote(Protocol):
+    voters: Cluster[Voter] = cluster(2)
+    candidates: Cluster[Candidate] = cluster(2)
+    network = MessageSet()
+
+    @invariant
+    def one_leader(self) -> bool:
+        return sum(1 for each in self.candidates if each.leads) <= 1
+
+    @invariant
+    def is_small(self) -> bool:
+        return all(len(each.votes) <= 2 for each in self.candidates)
+"""
+
+CRASHING = MODEL.replace("    network =", "    faults = (Crash(times=2, of=Voter),)\n    network =")
+
+CHANGE = """\
+from vote import *
+
+class Strict(Candidate):
+    @receive
+    def on_grant(self, m: Grant, sender: Ref[Voter]) -> None:
+        self.votes.add(sender)  # mutate: harmless
+        self.leads = self.votes == self.members(Voter)  # the only line
+"""
+
+
+def analyse(source, folder):
+    (folder / "vote.py").write_text(source)
+    return Analysis(load(str(folder / "vote.py")).model(), CheckRequest(engine="reference")).run(None)
+
+
+def test_each_edit_gets_its_fate(tmp_path):
+    result = analyse(MODEL, tmp_path)
+    assert {each.edit.description: each.fate for each in result.edits} == {
+        "`has_voted` is lost in a crash": Fate.NEEDS_FAULT,
+        "`self.has_voted` is always false": Fate.CAUGHT,
+        "`self.has_voted = True` is omitted": Fate.CAUGHT,
+        "`not self.has_asked` is always true": Fate.HARMLESS,
+        "`self.has_asked = True` is omitted": Fate.HARMLESS,
+        "`self.votes.add(sender)` is omitted": Fate.STOPS_PROGRESS,
+        "`self.is_quorum(self.votes)` is always true": Fate.CAUGHT,
+        "`self.is_quorum(self.votes)` accepts one process too few": Fate.CAUGHT,
+        "`self.leads = True` is omitted": Fate.STOPS_PROGRESS,
+        "`self.leads` is always true": Fate.ADDS_BEHAVIOUR,
+        "`len(self.votes) >= 0` is always true": Fate.CHANGES_NOTHING,
+        "`len(self.votes) >= 0` accepts one process too few": Fate.CHANGES_NOTHING,
+        "`len(self.votes) >= 0` becomes `len(self.votes) > 0`": Fate.CHANGES_NOTHING,
+        "`self.is_proud = True` is omitted": Fate.ADDS_BEHAVIOUR,
+    }
+    first = result.survivors[0]
+    assert (first.edit.place.source().split()[1], len(first.run)) == ("self.leads", 3)
+    assert (bool(result), result.idle_properties) == (False, ["is_small"])
+    assert (tmp_path / "vote.py").read_text() == MODEL
+
+
+def test_a_lost_field_is_checked_if_its_process_can_crash(tmp_path):
+    excused = "".join(
+        line if "durable" in line else f"{line[:-1]}  # mutate: harmless\n" for line in CRASHING.splitlines(True)
+    )
+    result = analyse(excused, tmp_path)
+    assert [(each.edit.kind.value, each.caught_by) for each in result.with_fate(Fate.CAUGHT)] == [
+        ("durable", ("one_leader",))
+    ]
+    assert result
+
+
+def test_a_bundled_protocol_has_every_kind_of_edit():
+    edits = list_edits(compile_model(load("raft.fsync").model))
+    assert {each.kind.value for each in edits} == {"quorum", "condition", "comparison", "sync", "durable", "assignment"}
+    assert not any(each.lacks_fault for each in edits)
+
+
+def test_only_a_candidate_change_is_edited(quorate):
+    Path("vote.py").write_text(MODEL)
+    Path("strict.py").write_text(CHANGE)
+    done = quorate(
+        "mutate", "vote.py", "--with", "strict.py", "-p", "voters=2", "--format", "json", "--fail-on-survivor"
+    )
+    found = json.loads(done.stdout)
+    assert [(each["file"], each["line"], each["kind"], each["fate"]) for each in found["edits"]] == [
+        ("strict.py", 7, "assignment", "stops_progress"),
+        ("strict.py", 7, "quorum", "caught"),
+        ("strict.py", 6, "assignment", "harmless"),
+    ]
+    assert (done.exit_code, found["check"]["verdict"]) == (1, "holds")
+
+
+def test_a_broken_model_is_not_edited(quorate):
+    Path("vote.py").write_text(MODEL.replace("self.has_voted = True", "pass"))
+    done = quorate("mutate", "vote.py")
+    assert done.exit_code == 1
+    assert "the model must hold before its edits can be checked" in done.stdout
+
+
+def test_an_interrupt_keeps_what_is_known(tmp_path):
+    (tmp_path / "vote.py").write_text(MODEL)
+
+    def interrupt(line):
+        if not line().startswith("0 caught"):
+            raise KeyboardInterrupt
+
+    result = Analysis(load(str(tmp_path / "vote.py")).model(), CheckRequest(engine="reference")).run(None, interrupt)
+    assert result.interrupted
+    assert result.with_fate(Fate.CAUGHT)
+    assert result.with_fate(Fate.UNCHECKED)
+    assert not result.with_fate(Fate.UNDECIDED)
