@@ -49,7 +49,8 @@ def report(result: Mutation, *, is_verbose: bool) -> str:
             if len(edits) > SHOWN:
                 lines.append(f"  and {len(edits) - SHOWN} more")
     if result.idle_properties and result.edits:
-        lines.append(f"caught nothing: {', '.join(result.idle_properties)}")
+        label = "caught nothing so far" if result.with_fate(Fate.UNCHECKED) else "caught nothing"
+        lines.append(f"{label}: {', '.join(result.idle_properties)}")
     if result.check is None:
         lines.append("the check of the unedited model did not finish, so an edit may be caught only because that fails")
     if lines and not is_verbose:

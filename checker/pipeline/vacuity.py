@@ -9,6 +9,7 @@ from dataclasses import replace
 from ...models.language.never import NEVER_PREFIX, NeverInvariant
 from ...models.language.protocol import as_instance_of, with_never
 from ..core import Result, Verdict
+from ..core.warning import WarningKind, select_warnings
 from ..strategies.vacuity.search import OtherViolation, WitnessSearch
 from .commands import follow_up_arguments
 from .phases import PhaseResult
@@ -30,8 +31,9 @@ def warn_about_vacuity(result: Result, main: PhaseResult, search: Callable[[Plan
         return result
     started = time.monotonic()
     names = [name for name in main.result.properties if not name.startswith(NEVER_PREFIX)]
+    idle = {each.subject for each in select_warnings(result.warnings, WarningKind.IDLE_STEP)}
     try:
-        witnesses = WitnessSearch(compiled.program, compiled.problem.system, names)
+        witnesses = WitnessSearch(compiled.program, compiled.problem.system, names, idle)
         warnings = witnesses.warnings(
             None if plan.request.is_brief else lambda never: search(_plan_search(plan, never))
         )

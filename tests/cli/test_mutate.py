@@ -1,14 +1,21 @@
 """`quorate mutate` and `mutate`: the edits, their fates, and the report."""
 
+import ast
 import json
+import re
 from pathlib import Path
 
-from quorate.checker import Fate
+import pytest
+
+from quorate.checker import Fate, mutate
 from quorate.checker.frontend import compile_model
 from quorate.checker.loading.model import load
 from quorate.checker.pipeline.request import CheckRequest
 from quorate.checker.workflows.mutation.analysis import Analysis
 from quorate.checker.workflows.mutation.edits import list_edits
+from quorate.checker.workflows.mutation.mistakes import MistakeFinder
+
+from ..test_docs import blocks
 
 MODEL = """\
 from __future__ import annotations
@@ -82,6 +89,26 @@ class Strict(Candidate):
 """
 
 
+LAMP = """\
+from quorate.models.language import *
+
+class Lamp(Protocol):
+    is_on: bool = shared(False)
+
+    @action
+    def switch(self) -> None:
+        self.is_on = True
+
+    @action
+    def toggle(self, is_on: bool) -> None:
+        self.is_on = self.is_on and is_on  # mutate: harmless
+
+    @recovery_goal()
+    def shines(self) -> bool:
+        return self.is_on
+"""
+
+
 def analyse(source, folder):
     (folder / "vote.py").write_text(source)
     return Analysis(load(str(folder / "vote.py")).model(), CheckRequest(engine="reference")).run(None)
@@ -122,6 +149,32 @@ def test_a_lost_field_is_checked_if_its_process_can_crash(tmp_path):
     assert result
 
 
+@pytest.mark.parametrize(
+    ("body", "values"),
+    [
+        ("if a: return", ["false"]),
+        ("if a: self.accept(); return", ["true", "false"]),
+        ("if a: self.reject()\nelse: self.accept()", ["true", "false"]),
+        ("if a: self.accept()", ["true"]),
+        ("if a: raise ValueError", []),
+        ("assert a < b", []),
+    ],
+)
+def test_a_condition_is_ignored_in_each_direction_that_lets_code_run(body, values):
+    mistakes = MistakeFinder((), (), ()).find(ast.parse(body))
+    assert [each.description for each in mistakes] == [f"`a` is always {value}" for value in values]
+
+
+def test_the_manual_shows_edits_of_its_example(tmp_path):
+    (tmp_path / "election.py").write_text(blocks("docs/quick-reference.md", "python")[0])
+    edits = list_edits(compile_model(load(str(tmp_path / "election.py")).model))
+    (output,) = blocks("docs/mutate.md", "text")
+    shown = re.findall(r"election.py:(\d+) +(.*)", output)
+    assert len(shown) == 2
+    assert set(shown) <= {(str(each.place.line), each.description) for each in edits}
+    assert f"{len(edits)} edits:" in output
+
+
 def test_a_bundled_protocol_has_every_kind_of_edit():
     edits = list_edits(compile_model(load("raft.fsync").model))
     assert {each.kind.value for each in edits} == {"quorum", "condition", "comparison", "sync", "durable", "assignment"}
@@ -141,6 +194,13 @@ def test_only_a_candidate_change_is_edited(quorate):
         ("strict.py", 6, "assignment", "harmless"),
     ]
     assert (done.exit_code, found["check"]["verdict"]) == (1, "holds")
+
+
+def test_a_model_with_only_a_recovery_goal_skips_the_short_search(tmp_path):
+    (tmp_path / "lamp.py").write_text(LAMP)
+    result = mutate(load(str(tmp_path / "lamp.py")).model())
+    assert [each.caught_by for each in result.with_fate(Fate.CAUGHT)] == [("shines",)]
+    assert result
 
 
 def test_a_broken_model_is_not_edited(quorate):

@@ -162,6 +162,34 @@ def test_a_missing_assignment_needs_no_search(model, subject, event, monkeypatch
     assert f"after {event}, but no step makes that assignment" in warning
 
 
+class Sleeper(Process):
+    is_awake: bool = durable(False)
+    is_rested: bool = durable(False)
+
+    @action
+    def rest(self) -> None:
+        self.is_rested = True
+
+    @action
+    def wake(self) -> None:
+        require(self.is_awake)
+        self.is_awake = True
+
+
+class Sleepers(Protocol):
+    sleepers: Cluster[Sleeper] = cluster(2)
+
+    @invariant
+    def one_is_asleep(self) -> bool:
+        return not all(each.is_awake for each in self.sleepers)
+
+
+def test_an_assignment_in_a_step_that_is_never_taken_needs_no_search(monkeypatch):
+    monkeypatch.setattr(execute, "_search_again", lambda *_: pytest.fail("searched again"))
+    (warning,) = warnings_of(Sleepers())
+    assert warning.startswith("one_is_asleep is vacuous: it can fail only after is_awake changes, but no run got there")
+
+
 def test_a_witness_beyond_the_walks_is_found_by_the_search(monkeypatch):
     monkeypatch.setattr(search, "MORE_WALKS", 0)
     assert warnings_of(Deep(), engine="native") == []

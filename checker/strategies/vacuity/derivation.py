@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 from enum import Enum
 from typing import NamedTuple
@@ -13,7 +13,7 @@ from ....models.semantics import State, System
 from ....models.semantics.domains import Domain, EnumDomain, MapDomain
 from ....models.semantics.shape import ProcessShape, Shape
 from ... import ir
-from ...ir.callgraph import fields_written, walk_reachable
+from ...ir.callgraph import fields_written, reachable_functions, walk_reachable
 from ...ir.value_flow import Value, ValueFlow
 
 
@@ -130,24 +130,37 @@ def contains_case(value: object, case: Enum) -> bool:
 
 
 class Assignments:
-    """The lines of a program that assign each field."""
+    """The lines of a program that assign each field. `idle` has the titles of the steps that no run took."""
 
-    def __init__(self, program: ir.Program) -> None:
+    def __init__(self, program: ir.Program, idle: Collection[str]) -> None:
         self._program = program
         self._flow = ValueFlow(program, ())
+        unused, used = set(), set()
+        for cluster in program.clusters:
+            for process in (each for each in program.processes if each.type == cluster.process):
+                for name in process.steps:
+                    title = f"{cluster.name}.{name.rpartition('.')[2]}"
+                    (unused if title in idle else used).add(name)
+        unused -= used
+        others = program.functions.keys() - {each.name for each in reachable_functions(program, *unused)}
+        self._running = {each.name for each in reachable_functions(program, *others, *used)}
 
-    def setters(self, witness: DerivedWitness) -> list[Place]:
-        """Return the assignments that may satisfy a witness. Those that name its case come first."""
+    def setters(self, witness: DerivedWitness) -> list[Value]:
+        """Return the assigned values that may satisfy a witness. Those that name its case come first."""
         named, others = [], []
         for value in self._stored(witness):
             origins = [each.expr for each in self._flow.origins([value])]
             if witness.case is None:
-                others.append(value.expr.place)
+                others.append(value)
             elif any(_names(node, witness.case) for node in ir.walk(*origins)):
-                named.append(value.expr.place)
+                named.append(value)
             elif not all(isinstance(each, ir.Literal) for each in origins):
-                others.append(value.expr.place)
+                others.append(value)
         return [*named, *others]
+
+    def may_have_run(self, witness: DerivedWitness) -> bool:
+        """Return whether a step that was taken has such an assignment."""
+        return any(each.function in self._running for each in self.setters(witness))
 
     def declaration(self, witness: DerivedWitness) -> Place:
         """Return the line that declares the field."""

@@ -89,15 +89,22 @@ class Relevance:
         for own in self._slots.values():
             slots |= {(slot.process, slot.position): slot for slot in own}
         for slot in slots.values():
-            if self._random.random() < rate:
+            if self._random.random() >= rate:
+                continue
+            try:
                 value = draw_value(slot.domain, self._random)
-                if not any(slot in self._slots[each] and each.is_shown_by(slot, value) for each in avoided):
-                    state = slot.write(state, value)
+            except IndexError:  # a part of the field has no values, as the symbols of a class of size 0
+                continue
+            if not any(slot in self._slots[each] and each.is_shown_by(slot, value) for each in avoided):
+                state = slot.write(state, value)
         return state
 
 
 def draw_value(domain: d.Domain, random: Random) -> object:
-    """Return a random value of a domain. Numbers are low and collections short, so that values often coincide."""
+    """Return a random value of a domain. Numbers are low and collections short, so that values often coincide.
+
+    Raises: `IndexError` if it comes to an empty domain.
+    """
     match domain:
         case d.OptionalDomain(item=item):
             return None if random.random() < 0.3 else draw_value(item, random)
@@ -114,5 +121,5 @@ def draw_value(domain: d.Domain, random: Random) -> object:
         case d.MapDomain(keys=keys, item=item):
             return Map({key: draw_value(item, random) for key in keys})
         case d.IntDomain(lo=lo, hi=hi):
-            return random.randint(lo, max(lo, random.choice((hi, min(hi, lo + 2)))))
+            return random.choice(range(lo, random.choice((hi, min(hi, lo + 2))) + 1))
     return random.choice(list(domain.values()))

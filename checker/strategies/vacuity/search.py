@@ -6,7 +6,7 @@ searches of the check repeated.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import suppress
 from functools import cached_property
 from itertools import cycle, islice
@@ -48,9 +48,13 @@ class OtherViolation(Exception):
 
 
 class WitnessSearch:
-    """The derived witnesses of the named properties, except those that declare their own."""
+    """The derived witnesses of the named properties, except those that declare their own.
 
-    def __init__(self, program: Program, system: System, names: Sequence[str]) -> None:
+    `idle` has the titles of the steps that the check never took.
+    """
+
+    def __init__(self, program: Program, system: System, names: Sequence[str], idle: Collection[str] = ()) -> None:
+        self._idle = idle
         self._program, self._given, self._random = program, system, Random(0)
         self._witnesses: dict[str, list[DerivedWitness]] = {}
         for each in (*program.invariants, *program.step_invariants):
@@ -124,12 +128,12 @@ class WitnessSearch:
 
     @cached_property
     def _assignments(self) -> Assignments:
-        return Assignments(self._program)
+        return Assignments(self._program, self._idle)
 
     def _open(self) -> list[DerivedWitness]:
         """Return the needed witnesses that some line may still satisfy."""
         needed = dict.fromkeys(each for _, own in self._needs() for each in own)
-        return [each for each in needed if self._assignments.setters(each)]
+        return [each for each in needed if self._assignments.may_have_run(each)]
 
     def _search(self, seek: Seek) -> bool:
         """Search for the open witnesses until none is found. Return whether that search finished."""
@@ -154,13 +158,13 @@ class WitnessSearch:
 
     def _describe(self, name: str, needed: Sequence[DerivedWitness], *, is_decided: bool) -> str:
         events = " or ".join(map(_describe_event, needed))
-        setters = [place for each in needed for place in self._assignments.setters(each)]
+        setters = [value.expr.place for each in needed for value in self._assignments.setters(each)]
         if not setters:
             declared = _describe_place(self._assignments.declaration(needed[0]))
             cause = f"no step makes that assignment ({needed[0].field} is declared at {declared})"
             return describe_vacuous(name, f"is vacuous: it can fail only after {events}, but {cause}")
         line = f"it is set at {_describe_place(setters[0])}"
-        if is_decided:
+        if is_decided or not any(map(self._assignments.may_have_run, needed)):
             return describe_vacuous(name, f"is vacuous: it can fail only after {events}, but no run got there; {line}")
         cause = "none of the runs that were tried got there"
         return describe_vacuous(name, f"may be vacuous: it can fail only after {events}, but {cause}; {line}")

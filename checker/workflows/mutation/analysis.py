@@ -76,8 +76,9 @@ class Analysis:
         self._workers = divide_memory(None, Options(Limits(), threads=request.threads).workers, at_least=1)
         # Each check has its own clock, and its share of the memory.
         self._full = replace(request, threads=1, since=None, memory_limit=self._workers.each, is_brief=True)
-        self._short = replace(self._full, bounds=BoundsMode.FIXED, symmetry=True, keep_going=True)
-        self._short = replace(self._short, state_limit=SHORT_STATES)
+        self._short = replace(self._full, bounds=BoundsMode.FIXED, keep_going=True, state_limit=SHORT_STATES)
+        self._first: Result | None = None
+        """The short search of the original. A model with nothing but recovery goals has none."""
         self._sample: BehaviourSample | None = None
         self._original: Result | None = None
         self._trials: dict[int, Trial] = {}
@@ -87,20 +88,26 @@ class Analysis:
     def run(self, seconds: float | None, progress: Callable[[Callable[[], str]], None] = lambda line: None) -> Mutation:
         """Check until all edits are decided, the time is over or the user interrupts. Raises: as `run_check`."""
         # This finds a broken model at once, and leaves the workers with the modules and kernels that they share.
-        first = run_check(self._protocol, replace(self._short, keep_going=False))
-        if first.violations or first.interrupted:
-            self._original = first if first.violations else None
-            return self._result(is_interrupted=first.interrupted)
+        try:
+            self._first = first = run_check(self._protocol, replace(self._short, keep_going=False))
+        except ModelError as error:
+            if error.code != "no-property":
+                raise
+        else:
+            if first.violations or first.interrupted:
+                self._original = first if first.violations else None
+                return self._result(is_interrupted=first.interrupted)
         work = Work(self._plan(), self._perform, self._note, Deadline.after(seconds or math.inf, self._started))
         with Scheduler(self._workers.workers) as scheduler:
             log = scheduler.finish(work, lambda _: progress(self._describe_progress))
-        return self._result(is_interrupted=log.stop.reason is StopReason.INTERRUPTED, first=first)
+        return self._result(is_interrupted=log.stop.reason is StopReason.INTERRUPTED)
 
     def _plan(self) -> Series:
         yield [alone(_Check({}, _ORIGINAL)), self._check_edits()]
 
     def _check_edits(self) -> Series:
-        yield [alone(_Check({}, _SHORT, number=number)) for number in self._open()]
+        if self._first is not None:
+            yield [alone(_Check({}, _SHORT, number=number)) for number in self._open()]
         if numbers := self._open():
             self._sample = BehaviourSample(self._program, self._protocol)
         # If the time runs out, the edits that are likeliest to matter have been checked.
@@ -145,12 +152,12 @@ class Analysis:
         counts = f"{verdicts.count(Verdict.VIOLATED)} caught, {verdicts.count(Verdict.HOLDS)} survived"
         return f"{counts}, {len(waiting)} to go, of which {passed} passed a short search"
 
-    def _result(self, *, is_interrupted: bool, first: Result | None = None) -> Mutation:
+    def _result(self, *, is_interrupted: bool) -> Mutation:
         seconds, original = time.monotonic() - self._started, self._original
         result = Mutation(self._program.name, original, interrupted=is_interrupted, elapsed_seconds=seconds)
-        if first is None or (original is not None and not original):
+        known = self._first if original is None else original
+        if known is None or (original is not None and not original):
             return result
-        known = first if original is None else original
         names = [*known.properties, *(each.goal for each in known.recovery)]
         return replace(result, edits=tuple(self._judge_all(Trial.of(known))), properties=tuple(dict.fromkeys(names)))
 

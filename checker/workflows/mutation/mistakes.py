@@ -58,10 +58,8 @@ class MistakeFinder:
         match node:
             case ast.Assert() | ast.Raise() | ast.arguments():
                 return
-            case ast.If(test=test, body=[*_, ast.Return() | ast.Continue() | ast.Break()], orelse=[]):
-                yield from _ignore_parts(test, ast.Or, value=False)
-            case ast.If(test=test, body=body) if not isinstance(body[-1], ast.Raise):
-                yield from _ignore_parts(test, ast.And, value=True)
+            case ast.If():
+                yield from _ignore_branch(node)
             case ast.Expr(value=ast.Call(args=[test, *_]) as call) if _name_of(call) == "require":
                 yield from _ignore_parts(test, ast.And, value=True)
             case ast.Return(value=ast.BoolOp(op=ast.And()) as test):
@@ -133,6 +131,19 @@ def _fields_in(target: ast.expr) -> Iterator[str]:
                 yield from _fields_in(item)
 
 
+def _ignore_branch(branch: ast.If) -> Iterator[Mistake]:
+    """Yield the ways to get into a branch too easily, and to get past it if it keeps other code from running."""
+    last = branch.body[-1]
+    if isinstance(last, ast.Raise):  # an assertion
+        return
+    is_exit = isinstance(last, ast.Return | ast.Continue | ast.Break)
+    only_exits = is_exit and len(branch.body) == 1 and getattr(last, "value", None) is None
+    if not only_exits:
+        yield from _ignore_parts(branch.test, ast.And, value=True)
+    if is_exit or branch.orelse:
+        yield from _ignore_parts(branch.test, ast.Or, value=False)
+
+
 def _ignore_parts(test: ast.expr, connective: type[ast.boolop], *, value: bool) -> Iterator[Mistake]:
     """Yield a mistake for each condition that keeps the code from going on."""
     parts = test.values if isinstance(test, ast.BoolOp) and isinstance(test.op, connective) else [test]
@@ -178,4 +189,6 @@ def substitute(definition: ast.FunctionDef, old: ast.expr | ast.stmt, new: ast.A
                 return ast.fix_missing_locations(ast.copy_location(copy.deepcopy(new), node))
             return self.generic_visit(node)
 
-    definition.body = [Substitution().visit(each) for each in copy.deepcopy(definition.body)]
+    definition.body = copy.deepcopy(definition.body)
+    assert any(locate(each) == locate(old) for each in ast.walk(definition)), "an edit must change its function"
+    Substitution().generic_visit(definition)

@@ -14,6 +14,7 @@ from ...pipeline.execute import run_check
 from ...pipeline.request import CheckRequest
 from .behaviour import BehaviourSample, Difference
 from .edits import Edit
+from .mistakes import EditKind
 from .result import EditResult, Fate
 
 
@@ -81,11 +82,13 @@ def judge(edit: Edit, trial: Trial, original: Trial) -> EditResult:
         return EditResult(edit, Fate.STOPS_PROGRESS, reason=lost[0])
     if trial.difference.run:
         return EditResult(edit, Fate.ADDS_BEHAVIOUR, run=trial.difference.run)
+    # Without a sync point there are fewer places for a crash, which takes no progress away.
+    fewer = Fate.CHANGES_NOTHING if edit.kind is EditKind.SYNC else Fate.STOPS_PROGRESS
     for bounds, states in trial.states.items():
         before = original.states.get(bounds, states)
         if states != before:
-            fate = Fate.ADDS_BEHAVIOUR if states > before else Fate.STOPS_PROGRESS
+            fate = Fate.ADDS_BEHAVIOUR if states > before else fewer
             return EditResult(edit, fate, reason=f"{states:,} states instead of {before:,}")
     if trial.difference.removes:
-        return EditResult(edit, Fate.STOPS_PROGRESS, reason="it only removes steps")
+        return EditResult(edit, fewer, reason="it only removes steps")
     return EditResult(edit, Fate.CHANGES_NOTHING)
