@@ -135,7 +135,7 @@ class Assignments:
     def __init__(self, program: ir.Program, idle: Collection[str]) -> None:
         self._program = program
         self._flow = ValueFlow(program, ())
-        unused, used = set(), set()
+        unused, used = set[str](), set[str]()
         for cluster in program.clusters:
             for process in (each for each in program.processes if each.type == cluster.process):
                 for name in process.steps:
