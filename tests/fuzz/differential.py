@@ -188,7 +188,7 @@ class Sample:
         # The encoding also charges the failure of a step to its interruptions at later sync points.
         extra -= {(title + INTERRUPTED, None) for title, successor in expected if successor is None}
         if self.has_lazy_strict_zip:
-            failing = {title for title, successor in extra if successor is None}
+            failing = {title for title, successor in actual if successor is None}
             missing = {each for each in missing if each[0] not in failing}
             extra -= {(title, None) for title in failing}
         if missing or extra:

@@ -35,6 +35,7 @@ STEPS = {
     "max-default-none": "out = max(signeds, default=None)",
     "min-default-optional": "out = min(some, default=maybe)",
     "max-of-tuples-default-none": "v = max(((x, flag) for x in signeds), default=None); out = 9 if v is None else v[0]",
+    "call-that-never-returns": "v = [[table]][:0]; out = 1 if flag else next(iter(v[0]))[0]",
     "widen-slice": "out_seq = maybes[bounded:signed] + maybes[signed:]",
     "widen-set": "v = some | {None}; out = sum(1 if x is None else x for x in v)",
     "widen-map": "out_map = table",

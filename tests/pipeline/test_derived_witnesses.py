@@ -9,7 +9,7 @@ from typing import Annotated, Literal
 
 import pytest
 
-from quorate.checker import check
+from quorate.checker import ModelFailed, check
 from quorate.checker.core.warning import WarningKind, select_warnings
 from quorate.checker.frontend import compile_model
 from quorate.checker.pipeline import execute
@@ -193,6 +193,26 @@ def test_an_assignment_in_a_step_that_is_never_taken_needs_no_search(monkeypatch
 def test_a_witness_beyond_the_walks_is_found_by_the_search(monkeypatch):
     monkeypatch.setattr(search, "MORE_WALKS", 0)
     assert warnings_of(Deep(), engine="native") == []
+
+
+class Asserts(Lock):
+    def may_enter(self) -> bool:
+        assert self.count < 1
+        return False
+
+
+class Raises(Lock):
+    def may_enter(self) -> bool:
+        return 1 // (1 - self.count) > 9
+
+
+def test_a_failure_that_only_the_repeated_search_finds_is_not_discarded(monkeypatch):
+    monkeypatch.setattr(execute, "_search_again", lambda *_: check(Asserts(), exactly=True, engine="reference"))
+    result = check(Shut(), exactly=True, engine="reference")
+    assert (result.verdict, result.violation.name) == ("violated", "assertion")
+    monkeypatch.setattr(execute, "_search_again", lambda *_: check(Raises(), exactly=True, engine="reference"))
+    with pytest.raises(ModelFailed):
+        check(Shut(), exactly=True, engine="reference")
 
 
 class Colour(Enum):

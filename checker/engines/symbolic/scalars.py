@@ -124,13 +124,20 @@ def _call(f: SymbolicFrame, e: ir.Call) -> Value:
     if function.quorum and _has_abstract_quorums(f, function):
         return as_quorum(f, function, arguments[0])
     if not isinstance(owner, v.SymProcess):
-        return f.call(e.functions[0], owner, arguments)
+        return _result(f, e, f.call(e.functions[0], owner, arguments))
 
     def call(actor: v.SymProcess) -> Value:
         with f.under(equal(owner.ref, actor.ref)):
-            return f.call(_function(f, e, actor), actor, arguments)
+            return _result(f, e, f.call(_function(f, e, actor), actor, arguments))
 
     return per_process(owner, call)
+
+
+def _result(f: SymbolicFrame, e: ir.Call, returned: Value) -> Value:
+    """Return the value of a call. A function that fails before every `return` has none."""
+    if returned is None and not isinstance(e.type, t.NoneT | t.Never):
+        return placeholder(f, e.type)
+    return returned
 
 
 def _has_abstract_quorums(f: SymbolicFrame, function: ir.Function) -> bool:

@@ -18,7 +18,7 @@ from ....models.language.never import NeverInvariant
 from ....models.semantics import Outcome, PropertyFailed, State, Step, System
 from ....traces import Moment
 from ....traces.show import format_source_path, show
-from ...core import Result
+from ...core import ModelFailed, Result
 from ...core.vacuity import describe_vacuous
 from ...ir import Program
 from ..bounds import Bounds
@@ -141,6 +141,8 @@ class WitnessSearch:
             never = never_any(self._given, sought)
             try:
                 result = seek(never)
+            except ModelFailed:
+                raise
             except ModelError:  # the expression may be outside the compiled subset
                 return False
             if result.interrupted:
