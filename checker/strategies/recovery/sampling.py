@@ -6,20 +6,20 @@ from collections import Counter
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
-from itertools import cycle, islice
+from itertools import cycle
 from random import Random
 from typing import NamedTuple
 
 from ....models.language import ModelError, Protocol
 from ....models.language.recovery import RecoveryGoal
-from ....models.semantics import Outcome, PropertyFailed, System
+from ....models.semantics import PropertyFailed, System
 from ....models.semantics.recovery import RecoveryChecker, RecoveryScope, Undecided
-from ....traces import Moment, Trace
+from ....traces import Trace
 from ....traces.partial_replay import PartialReplayer
 from ...core import COMPLETED, Limits, ModelFailed, Statistics, Stop, run_until_stopped
 from ..declared_clusters import replay_with_sizes
 from .detector import Effort, StuckDetector
-from .walks import take_walk
+from .walks import list_initial_moments, take_walk
 
 SLICE_WORK = 2_500
 """Steps at one set of wider bounds before the next has its turn."""
@@ -102,8 +102,7 @@ class Sampler:
     def _walk(self, checker: RecoveryChecker) -> int:
         """Take walks for one slice of work, and return the work done."""
         system, is_stuck, first, steps = checker.system, self._detector.is_stuck, checker.work, 0
-        attempts = islice(system.attempts(None), MAX_INITIAL_STATES)
-        initial = [Moment(step, (), tried.state) for step, tried in attempts if isinstance(tried, Outcome)]
+        initial = list_initial_moments(system, MAX_INITIAL_STATES)
         while initial and not self._found and checker.work - first + steps < SLICE_WORK:
             self._limits.time.check(Statistics())
             walk = take_walk(system, self._random.choice(initial), self._random)

@@ -7,9 +7,10 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterator
+from itertools import islice
 from random import Random
 
-from ....models.semantics import Envelope, State, Step, System
+from ....models.semantics import Envelope, Outcome, State, Step, System
 from ....models.semantics.walks import advance, candidate_steps, swarm_weights
 from ....traces import Moment
 
@@ -17,6 +18,12 @@ WALK_STEPS = 40
 
 DELIVERY_RATES = (0.6, 0.85, 0.95)
 """The chance that a new message is delivered promptly. Each walk has its own."""
+
+
+def list_initial_moments(system: System, most: int) -> list[Moment]:
+    """Return the starts of walks, from the first `most` choices of an initial state."""
+    attempts = islice(system.attempts(None), most)
+    return [Moment(step, (), tried.state) for step, tried in attempts if isinstance(tried, Outcome)]
 
 
 def take_walk(system: System, initial: Moment, random: Random) -> list[Moment]:

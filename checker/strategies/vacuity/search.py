@@ -15,14 +15,13 @@ from random import Random
 from ....models.language import ModelError, Place
 from ....models.language.literals import StringLiteral
 from ....models.language.never import NeverInvariant
-from ....models.semantics import Outcome, PropertyFailed, State, Step, System
-from ....traces import Moment
+from ....models.semantics import PropertyFailed, State, Step, System
 from ....traces.show import format_source_path, show
 from ...core import ModelFailed, Result
 from ...core.vacuity import describe_vacuous
 from ...ir import Program
 from ..bounds import Bounds
-from ..recovery.walks import take_walk
+from ..recovery.walks import list_initial_moments, take_walk
 from .derivation import Assignments, DerivedWitness, Slot, derive_witnesses
 from .expressions import never_any
 from .relevance import Relevance
@@ -31,7 +30,7 @@ FIRST_WALKS = 4
 """The walks at the given bounds, and then at wider ones, before the properties are sampled."""
 
 MORE_WALKS = 60
-"""The further walks for witnesses that a property needs. They take a fraction of the time of a compilation."""
+"""The further walks for witnesses that a property needs. They usually spare a second search."""
 
 MAX_INITIAL_STATES = 100
 
@@ -94,8 +93,7 @@ class WitnessSearch:
         if not self._unseen:
             return
         with suppress(ModelError, PropertyFailed):
-            attempts = islice(system.attempts(None), MAX_INITIAL_STATES)
-            initial = [Moment(step, (), tried.state) for step, tried in attempts if isinstance(tried, Outcome)]
+            initial = list_initial_moments(system, MAX_INITIAL_STATES)
             if not initial:
                 return
             for moment in take_walk(system, self._random.choice(initial), self._random):

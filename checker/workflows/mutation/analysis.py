@@ -24,7 +24,7 @@ from .result import EditResult, Fate, Mutation
 from .trial import Trial, judge, try_edit
 
 SHORT_STATES = 100_000
-"""The states of the short search. It catches most edits within a few hundred."""
+"""The limit on states of the short search. An edit that reaches it gets the full check."""
 
 _SHORT, _FULL, _ORIGINAL = "short search", "full check", "original"
 

@@ -9,18 +9,16 @@ from __future__ import annotations
 from collections import deque
 from collections.abc import Iterator
 from contextlib import suppress
-from itertools import islice
 from random import Random
 from typing import NamedTuple
 
 from ....models.language import ModelError, Protocol
 from ....models.semantics import Outcome, PropertyFailed, State, Step, System
-from ....traces import Moment
 from ....traces.formatting import format_whole_step
 from ....traces.steps import encode_step
 from ...ir import Program
 from ...strategies.bounds import Bounds
-from ...strategies.recovery.walks import take_walk
+from ...strategies.recovery.walks import list_initial_moments, take_walk
 
 NEAREST_STATES = 300
 """The states that are taken in breadth-first order, so that the runs to early differences are shortest."""
@@ -67,7 +65,7 @@ class _Graph:
         while queue and len(self._successors) < NEAREST_STATES:
             if (state := queue.popleft()) not in self._successors:
                 queue += self._add(system, state)
-        initial = [Moment(step, (), state) for step, state in islice(_steps(system, None), NEAREST_STATES)]
+        initial = list_initial_moments(system, NEAREST_STATES)
         for _ in range(WALKS if initial else 0):
             for moment in take_walk(system, random.choice(initial), random):
                 if moment.state not in self._successors:

@@ -12,7 +12,7 @@ from .mistakes import EditKind
 
 
 class Fate(Enum):
-    """What became of an edit. The first four are the ways to survive, by the attention that they need."""
+    """The outcome of checking an edit. An edit with one of the first four has survived."""
 
     ADDS_BEHAVIOUR = "adds_behaviour"
     NEEDS_FAULT = "needs_fault"
@@ -39,7 +39,7 @@ class EditResult:
     caught_by: tuple[str, ...] = ()
     """The properties that it violates. The check may have ended before it found others."""
     reason: str = ""
-    """Why the edit is undecided, or what shows that it stops progress or adds behaviour."""
+    """The evidence for the fate, such as an error, a warning or a changed number of states."""
     run: tuple[str, ...] = ()
     """Steps that the edited model can take, of which the original cannot take the last in the same way."""
 
