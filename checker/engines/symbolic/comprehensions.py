@@ -259,11 +259,23 @@ def _map_of(f: SymbolicFrame, e: ir.MapOf) -> Value:
 
 
 def _total_map(f: SymbolicFrame, e: ir.MapOf) -> v.SymTotalMap:
-    """Encode `{k: ... for k in self.domain(K)}` for an unbounded `K`."""
+    """Encode `{k: ... for k in self.domain(K)}` for an unbounded `K`, or the same over the keys or items of a `Map`."""
     first = e.generators[0]
-    simple = len(e.generators) == 1 and not first.conditions and isinstance(first.iterable, ir.Domain | ir.Members)
-    if not simple or not isinstance(e.key, ir.Local) or e.key.name != first.target.name:
-        raise unsupported_error(e.place, "a map comprehension with unbounded keys must cover the whole key domain")
+    whole, variable, item = first.iterable, first.target, None
+    if isinstance(whole, ir.MapPairs) and variable.items:
+        whole, (variable, item) = whole.value, variable.items
+    bound = [each.name for each in ir.walk(first.target) if isinstance(each, ir.Pattern)]
+    keeps_keys = isinstance(e.key, ir.Local) and e.key.name == variable.name and bound.count(variable.name) == 1
+    is_domain = isinstance(whole, ir.Domain | ir.Members)
+    source = f.value(whole) if type(whole.type) is t.MapT else None
+    if (
+        len(e.generators) > 1
+        or first.conditions
+        or not keeps_keys
+        or not (is_domain or isinstance(source, v.SymTotalMap))
+    ):
+        what = "a map comprehension with unbounded keys must have every key of a domain or of another Map"
+        raise unsupported_error(e.place, what)
     if _has_skolem_term(f, [e.value]):
         raise unsupported_error(e.place, "cannot encode min, max or a count in a map comprehension with unbounded keys")
     for frame, _ in _bind_generators(f, e.generators):
@@ -271,10 +283,13 @@ def _total_map(f: SymbolicFrame, e: ir.MapOf) -> v.SymTotalMap:
 
     @f.defer
     def at(inner: SymbolicFrame, key: Value) -> Value:
-        inner.bind(first.target, key)
+        inner.bind(variable, key)
+        if item is not None:
+            assert source is not None
+            inner.bind(item, source.at(key))
         return inner.value(e.value)
 
-    return v.SymTotalMap(at, key_set(f.context, first.target.type))
+    return v.SymTotalMap(at, key_set(f.context, variable.type) if source is None else source.keys)
 
 
 COMPREHENSIONS: MappingProxyType[type[ir.Expr], Callable[[SymbolicFrame, Any], Value]] = MappingProxyType(
