@@ -117,4 +117,4 @@ class Abd(Protocol):
     @step_invariant
     def reads_never_go_back(self, after: Abd) -> bool:
         """A read returns a stamp that is at least that of the read before it."""
-        return all(old.returned <= new.returned for old, new in zip(self.readers, after.readers))
+        return all(old.returned <= new.returned for old, new in zip(self.readers, after.readers, strict=True))

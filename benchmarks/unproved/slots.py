@@ -119,6 +119,7 @@ class Leader(Process):
 
 
 def later(one: Vote | None, other: Vote | None) -> Vote | None:
+    """Return the vote with the higher ballot."""
     if one is None or (other is not None and other.ballot > one.ballot):
         return other
     return one

@@ -103,9 +103,10 @@ class Node(Process):
         if m.term >= self.term:
             self.term = m.term
             self.role = "follower"
-            if m.index <= len(self.log) and self.term_before(m.index) == m.previous_term:
-                if m.index == len(self.log) or self.log[m.index].term != m.entry.term:
-                    self.log = self.log[: m.index] + [m.entry]
+            if m.index > len(self.log) or self.term_before(m.index) != m.previous_term:
+                return
+            if m.index == len(self.log) or self.log[m.index].term != m.entry.term:
+                self.log = [*self.log[: m.index], m.entry]
 
     def term_before(self, index: Index) -> Term:
         return self.log[index - 1].term if index > 0 else 0

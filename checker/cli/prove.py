@@ -6,7 +6,7 @@ import time
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import click
 
@@ -22,11 +22,13 @@ from ..reporting.proof_json import as_json
 from ..reporting.proof_text import ProofReport, counterexamples, report, summary
 from ..reporting.text import property_summaries
 from ..runtime.exit_status import ExitStatus
-from ..workflows.saved_lemmas import LemmaFile
 from . import options
 from .command import Subcommand
 from .driver import OutputOptions, ResultRenderer, relativise_paths, run_and_report
 from .progress import ProgressMeter, format_clock
+
+if TYPE_CHECKING:
+    from ..workflows.saved_lemmas import LemmaFile
 
 
 @click.command("prove", cls=Subcommand)
@@ -91,6 +93,7 @@ def command(
     def search(protocol: Protocol, progress: ProgressMeter) -> ProofReport:
         from .. import prove
         from ..pipeline.proving.scope import without_presets
+        from ..workflows.saved_lemmas import LemmaFile
 
         if save_lemmas:
             files.append(LemmaFile(protocol))

@@ -18,6 +18,10 @@ Execution: a step does not fail; this kind has no property.
 """
 
 
+IS_FALSE, DOES_NOT_COMPILE = "is false in a reachable state", "no longer compiles"
+"""The reasons for dropping a lemma that hold for any invariants and in any scope."""
+
+
 class Answer(str, Enum):  # noqa: UP042  # StrEnum would change str()
     """Status of an obligation or proof, from best to worst."""
 
@@ -156,6 +160,10 @@ class Proof:
     """The properties of the model that the proof says nothing about."""
     established: tuple[str, ...] = ()
     """The lemmas in `inferred`, if they are inductive although the invariants are not proved."""
+    proved: tuple[str, ...] = ()
+    """The invariants that have a complete proof with those lemmas, although the others have none."""
+    inexpressible: tuple[str, ...] = ()
+    """What inference has no lemmas for, among that which the first failure depends on."""
 
     def __bool__(self) -> bool:
         return self.answer is Answer.PROVED

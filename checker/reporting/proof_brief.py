@@ -9,7 +9,7 @@ from ...traces import Trace
 from ...traces.export.text import annotate_steps, format_headline
 from ...traces.show import pluralise
 from ..core.proof import InductionGap, Proof
-from .proof_text import ProofReport, headline, reason, report
+from .proof_text import ProofReport, headline, limit_rows, reason, report
 from .text import format_labelled_rows
 
 WIDTH = 110
@@ -23,9 +23,11 @@ def brief_report(account: ProofReport, explain: Callable[[Trace], InductionGap])
     proof = account.proof
     if proof or proof.violation or proof.interrupted:
         return report(account)
-    rows = [("reason", reason(proof)), ("next", _next_step(proof))]
+    rows = [("proved", ", ".join(proof.proved))] if proof.proved else []
+    rows += [("reason", reason(proof)), ("next", _next_step(proof))]
     if proof.failure and proof.failure.trace and proof.failure.trace.from_anywhere:
         rows += _gap_rows(proof.failure.trace, explain(proof.failure.trace))
+    rows += limit_rows(proof)
     if proof.established:
         count = pluralise(len(proof.established), "lemma")
         rows.append(("lemmas", f"{count} established, which --save-lemmas adds to the model's file:"))
@@ -43,7 +45,8 @@ def _next_step(proof: Proof) -> str:
         return "the solver found no counterexample in a small cluster; fix the bounds with -p to see one"
     if not trace.from_anywhere:
         return f"correct or remove {obligation.property or obligation.action}, which fails in a reachable state"
-    return "if the state below cannot occur, add a @lemma that says why; if it can, the claim is false"
+    otherwise = f"{obligation.property} is false" if obligation.property else "the step fails"
+    return f"if the state below cannot occur, add a @lemma that says why; if it can, {otherwise}"
 
 
 def _gap_rows(trace: Trace, gap: InductionGap) -> Iterator[tuple[str, str]]:

@@ -42,6 +42,8 @@ def _header(proof_report: ProofReport) -> dict[str, Any]:
         "dropped": list(proof.dropped),
         "inferred": proof.inferred or None,
         "established": list(proof.established),
+        "proved": list(proof.invariants if proof else proof.proved),
+        "inexpressible": list(proof.inexpressible),
         "meanings": dict(proof_report.meanings),
     }
 

@@ -147,6 +147,7 @@ def _summary_rows(proof: Proof) -> Iterator[tuple[str, str]]:
     if proof.any:
         yield "any", f"number of {', '.join(proof.any)}"
     yield "method", _method(proof)
+    yield from limit_rows(proof)
     yield "answers", _count_statuses(proof.outcomes)
     if proof.checked_states:
         counts = f"{pluralise(proof.checked_transitions, 'transition')} and {pluralise(proof.checked_states, 'state')}"
@@ -155,6 +156,12 @@ def _summary_rows(proof: Proof) -> Iterator[tuple[str, str]]:
     yield from (("dropped", f"{name}, a conjecture that {why}") for name, why in proof.dropped.items())
     yield from (("weakened", text) for text in proof.weakened)
     yield from (("assumes", text) for text in proof.assumes)
+
+
+def limit_rows(proof: Proof) -> Iterator[tuple[str, str]]:
+    """Yield the row that says what inference lacked, if it gave up."""
+    if proof.inexpressible:
+        yield "limit", f"inference cannot express {'; nor '.join(proof.inexpressible)}"
 
 
 def _left_out(proof: Proof) -> str:
@@ -177,7 +184,8 @@ def _unbounded_checks(proof: Proof) -> str:
 def _covered(proof: Proof) -> str:
     if proof.answer is Answer.PROVED:
         return f"every reachable state{' within the bounds below' if proof.bounds else ''}, at any depth"
-    return f"nothing is proved: {reason(proof)}"
+    what = f"only {', '.join(proof.proved)}" if proof.proved else "nothing is proved"
+    return f"{what}: {reason(proof)}"
 
 
 def _method(proof: Proof) -> str:

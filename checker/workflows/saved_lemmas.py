@@ -3,26 +3,32 @@
 from __future__ import annotations
 
 import ast
-import io
+import importlib
 import json
 import os
 import re
 import sys
 import textwrap
-import tokenize
-from collections.abc import Collection
-from itertools import takewhile
+from collections.abc import Collection, Iterator, Sequence
+from itertools import pairwise, takewhile
 from pathlib import Path
+from tempfile import NamedTemporaryFile
 
 from ...models import language
-from ...models.language import ModelError, Protocol
-from ...models.language.parsing import parse_python
-from ...models.language.proofs import is_proof_class, proved_by
+from ...models.language import ModelError, Protocol, proof_of
+from ...models.language.proofs import SAVED, has_property, is_proof_class, lemmas_of, proved_by
 from ...models.language.protocol import source_class, substituted_processes
 from ...models.semantics.lineage import is_bundled_class
-from ..core.proof import Proof
+from ..core.proof import DOES_NOT_COMPILE, IS_FALSE, Proof
+from ..engines.symbolic.inference.terms import Namespace
+from ..loading.importing import import_file
+from ..pipeline.proving.goal import ProofModel, add_proof_classes
 from ..reporting.output import require_folder, write
+from ..runtime.pool import run_forked
+from .source_lines import SourceLines
 
+_GHOST = re.compile(r"^(\w+): (frozenset\[.*\]) = ", re.MULTILINE)
+_LEMMA = re.compile(r"^def (\w+)\(self\) -> bool:", re.MULTILINE)
 _IMPORT = re.compile(r"^#   from (\S+) import (.+)$", re.MULTILINE)
 
 
@@ -54,42 +60,57 @@ class LemmaFile:
         return value.__bases__ == (self._model,) and value.__module__ == self._model.__module__
 
     def save(self, proof: Proof) -> bool:
-        """Add the inferred lemmas, and turn those of the class that the proof dropped into comments.
+        """Add the inferred lemmas, and turn those of the class that are of no more use into comments.
 
-        Return whether there was anything to save. Raises: `ModelError`.
+        Return whether there was anything to save. Raises: `ModelError`, which leaves the file as it was.
         """
-        saved = vars(self._names.get(self.name, object))
-        if proof.violation or not (proof.inferred or (proof and saved.keys() & proof.dropped)):
+        saved = self._names.get(self.name)
+        proved = [name for name in proved_by(saved) if has_property(saved, name)] if saved else []
+        is_renamed = saved is not None and len(proved) < len(proved_by(saved))
+        # A lemma that this proof could not use may still serve another invariant of the class.
+        is_whole = bool(proof) and set(proved) <= set(proof.invariants)
+        dropped = [name for name, why in proof.dropped.items() if is_whole or why in (IS_FALSE, DOES_NOT_COMPILE)]
+        dropped = [name for name in dropped if saved and name in vars(saved)]
+        if proof.violation or not (proof.inferred or dropped or (is_renamed and proof)):
             return False
+        invariants = list(dict.fromkeys([*proved, *proof.invariants]))
+        content = self._edited(proof.inferred, invariants, dropped)
+        kept = [name for name in lemmas_of(saved) if name not in dropped] if saved else []
+        self._verify(content, invariants, [*kept, *_LEMMA.findall(proof.inferred)])
         if self.path.read_bytes() != self._content:
             what = f"{self.path} changed during the proof, so the lemmas were not saved"
             raise ModelError("unwritable", what, instead="paste them from the report, or run the proof again")
-        encoding, _ = tokenize.detect_encoding(io.BytesIO(self._content).readline)
-        lines = io.StringIO(self._content.decode(encoding), newline=None).read().rstrip("\n").split("\n")
-        statements = parse_python("\n".join(lines)).body
-        members = re.sub(r"^#.*\n", "", proof.inferred, flags=re.MULTILINE).strip("\n")
-        known = next((each for each in statements if isinstance(each, ast.ClassDef) and each.name == self.name), None)
-        if known:
-            _extend(lines, known, members, proof.dropped)
-            proved = proved_by(self._names[self.name])
-            if not set(proof.invariants) <= set(proved):
+        write(self.path, content)
+        return True
+
+    def _edited(self, inferred: str, invariants: Sequence[str], dropped: Collection[str]) -> bytes:
+        """Return the new content. Edits go from the end of the file to its start, so line numbers stay valid."""
+        text = SourceLines(self._content)
+        statements = text.parse().body
+        members = re.sub(r"^#.*\n", "", inferred, flags=re.MULTILINE).strip("\n")
+        if "annotations" not in self._names:  # a later change of a type must not keep the file from loading
+            members = _GHOST.sub(r'\1: "\2" = ', members)
+        names = Namespace(self._names)
+        decorator = f"@{names.name(proof_of)}({', '.join(map(json.dumps, invariants))})"
+        if known := _find_class(statements, self.name):
+            _extend(text, known, members, dropped)
+            if set(invariants) != set(proved_by(self._names[self.name])):
                 first = known.decorator_list[0]
-                lines[first.lineno - 1 : first.end_lineno] = [_decorator([*proved, *proof.invariants])]
+                text.replace(first.lineno - 1, first.end_lineno or first.lineno, [decorator])
         else:
-            lines += ["", "", _decorator(proof.invariants), f"class {self.name}({self._model.__name__}):"]
-            lines += ['    """Lemmas that `quorate prove` inferred. A check of the model ignores them."""', ""]
-            lines.append(textwrap.indent(members, "    "))
+            head = [decorator, f"class {self.name}({self._model.__name__}):"]
+            body = f'"""{SAVED} A check of the model ignores them."""\n\n{members}'
+            end = _end_of_definitions(statements, _find_class(statements, self._model.__name__), text.end)
+            text.replace(end, end, ["", "", *head, *textwrap.indent(body, "    ").split("\n")])
         after_imports = 0
         for each in takewhile(lambda each: not isinstance(each, ast.ClassDef), statements):
             if isinstance(each, ast.Import | ast.ImportFrom):
                 after_imports = each.end_lineno or each.lineno
-        lines[after_imports:after_imports] = self._missing_imports(proof.inferred)
-        newline = "\r\n" if b"\r\n" in self._content else "\n"
-        write(self.path, "\n".join([*lines, ""]).replace("\n", newline).encode(encoding, "backslashreplace"))
-        return True
+        text.replace(after_imports, after_imports, self._missing_imports(inferred, names.name(proof_of)))
+        return text.content
 
-    def _missing_imports(self, source: str) -> list[str]:
-        wanted = {language.__name__: ["proof_of"]}
+    def _missing_imports(self, source: str, decorator: str) -> list[str]:
+        wanted = {language.__name__: [decorator if decorator == "proof_of" else f"proof_of as {decorator}"]}
         for module, names in _IMPORT.findall(source):
             wanted.setdefault(module, []).extend(names.split(", "))
         lines = []
@@ -98,19 +119,67 @@ class LemmaFile:
                 lines.append(f"from {module} import {', '.join(missing)}")
         return lines
 
+    def _verify(self, content: bytes, invariants: Sequence[str], lemmas: Sequence[str]) -> None:
+        """Load new content from a file beside the model's, in another process. Raises: `ModelError`."""
 
-def _decorator(invariants: Collection[str]) -> str:
-    return f"@proof_of({', '.join(map(json.dumps, dict.fromkeys(invariants)))})"
+        def find_fault(path: Path) -> Iterator[str]:
+            sys.dont_write_bytecode = True
+            importlib.invalidate_caches()  # a package does not list the new file yet
+            try:
+                module = import_file(path)
+                model, saved = getattr(module, self._model.__name__), getattr(module, self.name)
+                extended, _ = add_proof_classes(ProofModel.compile(model()), invariants)
+            except ModelError as error:
+                yield error.what.replace(path.name, self.path.name)
+                return
+            if sorted(lemmas_of(saved)) != sorted(lemmas):
+                yield "the class would not have exactly the proved lemmas and its earlier ones"
+            elif missing := [name for name in lemmas if name not in extended.lemmas]:
+                yield f"{missing[0]} would not compile there"
+
+        try:
+            with NamedTemporaryFile(suffix=".py", prefix="lemmas_", dir=self.path.resolve().parent) as file:
+                file.write(content)
+                file.flush()
+                faults = list(run_forked(lambda: find_fault(Path(file.name))))
+        except OSError as error:
+            raise ModelError("unwritable", f"cannot write beside {self.path}", because=error.strerror or "") from error
+        if faults:
+            what = f"the lemmas were not saved, and {self.path} is unchanged"
+            raise ModelError(
+                "unwritable", what, because=faults[0], instead="paste them from the report, which -v completes"
+            )
 
 
-def _extend(lines: list[str], cls: ast.ClassDef, members: str, dropped: Collection[str]) -> None:
+def _find_class(statements: Sequence[ast.stmt], name: str) -> ast.ClassDef | None:
+    return next((each for each in reversed(statements) if isinstance(each, ast.ClassDef) and each.name == name), None)
+
+
+def _end_of_definitions(statements: Sequence[ast.stmt], model: ast.ClassDef | None, end: int) -> int:
+    """Return the line after which a proof class belongs: before any code that could run a proof of the model."""
+    if model is None:
+        return end
+    for before, statement in pairwise(statements[statements.index(model) :]):
+        is_definition = isinstance(statement, ast.ClassDef | ast.FunctionDef)
+        if not is_definition and any(isinstance(node, ast.Call) for node in ast.walk(statement)):
+            return before.end_lineno or end
+    return end
+
+
+def _extend(text: SourceLines, cls: ast.ClassDef, members: str, dropped: Collection[str]) -> None:
     """Change the lines of a class. The user may have written a dropped lemma, so its text stays."""
-    margin = lines[cls.body[0].lineno - 1][: cls.body[0].col_offset]
-    kept = len(cls.body)
-    for each in cls.body:
-        if isinstance(each, ast.FunctionDef) and each.name in dropped:
-            kept -= 1
-            for number in range(each.decorator_list[0].lineno - 1, each.end_lineno or 0):
-                lines[number] = f"{margin}# {lines[number].removeprefix(margin)}".rstrip()
-    if members or not kept:
-        lines[cls.end_lineno : cls.end_lineno] = ["", textwrap.indent(members or "pass", margin)]
+    margin = text.margin(cls.body[0])
+    gone = [each for each in cls.body if _defined_name(each) in dropped]
+    if members or len(gone) == len(cls.body):
+        end = cls.end_lineno or cls.lineno
+        text.replace(end, end, ["", *textwrap.indent(members or "pass", margin).split("\n")])
+    for each in gone:
+        first = min(node.lineno for node in (each, *getattr(each, "decorator_list", ())))
+        text.comment_out(first - 1, each.end_lineno or first, margin)
+
+
+def _defined_name(statement: ast.stmt) -> str:
+    match statement:
+        case ast.FunctionDef(name=name) | ast.AnnAssign(target=ast.Name(id=name)):
+            return name
+    return ""

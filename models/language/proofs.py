@@ -31,6 +31,9 @@ _PROVES = "__quorate_proves__"
 _USES = "__quorate_uses__"
 _PREMISES = "__quorate_premises__"
 
+SAVED = "Lemmas that `quorate prove` inferred."
+"""The start of the docstring of the proof class that `--save-lemmas` writes."""
+
 ProofRegistry = dict[tuple[str, str], type[Protocol]]
 """Proof classes by module and name, so that reloading a file replaces its classes."""
 
@@ -84,11 +87,13 @@ def proof_of(*invariants: str) -> Callable[[P], P]:
 
     def declare(cls: P) -> P:
         _require_protocol("proof_of", cls)
-        _require_properties("proof_of", cls, invariants)
+        # Saved lemmas are a cache, so a change of the model must not keep its file from loading.
+        if not is_saved(cls):
+            _require_properties("proof_of", cls, invariants)
         model = _model_of(cls)
         for name, value in _own_members(cls).items():
             _require_proof_member(cls, name, value)
-            if any(hasattr(base, name) for base in cls.__bases__):
+            if any(hasattr(base, name) for base in cls.__bases__) and not is_saved(cls):
                 raise _changes_model(cls, f"overrides {name}", place_of(value))
         for name in annotated_names(cls):
             if name not in vars(cls):
@@ -162,6 +167,17 @@ def is_proof_class(cls: type) -> bool:
     return _PROVES in vars(cls)
 
 
+def is_saved(proof: type) -> bool:
+    """Return whether `--save-lemmas` wrote a class."""
+    return (vars(proof).get("__doc__") or "").startswith(SAVED)
+
+
+def members_of(proof: type[Protocol]) -> tuple[str, ...]:
+    """Return the names that a proof class itself declares, with the lemmas last."""
+    lemmas = lemmas_of(proof)
+    return (*(name for name in _own_members(proof) if name not in lemmas), *lemmas)
+
+
 def proved_by(proof: type[Protocol]) -> tuple[str, ...]:
     """Return the invariants that a proof class is declared for."""
     return getattr(proof, _PROVES, ())
@@ -178,18 +194,25 @@ def proof_classes(cls: type[Protocol], names: Collection[str] | None = None) -> 
     With `names`, return only those for one of these invariants or lemmas, and their bases.
     """
     known = [proof for base in reversed(cls.__mro__) for proof in _REGISTERED.values() if _model_of(proof) is base]
-    asked = [each for each in known if names is None or {*proved_by(each), *lemmas_of(each)}.intersection(names)]
+    asked = [each for each in known if names is None or _serves(each, names)]
     needed = dict.fromkeys(base for each in asked for base in reversed(each.__mro__) if is_proof_class(base))
     present = {source_of_members(base) for base in cls.__mro__}
     return tuple(each for each in needed if each not in present)
 
 
-def with_proof(cls: type[Protocol], proof: type[Protocol]) -> type[Protocol]:
-    """Return a subclass of the same name with the members that a proof class itself declares.
+def _serves(proof: type[Protocol], names: Collection[str]) -> bool:
+    """Return whether a proof class is for one of these properties. One for a renamed invariant may be for any."""
+    if names and not all(has_property(proof, name) for name in proved_by(proof)):
+        return True
+    return not {*proved_by(proof), *lemmas_of(proof)}.isdisjoint(names)
+
+
+def with_proof(cls: type[Protocol], proof: type[Protocol], without: Collection[str] = ()) -> type[Protocol]:
+    """Return a subclass of the same name with the members that a proof class itself declares, `without` some.
 
     Raises: `ModelError` (code `proof-name-clash`) if `cls` already uses one of their names.
     """
-    return with_extension(cls, _ProofMembers(proof))
+    return with_extension(cls, _ProofMembers(proof, frozenset(without)))
 
 
 def with_proofs_defining(cls: type[Protocol], names: Collection[str]) -> type[Protocol]:
@@ -233,6 +256,12 @@ def proof_ghosts(cls: type[Protocol]) -> frozenset[str]:
     return proof_members(cls).intersection(cls._declared)
 
 
+def omitted_members(cls: type[Protocol]) -> tuple[str, ...]:
+    """Return the members of proof classes that `with_proof` left out of a model."""
+    changes = (vars(base).get("_change") for base in cls.__mro__)
+    return tuple(sorted(name for each in changes if isinstance(each, _ProofMembers) for name in each.without))
+
+
 def source_of_members(cls: type) -> type:
     """Return the class whose body declares the members of `cls`: the proof class if they were copied from one."""
     change = vars(cls).get("_change")
@@ -242,9 +271,10 @@ def source_of_members(cls: type) -> type:
 @dataclass(frozen=True)
 class _ProofMembers(Extension):
     proof: type[Protocol]
+    without: frozenset[str] = frozenset()
 
     def members(self, cls: type[Protocol]) -> dict[str, object]:
-        return _copy_members(self.proof, cls, None)
+        return _copy_members(self.proof, cls, None, self.without)
 
 
 @dataclass(frozen=True)
@@ -269,9 +299,12 @@ class _SourceMembers(Extension):
         return _copy_members(made["Lemmas"], cls, scope)
 
 
-def _copy_members(holder: type, cls: type[Protocol], scope: dict[str, Any] | None) -> dict[str, object]:
+def _copy_members(
+    holder: type, cls: type[Protocol], scope: dict[str, Any] | None, without: Collection[str] = ()
+) -> dict[str, object]:
     """Return the members of `holder` for a subclass of `cls`, with annotations that need no module to resolve."""
-    members = _own_members(holder)
+    members = {name: value for name, value in _own_members(holder).items() if name not in without}
+    fields = [name for name in annotated_names(holder) if name not in without]
     for name in members:
         if hasattr(cls, name) or name in Protocol.__annotations__:
             raise ModelError(
@@ -282,11 +315,11 @@ def _copy_members(holder: type, cls: type[Protocol], scope: dict[str, Any] | Non
                 instead="rename one of them",
             )
     try:
-        hints = typing.get_type_hints(holder, scope, include_extras=True)
+        hints = typing.get_type_hints(holder, scope, include_extras=True) if fields else {}
     except NameError as error:
         what = f"an annotation of {holder.__name__} names {error.name}, which is not defined"
         raise ModelError("unknown-name", what, place=place_of(holder), instead="define it or import it") from error
-    return {**members, "__annotations__": {name: expand_aliases(hints[name]) for name in annotated_names(holder)}}
+    return {**members, "__annotations__": {name: expand_aliases(hints[name]) for name in fields}}
 
 
 def _own_members(cls: type) -> dict[str, Any]:

@@ -12,6 +12,7 @@ from quorate.checker.engines.symbolic.context import EncodingContext
 from quorate.checker.engines.symbolic.inference.derivation import derive_templates
 from quorate.checker.engines.symbolic.inference.grammar import Grammar
 from quorate.checker.engines.symbolic.inference.samples import Sampler
+from quorate.checker.engines.symbolic.inference.subjects import Subjects
 from quorate.checker.engines.symbolic.inference.templates import Template
 from quorate.checker.engines.symbolic.inference.terms import SELF, Clause, Namespace, atom
 from quorate.checker.engines.symbolic.inference.wording import break_lines, describe, lemma_name
@@ -29,8 +30,8 @@ def test_every_field_has_atoms_that_can_be_evaluated_and_written(name):
     context = EncodingContext(program.replaced(widened_ref=None), dict(protocol.parameters))
     grammar = Grammar(context, Namespace(model_globals(type(protocol))), frozenset(), history=False)
     views = Sampler(protocol, Random(0)).sample(30)[-3:]
-    read = set()
-    for template in (*(each for each in grammar.templates() if not each.cost), *derive_templates(grammar)):
+    read, clusters = set(), [Subjects(grammar, each) for each in program.clusters]
+    for template in (*(each for each in grammar.templates() if not each.cost), *derive_templates(clusters)):
         assert len({loop.variable for loop in template.loops}) == len(template.loops)
         for view in views:
             template.rows(view.protocol)

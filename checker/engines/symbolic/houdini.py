@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from ... import ir
-from ...core.proof import Answer, Proof
+from ...core.proof import IS_FALSE, Answer, Proof
 from .obligations import POSTPONED
 from .prove import Prover
 
@@ -27,7 +27,7 @@ def prove_with_candidates(
         prover.find_lemmas(lemmas),
         prover.find_lemmas(candidates),
     )
-    dropped = {name: "is false in a reachable state" for name in refuted}
+    dropped = dict.fromkeys(refuted, IS_FALSE)
     while True:
         kept = [p for p in tried if p.name not in dropped]
         proof = prover.prove(wanted, _distinct([*fixed, *kept]))

@@ -30,6 +30,12 @@ _FLATTENED = {"smt.pull_nested_quantifiers": True}
 CONFIGURATIONS: tuple[Mapping[str, Any], ...] = (_FLATTENED, {}, {"smt.mbqi.force_template": 0})
 """Quantifier instantiation settings. The quick rounds use the first, and the restarts each in turn."""
 
+_NESTED_TRIGGERS = {"smt.mbqi": False}
+"""Only triggers, on the quantifiers as they are nested. Merged, a lemma about two messages needs one on every route."""
+
+NESTED_RLIMIT = 150_000
+"""Resource limit of the attempt with nested triggers that opens the first round."""
+
 CORE_SECONDS = 5.0
 """Time limit for one unsat core query."""
 
@@ -113,6 +119,8 @@ def solve_once(formulas: Sequence[Formula], units: int, seconds: float | None) -
 def _schedule(variants: int, budget: SolverBudget) -> Iterator[tuple[int, Mapping[str, Any], int, int]]:
     """Yield the variant, configuration, seed and resource limit of each attempt."""
     for turn in itertools.count(budget.first) if budget.last is None else range(budget.first, budget.last):
+        if turn == 0 and budget.flatten:
+            yield from ((number, _NESTED_TRIGGERS, budget.seed, NESTED_RLIMIT) for number in range(variants))
         restart = turn - len(QUICK_RLIMITS)
         units = QUICK_RLIMITS[turn] if restart < 0 else BASE_RLIMIT * 2 ** (restart // 2)
         others = () if restart < 0 else (CONFIGURATIONS[1 + restart % (len(CONFIGURATIONS) - 1)],)
@@ -192,14 +200,27 @@ def _unsat_core(
     hypotheses: Mapping[str, Sequence[Formula]], rest: Sequence[Formula], budget: SolverBudget
 ) -> frozenset[str] | None:
     soon = time.monotonic() + CORE_SECONDS
-    solver = _propositional(replace(budget, deadline=min(soon, budget.deadline or soon)))
-    for formula in rest:
-        solver.add(as_term(formula))
-    names = {name: z3.Bool(f"needs {name}") for name in hypotheses}
+    return _core_of(_propositional(replace(budget, deadline=min(soon, budget.deadline or soon))), hypotheses, rest)
+
+
+def quantified_core(
+    variants: Sequence[Mapping[str, Sequence[Formula]]], rest: Sequence[Formula], budget: SolverBudget
+) -> frozenset[str] | None:
+    """Return the names of some hypotheses of one variant that are unsatisfiable with `rest`, if a round shows that."""
+    for number, configuration, seed, units in _schedule(len(variants), budget):
+        if (core := _core_of(_configured(configuration, seed, units), variants[number], rest)) is not None:
+            return core
+    return None
+
+
+def _core_of(
+    solver: z3.Solver, hypotheses: Mapping[str, Sequence[Formula]], rest: Sequence[Formula]
+) -> frozenset[str] | None:
+    _add(solver, rest)
+    literals = {name: z3.Bool(f"needs {name}") for name in hypotheses}
     for name, formulas in hypotheses.items():
-        for formula in formulas:
-            solver.add(z3.Implies(names[name], as_term(formula)))
-    if solver.check(*names.values()) != z3.unsat:
+        _add(solver, [z3.Implies(literals[name], as_term(formula)) for formula in formulas])
+    if solver.check(*literals.values()) != z3.unsat:
         return None
-    core = {str(each) for each in solver.unsat_core()}
-    return frozenset(name for name, literal in names.items() if str(literal) in core)
+    core = {each.get_id() for each in solver.unsat_core()}
+    return frozenset(name for name, literal in literals.items() if literal.get_id() in core)

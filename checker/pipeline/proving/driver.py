@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from typing import NamedTuple
@@ -12,7 +12,8 @@ from ....models.language import ModelError, Protocol
 from ....models.language.parameters import dependent_parameters
 from ....models.language.proofs import declared_proof, proof_ghosts
 from ...core import ModelFailed, SelfCheckFailed, Violation
-from ...core.proof import Answer, Proof
+from ...core.proof import DOES_NOT_COMPILE, IS_FALSE, Answer, Proof
+from ...engines.symbolic.houdini import drop_reasons
 from ...engines.symbolic.prove import Progress, ProofOptions, Prover
 from ...frontend.caveats import model_caveats
 from ...ir import Broadcast, Send, Sent, walk
@@ -24,6 +25,7 @@ from .inference import Inferred, infer_lemmas
 from .request import ProofRequest
 from .scope import Scope, Scopes, disabled_faults, fixed_limits
 from .search import ViolationSearch
+from .stops import with_partial_proof, with_stops
 
 INFERENCE_SECONDS = 300.0
 """The time for each pass of lemma inference unless the user sets a limit."""
@@ -138,7 +140,22 @@ class ProofDriver:
             alone = self._attempt_again(failed, self._goal.plain, None, self._request.houdini)
             if alone is not None:
                 return alone._replace(notes=(*alone.notes, "the inherited proof classes are not used"))
-        return self._infer(failed) if self._request.infer or self._infers_by_default() else None
+        cached = self._without_stale_lemmas(failed)
+        if cached.proof or cached.proof.violation:
+            return cached
+        if self._request.infer or self._infers_by_default():
+            return self._infer(cached, failed.proof.lemmas)  # a false lemma may still have a true part
+        return cached
+
+    def _without_stale_lemmas(self, failed: _Result) -> _Result:
+        """Attempt the proof with the saved lemmas that still hold, if one of them has failed."""
+        request, saved = self._request, [name for name in failed.proof.lemmas if name in self._goal.saved]
+        if request.lemmas is not None or drop_reasons(failed.proof).keys().isdisjoint(saved):
+            return failed
+        result = self._attempt_in_scope(failed, failed.model, None, [*request.houdini, *saved])
+        # Otherwise the user may be working on one of them, and needs its counterexample.
+        is_news = result.proof or result.proof.violation or IS_FALSE in result.proof.dropped.values()
+        return result if is_news else failed
 
     def _infers_by_default(self) -> bool:
         """Return whether to infer lemmas unasked. A named invariant of a model without lemmas gets plain induction."""
@@ -147,25 +164,48 @@ class ProofDriver:
             return False
         return request.invariants is None or bool(model.lemmas or declared_proof(type(model.protocol)))
 
-    def _infer(self, failed: _Result) -> _Result:
+    def _infer(self, failed: _Result, seeds: Sequence[str]) -> _Result:
         """Infer lemmas about each view of the messages in turn. Without a proof, add those that hold to the result."""
         views = [False]
         if _uses(failed.model, Send, Broadcast):
-            views = [False, True] if failed.proof.lemmas and not _uses(failed.model, Sent) else [True, False]
+            views = [False, True] if seeds and not _uses(failed.model, Sent) else [True, False]
         remainders: list[Inferred] = []
         errors: list[ModelError] = []
         for history in views:
             try:
-                if result := self._infer_with(failed, history, remainders):
+                if result := self._infer_with(failed, seeds, history, remainders):
                     return result
             except ModelError as error:
                 errors.append(error)
-        why = f"failed: {describe_error(errors[0])}" if errors else "found no proof"
-        self._warnings.append(f"lemma inference {why}")
-        for each in remainders:
-            if self._are_proved(each, failed.scope):
-                return failed._replace(proof=replace(failed.proof, inferred=each.source, established=each.lemmas))
-        return failed
+        if errors:
+            self._warnings.append(f"lemma inference failed: {describe_error(errors[0])}")
+        elif any(each.is_late for each in remainders):
+            self._warnings.append("lemma inference found no proof within its time; raise --time-limit")
+        else:
+            self._warnings.append("lemma inference found no proof")
+        return failed._replace(proof=self._with_remainder(failed, remainders))
+
+    def _with_remainder(self, failed: _Result, remainders: Sequence[Inferred]) -> Proof:
+        """Add the best that the failed inferences left: proved invariants, or else lemmas, and where they stopped."""
+        proof, program = failed.proof, failed.model.program
+        for each in sorted(remainders, key=lambda each: len(each.invariants), reverse=True):
+            lemmas = replace(proof, inferred=each.source, established=each.lemmas)
+            if each.invariants and (partial := self._prove_some(each, failed.scope)):
+                return with_stops(with_partial_proof(lemmas, partial), each.stops, program)
+            if each.lemmas and not each.invariants and self._are_proved(each, failed.scope):
+                return with_stops(lemmas, each.stops, program)
+        return with_stops(proof, remainders[0].stops, program) if remainders else proof
+
+    def _prove_some(self, found: Inferred, scope: Scope) -> Proof | None:
+        """Attempt the whole proof, with its checks, of the invariants that inference did not give up."""
+        goal, options = replace(self._goal, invariants=found.invariants), replace(self._options, unbounded=scope)
+        try:
+            proof = ProofAttempt(goal, ProofModel.compile(found.protocol), options, self._search).run(found.lemmas, ())
+        except ModelError:
+            return None
+        if proof.interrupted:
+            raise KeyboardInterrupt
+        return proof
 
     def _are_proved(self, found: Inferred, scope: Scope) -> bool:
         """Return whether lemmas are inductive by themselves."""
@@ -179,14 +219,16 @@ class ProofDriver:
             raise KeyboardInterrupt
         return bool(proof)
 
-    def _infer_with(self, failed: _Result, history: bool, remainders: list[Inferred]) -> _Result | None:
-        """Infer lemmas, starting from those of the failed proof, and prove them in the ordinary way."""
+    def _infer_with(
+        self, failed: _Result, seeds: Sequence[str], history: bool, remainders: list[Inferred]
+    ) -> _Result | None:
+        """Infer lemmas, starting from the seeds, and prove them in the ordinary way."""
         request, proof = self._request, failed.proof
         self._stage("inferring lemmas")
         inferred = infer_lemmas(
             failed.model.protocol,
             proof.invariants,
-            proof.lemmas,
+            seeds,
             unbounded=failed.scope,
             seconds=request.time_limit or INFERENCE_SECONDS,
             seed=request.seed,
@@ -199,19 +241,24 @@ class ProofDriver:
         if result is None:
             return None
         unused = [name for name in inferred.dropped if name not in result.proof.lemmas]
-        dropped = {**proof.dropped, **dict.fromkeys(unused, "inference did not keep"), **result.proof.dropped}
+        earlier = {name: why for name, why in proof.dropped.items() if name not in result.proof.lemmas}
+        dropped = {**dict.fromkeys(unused, "inference did not keep"), **earlier, **result.proof.dropped}
         return result._replace(proof=replace(result.proof, inferred=inferred.source, dropped=dropped))
 
     def _attempt_again(
         self, failed: _Result, model: ProofModel, lemmas: Sequence[str] | None, houdini: Sequence[str]
     ) -> _Result | None:
         """Return a proof or violation, if other lemmas are inductive in the scope where the first ones failed."""
+        result = self._attempt_in_scope(failed, model, lemmas, houdini)
+        return result if result.proof or result.proof.violation else None
+
+    def _attempt_in_scope(
+        self, failed: _Result, model: ProofModel, lemmas: Sequence[str] | None, houdini: Sequence[str]
+    ) -> _Result:
         scopes = self._scopes.descending()
         result = self._attempt(model, lemmas, houdini, scopes[scopes.index(failed.scope) :], must_encode=True)
         if result.proof.interrupted:
             raise KeyboardInterrupt
-        if not result.proof and not result.proof.violation:
-            return None
         return result._replace(notes=tuple(dict.fromkeys((*failed.notes, *result.notes))))
 
     def _with_violation(self, result: _Result) -> _Result:
@@ -253,8 +300,11 @@ class ProofDriver:
         derived = [name for name in proof.parameters if name in free and name not in (*result.scope, *proof.any)]
         if proof and (names := ", ".join(self._unproved(proof))):
             self._warnings.append(f"only searched for a violation, because the default proof does not name it: {names}")
+        dropped = {**dict.fromkeys(self._goal.stale, DOES_NOT_COMPILE), **proof.dropped}
+        self._warnings += _describe_stale({name: why for name, why in dropped.items() if name in self._goal.saved})
         return replace(
             proof,
+            dropped=dropped,
             left_out=tuple(left_out(self._goal, (*proof.invariants, *proof.lemmas))),
             unbounded=(*result.scope, *derived),
             limits=tuple(fixed_limits(model.program, free)),
@@ -262,6 +312,13 @@ class ProofDriver:
             warnings=(*self._warnings, *proof.warnings, *result.notes, *model_caveats(model.program)),
             elapsed_seconds=time.monotonic() - self._started,
         )
+
+
+def _describe_stale(dropped: Mapping[str, str]) -> Iterator[str]:
+    """Yield a warning for each reason for which saved lemmas were dropped."""
+    for reason in dict.fromkeys(dropped.values()):
+        names = ", ".join(name for name, why in dropped.items() if why == reason)
+        yield f"a saved lemma that {reason} is not used: {names}"
 
 
 def _uses(model: ProofModel, *kinds: type) -> bool:

@@ -11,7 +11,9 @@ from random import Random
 from ....models.semantics import Envelope, State, Step, System
 from ....models.semantics.timers.timing import PREFIX
 from ....traces import Trace
-from ....traces.show import show
+from ....traces.formatting import format_encoded, format_envelope
+from ....traces.states import encode_envelope
+from ....traces.values import encode
 from ... import ir
 from ...core.proof import InductionGap
 from ...engines.symbolic.inference.samples import Sampler
@@ -41,8 +43,8 @@ def explain_gap(trace: Trace) -> InductionGap:
     unreached = next((some for some in groups if not reduce(and_, map(where.__getitem__, some))), ())
     fields: dict[str, list[str]] = {}
     for owner, name, value in relevant:
-        fields.setdefault(owner, []).append(_describe(("", name, value)))
-    return InductionGap(fields, tuple(map(_describe, unreached)), len(samples))
+        fields.setdefault(owner, []).append(_describe(system, (owner, name, value), with_owner=False))
+    return InductionGap(fields, tuple(_describe(system, each, with_owner=True) for each in unreached), len(samples))
 
 
 def _facts(system: System, state: State) -> Iterator[Fact]:
@@ -73,8 +75,14 @@ def _relevant_facts(system: System, state: State, step: Step, violated: str) -> 
             yield owner, name, value
 
 
-def _describe(fact: Fact) -> str:
+def _describe(system: System, fact: Fact, *, with_owner: bool) -> str:
+    """Format a fact with the values as traces show them."""
     owner, name, value = fact
     if isinstance(value, Envelope):
-        return f"{show(value.message)} from {value.source} to {value.target} {owner}".rstrip()
-    return f"{owner}.{name}={show(value)}".removeprefix(".")
+        text = format_envelope(encode_envelope(system, value))
+        return f"{text} {owner}" if with_owner else text
+    shapes = {repr(ref): system.shape.shapes[ref.cluster] for ref in system.refs}
+    fields = shapes[owner].fields if owner else system.shape.fields
+    domain = next(each.domain for each in fields if each.name == name)
+    text = f"{name}={format_encoded(encode(domain, value))}"
+    return f"{owner}.{text}" if with_owner and owner else text

@@ -3,11 +3,21 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
-from functools import reduce
+from functools import cached_property, reduce
 
 from ....models.language import ModelError, Protocol
-from ....models.language.proofs import declared_proof, has_property, proof_classes, with_proof, with_proofs_defining
+from ....models.language.proofs import (
+    declared_proof,
+    has_property,
+    is_saved,
+    members_of,
+    omitted_members,
+    proof_classes,
+    with_proof,
+    with_proofs_defining,
+)
 from ....models.language.protocol import as_instance_of
 from ....models.language.recovery import recovery_goals
 from ....models.language.temporal import temporal_declarations
@@ -55,6 +65,17 @@ class ProofGoal:
     def searched(self) -> tuple[str, ...]:
         """The invariants whose violation refutes the model."""
         return (*self.invariants, *self.added)
+
+    @cached_property
+    def saved(self) -> tuple[str, ...]:
+        """The members of the classes that `--save-lemmas` wrote for these invariants."""
+        proofs = proof_classes(type(self.plain.protocol), self.invariants)
+        return tuple(name for proof in proofs if is_saved(proof) for name in members_of(proof))
+
+    @property
+    def stale(self) -> tuple[str, ...]:
+        """Those of the `saved` members that no longer compile."""
+        return omitted_members(type(self.extended.protocol))
 
 
 def choose_goal(protocol: Protocol, request: ProofRequest) -> ProofGoal:
@@ -116,6 +137,8 @@ def _listed(names: Sequence[str]) -> str:
 def add_proof_classes(model: ProofModel, names: Collection[str] | None) -> tuple[ProofModel, list[str]]:
     """Add the proof classes for these invariants, or all for None. Return a note for each that does not fit.
 
+    Of a class that `--save-lemmas` wrote, add the members that still compile.
+
     Raises: `ModelError` if a proof class is invalid even for the model that it was written for.
     """
     wanted = proof_classes(type(model.protocol), names)
@@ -129,6 +152,9 @@ def add_proof_classes(model: ProofModel, names: Collection[str] | None) -> tuple
             try:
                 model = _extend(model, [proof])
             except ModelError as error:
+                if is_saved(proof):
+                    model = _extend_partly(model, proof)
+                    continue
                 ProofModel.compile(proof())
                 skipped[proof] = f"the lemmas of {proof.__name__} do not fit this model: {describe_error(error)}"
     return model, list(skipped.values())
@@ -138,6 +164,21 @@ def _extend(model: ProofModel, proofs: Sequence[type[Protocol]]) -> ProofModel:
     if not proofs:
         return model
     return ProofModel.compile(as_instance_of(reduce(with_proof, proofs, type(model.protocol)), model.protocol))
+
+
+def _extend_partly(model: ProofModel, proof: type[Protocol]) -> ProofModel:
+    """Add those members of a proof class that compile."""
+
+    def without(names: Collection[str]) -> Protocol:
+        return as_instance_of(with_proof(type(model.protocol), proof, names), model.protocol)
+
+    omitted = set(members_of(proof))
+    for name in members_of(proof):
+        with suppress(ModelError):
+            compile_model(without(omitted - {name}))
+            omitted.remove(name)
+    protocol = without(omitted)
+    return ProofModel(protocol, compile_model(protocol))
 
 
 def has_own_lemmas(goal: ProofGoal) -> bool:

@@ -9,18 +9,22 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
-from typing import Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ....models.language import Protocol
 from ....models.language.parameters import dependent_parameters, without_derived
 from ....models.language.parsing import parse_python, register_source
 from ....models.language.proofs import with_lemmas
 from ....models.language.protocol import explicit_parameters, model_globals
+from ....models.semantics import System
 from ... import ir
 from ...frontend.compile import lower_protocol
 from ...frontend.scope import CompilationAborted
 from ...frontend.timers.lowering import define_outlasts, lower_timers
 from ...runtime.pool import run_forked
+
+if TYPE_CHECKING:
+    from ...engines.symbolic.inference.search import Stop
 
 SEARCH_SHARE = 0.9
 """The share of the time in which lemmas are added. The rest is for finding out which of them are inductive."""
@@ -32,12 +36,18 @@ class Inferred:
 
     `protocol` has the new members, and `source` is their text. `lemmas` names all the lemmas to use: kept seeds, other
     invariants of the model, and new lemmas. `dropped` names the seeds that are not among them.
+
+    After a failure, `invariants` are those that the lemmas still make inductive. The search gave up the others at the
+    `stops`, or `is_late`.
     """
 
     protocol: Protocol
     lemmas: tuple[str, ...]
     source: str
     dropped: tuple[str, ...]
+    invariants: tuple[str, ...] = ()
+    stops: tuple[Stop, ...] = ()
+    is_late: bool = False
 
 
 class _Draft(NamedTuple):
@@ -46,6 +56,8 @@ class _Draft(NamedTuple):
     source: str
     names: Mapping[str, Any]
     goals: tuple[str, ...]
+    stops: tuple[Stop, ...] = ()
+    is_late: bool = False
 
 
 def infer_lemmas(
@@ -63,25 +75,27 @@ def infer_lemmas(
 
     `seeds` are declared lemmas to start from. `unbounded` names the parameters whose bounds the proof will lift. With
     `history`, the lemmas speak of the messages sent so far instead of those in flight. Return None if no lemmas are
-    found within `seconds`; `on_failure` then gets any that seem inductive by themselves. The model must compile, and
-    the names must exist.
+    found within `seconds`; `on_failure` then gets what the search has achieved. The model must compile, and the
+    names must exist.
 
     Raises: `ModelError` if the model cannot be encoded.
     """
     deadline = math.inf if seconds is None else time.monotonic() + SEARCH_SHARE * seconds
     work = partial(_drafts, protocol, invariants, seeds, unbounded, seed, history, deadline)
     drafts = [_Draft("", {}, ())]
-    with suppress(TimeoutError):  # the last draft stands
+    try:
         for each in run_forked(work, seconds=seconds):
             drafts.append(each)
-    source, names, goals = drafts[-1]
+    except TimeoutError:  # the last draft stands
+        drafts.append(drafts[-1]._replace(is_late=True))
+    source, names, goals, stops, is_late = drafts[-1]
     lemmas = tuple(name for name in goals if name not in invariants)
     dropped = tuple(name for name in seeds if name not in (*lemmas, *invariants))
-    inferred = Inferred(_extended(protocol, source, names), lemmas, source, dropped)
-    if set(invariants) <= set(goals):
+    inductive = tuple(name for name in invariants if name in goals)
+    inferred = Inferred(_extended(protocol, source, names), lemmas, source, dropped, inductive, stops, is_late)
+    if len(inductive) == len(invariants):
         return inferred
-    if lemmas:
-        on_failure(inferred)
+    on_failure(inferred)
     return None
 
 
@@ -113,7 +127,7 @@ def _drafts(
     from ...engines.symbolic.inference.slicing import sliced
     from ...engines.symbolic.inference.terms import Namespace
 
-    cls = type(protocol)
+    model, cls = protocol, type(protocol)
     names = Namespace(model_globals(cls))
     compiler = _IncrementalCompiler(cls, names.values)
     ghosts = list((source.history if history else source.ghosts)(compiler.program, names))
@@ -124,10 +138,25 @@ def _drafts(
     free = dependent_parameters(cls, tuple(unbounded))
     program, hidden = sliced(compiler.program, (*invariants, *seeds), [ghost.name for ghost in ghosts])
     context = EncodingContext(program, dict(protocol.parameters), free, failures=True)
-    candidates = Candidates(protocol, Grammar(context, names, hidden, history), compiler.compile, seed)
-    for needs in search_lemmas(protocol, context, candidates, invariants, seeds, seed, deadline):
+    candidates = Candidates(protocol, Grammar(context, names, hidden, history), compiler.compile, invariants, seed)
+    for needs, stops, is_late in search_lemmas(protocol, context, candidates, invariants, seeds, seed, deadline):
         text, goals = source.write(needs, candidates.clauses, ghosts, names, type(protocol))
-        yield _Draft(text, source.globals_used(text, names), tuple(goals))
+        yield _Draft(
+            text,
+            source.globals_used(text, names),
+            tuple(goals),
+            tuple(_on_model(each, model) for each in stops),
+            is_late,
+        )
+
+
+def _on_model(stop: Stop, model: Protocol) -> Stop:
+    """Remove what the search has added to the states of a model."""
+    protocol = model.with_parameters(**without_derived(type(model), stop.protocol.parameters))
+    system, names = System(protocol), (each.name for each in System(stop.protocol).shape.fields)
+    values = dict(zip(names, stop.state.shared, strict=True))
+    state = stop.state.with_shared(tuple(values[each.name] for each in system.shape.fields))
+    return stop._replace(protocol=protocol, state=state if system.keeps_sent else state._replace(sent=frozenset()))
 
 
 class _IncrementalCompiler:

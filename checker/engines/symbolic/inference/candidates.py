@@ -12,11 +12,14 @@ from .....models.semantics import State, System
 from .....models.semantics.properties import properties
 from .....models.semantics.views import View
 from .... import ir
-from .derivation import MAX_GUARDS, derive_templates
+from .derivation import derive_templates
 from .grammar import MAX_LITERALS, Grammar
+from .logs import LogTemplates, relevant_lists
+from .rounds import maxima
 from .samples import Sampler, enlarged
 from .seeds import Compiler, split_seed
 from .slicing import reads_any
+from .subjects import MAX_GUARDS, Subjects
 from .tables import Table, attempt
 from .templates import Row, Template
 from .terms import Clause
@@ -43,7 +46,9 @@ DECLARED_COST = 2
 class Candidates:
     """The candidates for one protocol. A declared property is known by its name, and a clause by its text."""
 
-    def __init__(self, protocol: Protocol, grammar: Grammar, compile_: Compiler, seed: int) -> None:
+    def __init__(
+        self, protocol: Protocol, grammar: Grammar, compile_: Compiler, goals: Sequence[str], seed: int
+    ) -> None:
         context, names = grammar.context, grammar.names
         self.clauses: dict[str, Clause] = {}
         self.compiled = {each.name: each for each in context.program.properties}
@@ -60,7 +65,8 @@ class Candidates:
         invariants = context.program.invariants
         self._invariants = [p.name for p in invariants if not reads_any(context.program, p.function, grammar.hidden)]
         self._templates = self._grammar.templates()
-        self._derived = derive_templates(grammar) if grammar.history else []
+        # With messages, the pass that speaks of their history has all the derived templates.
+        self._lists = relevant_lists(context.program, goals) if grammar.history or not context.routes else []
         self._views: list[View] = []
         self._tables: list[Table] = []
         self._verdicts: dict[str, tuple[int, bool]] = {}
@@ -68,7 +74,26 @@ class Candidates:
     @cached_property
     def _explorers(self) -> list[Sampler]:
         larger = (enlarged(self._protocol, self._context, more, EXTRA_CAPACITY) for more in (2, 1))
-        return [Sampler(each, self._random) for each in {tuple(p.parameters.items()): p for p in larger}.values()]
+        distinct = {tuple(each.parameters.items()): each for each in larger}
+        logs = [field.name for field in self._lists]
+        if self.reads_history:
+            fields = (field for process in self._context.program.processes for field in process.fields)
+            logs += [f.name for f in fields if isinstance(f.type, ir.MapT) and self._grammar.is_slot(f.type.key)]
+        return [Sampler(each, self._random, logs) for each in distinct.values()]
+
+    @cached_property
+    def _derived(self) -> tuple[list[Template], list[Template]]:
+        """The templates that follow the steps, and those that come only after them. Logs need the first samples."""
+        clusters = [Subjects(self._grammar, each) for each in self._context.program.clusters]
+        items = dict.fromkeys(ir.parts(each.type)[0] for each in self._lists)
+        logs = [LogTemplates(clusters, item, self._tables) for item in items]
+        # Items come first: a looser fact that excludes the same state would lead the search astray.
+        first = [template for each in logs for template in each.whole()]
+        later = [template for each in logs for template in each.guarded()]
+        if self.reads_history:
+            first += derive_templates(clusters)
+            later += [template for each in clusters for template in maxima(each)]
+        return first, later
 
     def explore(self) -> None:
         """Sample more reachable states."""
@@ -127,14 +152,16 @@ class Candidates:
 
     def derived(self, state: State) -> Iterator[str]:
         """Yield the candidates that follow the steps and are false in a state, those with the fewest guards first."""
-        view = self._sampler.view(state)
-        rows = [(template, row) for template in self._derived for row in template.rows(view.protocol)]
-        for length in range(MAX_GUARDS + 1):
-            for template, row in rows:
-                for clause in template.separate(row, length, self._tables):
-                    if clause.text not in self.dropped:
-                        self.clauses[clause.text] = clause
-                        yield clause.text
+        view, rows = self._sampler.view(state), dict[Template, list[Row]]()
+        for templates, length in itertools.product(self._derived, range(MAX_GUARDS + 1)):
+            for template in templates:
+                if template not in rows:
+                    rows[template] = template.rows(view.protocol)
+                for row in rows[template]:
+                    for clause in template.separate(row, length, self._tables):
+                        if clause.text not in self.dropped:
+                            self.clauses[clause.text] = clause
+                            yield clause.text
 
     def excluding(self, state: State) -> Iterator[str]:
         """Yield the other candidates that are false in a state, the cheapest first."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from string import Formatter
 from typing import NamedTuple
 
 from .....models.language import is_faulty
@@ -14,7 +15,8 @@ from .terms import Term, atom
 Operand = Term | str
 """A term, or the text of a constant or of a variable that the claim binds itself."""
 
-VOTER = "voter"
+VOTER, AUTHOR = "voter", "author"
+"""The variables that claims bind to processes."""
 
 
 class Match(NamedTuple):
@@ -46,10 +48,24 @@ class Phrase(NamedTuple):
 
     def as_atom(self) -> Term:
         """Return the atom for a closed condition."""
-        parts = list(dict.fromkeys(each for each in self.code if isinstance(each, Term)))
-        form = "".join(f"{{{parts.index(each)}}}" if isinstance(each, Term) else each for each in self.code)
+        code = [piece for each in self.code for piece in _pieces(each)]
+        parts = list(dict.fromkeys(each for each in code if isinstance(each, Term)))
+        form = "".join(f"{{{parts.index(each)}}}" if isinstance(each, Term) else each for each in code)
         words = "".join(each.text if isinstance(each, Term) else each for each in self.words)
         return replace(atom(form, f"not ({form})", *parts), words=words.strip())
+
+
+def _pieces(operand: Operand) -> Iterator[Operand]:
+    """Split a term that has a variable of the claim into text and the terms that can be evaluated outside the claim."""
+    if isinstance(operand, str) or operand.variables.isdisjoint((VOTER, AUTHOR)):
+        yield operand
+    elif not operand.form:
+        yield operand.text
+    else:
+        for text, number, _, _ in Formatter().parse(operand.form):
+            yield text.replace("{", "{{").replace("}", "}}")
+            if number is not None:
+                yield from _pieces(operand.parts[int(number)])
 
 
 def was_sent(grammar: Grammar, pattern: Pattern, name: str = "sent", such_that: Phrase | None = None) -> Phrase:

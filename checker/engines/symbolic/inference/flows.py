@@ -10,6 +10,7 @@ from networkx.utils import UnionFind
 from .... import ir
 from ....ir.callgraph import reachable_functions, walk_reachable
 from ....ir.features import heard_classes
+from .grammar import types_in
 
 Site = Hashable
 """A place that holds a value: the name of a field, a record class with a field, or a function with a variable."""
@@ -43,8 +44,9 @@ class Flows:
         nodes = walk_reachable(self._program, self._program.functions[handler.function])
         for node in (each for each in nodes if isinstance(each, ir.Assign)):
             read = {each.name for each in ir.walk(*node.values) if isinstance(each, ir.ReadField)}
-            if any(isinstance(each.type, ir.SetT | ir.MapT) and each.name in read for each in node.targets):
-                return True
+            for target in node.targets:
+                if isinstance(target.type, ir.SetT | ir.MapT) and target.name in read and _has_identity(target.type):
+                    return True
         return False
 
     def _record(self, function: str, node: ir.Node) -> None:
@@ -69,6 +71,10 @@ class Flows:
                 self._linked.union(*_sources(function, node))
             case ir.Order() | ir.ExtremeOf():
                 self._ordered += itertools.permutations(_sources(function, node), 2)
+
+
+def _has_identity(type_: ir.Type) -> bool:
+    return any(isinstance(each, ir.RefT) for each in types_in(type_))
 
 
 def _sources(function: str, node: ir.Node) -> Iterator[Site]:

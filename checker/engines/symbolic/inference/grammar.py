@@ -70,7 +70,7 @@ class Grammar:
         for cluster in self.program.clusters:
             loop = self.loop(self.processes(cluster), suffix)
             yield from self._nested(loop, suffix)
-        types = (each for field in self.program.shared for each in _types_in(field.type))
+        types = (each for field in self.program.shared for each in types_in(field.type))
         for symbol in dict.fromkeys(each for each in types if isinstance(each, ir.SymbolT)):
             yield from self._nested(self.loop(self._domain(symbol), suffix), suffix)
         for message in dict.fromkeys(route.message for route in self.context.routes):
@@ -172,10 +172,8 @@ class Grammar:
                 terms += self.components(term("{0}[{1}]", cluster.process, self._own(cluster.name, ir.Never()), key))
         terms += self._global_terms
         for each in list(terms):
-            if isinstance(each.type, ir.MapT):
-                form = "{0}.get({1})" if isinstance(each.type, ir.DictT) else "{0}[{1}]"
-                for key in _matching(keys, each.type.key) if not getattr(each.type, "boxed", False) else ():
-                    terms += self.components(term(form, each.type.value, each, key))
+            for value in look_ups(each, keys):
+                terms += self.components(value)
         return terms
 
     def _cluster(self, ref: ir.RefT) -> ir.ClusterOf | None:
@@ -243,6 +241,11 @@ class Grammar:
             if isinstance(node, ir.Literal) and isinstance(type_, ir.Int)
         }
         return blanks | {(family, 0) for family in self._lengths}
+
+    def is_slot(self, type_: ir.Type) -> bool:
+        """Return whether a type, other than an identity, is the key of a stored map or the item of a stored set."""
+        stored = (each.type for each in self._fields if isinstance(each.type, ir.MapT | ir.SetT))
+        return not isinstance(type_, ir.RefT) and any(is_comparable(type_, ir.parts(each)[0]) for each in stored)
 
     @property
     def _fields(self) -> tuple[ir.Field, ...]:
@@ -321,11 +324,12 @@ class Grammar:
         for each in terms:
             if isinstance(each.type, ir.SetT):
                 given = _matching(terms, each.type.item)
-                for member in (*given, *self._constructions(parts, each.type.item)):
+                for member in (*given, *self.constructions(parts, each.type.item)):
                     is_rich = member not in given or each.text.endswith("()")
                     yield replace(atom("{0} in {1}", "{0} not in {1}", member, each), is_rich=is_rich)
 
-    def _constructions(self, terms: list[Term], type_: ir.Type) -> Iterator[Term]:
+    def constructions(self, terms: list[Term], type_: ir.Type) -> Iterator[Term]:
+        """Yield the tuples or records of a type that can be built from some terms."""
         if isinstance(type_, ir.TupleT | ir.RecordT) and type_.items:
             form = self._constructor(type_, [f"{{{i}}}" for i in range(len(type_.items))])
             for items in _combinations(terms, type_.items):
@@ -373,6 +377,14 @@ class Grammar:
                     yield from (atom(form, "", owner, *arguments) for arguments in _combinations(parts, types))
 
 
+def look_ups(whole: Term, keys: Iterable[Term]) -> Iterator[Term]:
+    """Yield the values that these keys select, if a term is a map."""
+    if isinstance(whole.type, ir.MapT) and not getattr(whole.type, "boxed", False):
+        form = "{0}.get({1})" if isinstance(whole.type, ir.DictT) else "{0}[{1}]"
+        for key in _matching(keys, whole.type.key):
+            yield term(form, whole.type.value, whole, key)
+
+
 def comparisons(one: Term, other: Term) -> Iterator[Term]:
     """Yield the atoms that compare two terms."""
     if is_comparable(one.type, other.type) and not isinstance(one.type, ir.Bool | ir.EnumT):
@@ -411,10 +423,11 @@ def _combinations(terms: list[Term], types: Sequence[ir.Type]) -> Iterator[tuple
     return itertools.product(*choices)
 
 
-def _types_in(type_: ir.Type) -> Iterator[ir.Type]:
+def types_in(type_: ir.Type) -> Iterator[ir.Type]:
+    """Yield a type and all that it contains."""
     yield type_
     for part in ir.parts(type_):
-        yield from _types_in(part)
+        yield from types_in(part)
 
 
 def _method(function: ir.Function) -> str:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import itertools
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from functools import cached_property
 from random import Random
 from typing import Any
@@ -18,8 +18,12 @@ from .....models.semantics.views import View
 from .....models.semantics.walks import advance, candidate_steps
 from .... import ir
 from ..context import EncodingContext
+from .milestones import Milestones
 
 WALK_STEPS = 50
+
+CONTINUED_SHARE = 0.8
+"""In a model with logs, this share of the walks starts where an earlier one reached new logs."""
 
 WEIGHTS = (0.3, 1.0, 1.0)
 """Each walk draws one of these for each kind of step and each process, so that walks differ (swarm testing)."""
@@ -38,10 +42,11 @@ ARGUMENT_DECAY = 0.1
 
 
 class Sampler:
-    """A source of states of one protocol instance."""
+    """A source of states of one protocol instance. Its walks favour long and varied values of the fields in `logs`."""
 
-    def __init__(self, protocol: Protocol, random: Random) -> None:
+    def __init__(self, protocol: Protocol, random: Random, logs: Collection[str] = ()) -> None:
         self.system = System(protocol)
+        self._milestones = Milestones(self.system, logs) if logs else None
         self.random = random
         self.initial = [tried.state for _, tried in self.system.attempts(None) if isinstance(tried, Outcome)]
         self._seen: set[State] = set()
@@ -70,12 +75,21 @@ class Sampler:
         """Walk for about this many steps from `starts`, by default the initial states, and return the new states."""
         starts, states = starts or self.initial, list[State]()
         while starts and steps > 0:
-            walk = list(itertools.islice(self._walk(self.random.choice(starts)), WALK_STEPS))
+            walk = self._next_walk(starts)
             new = [state for state in dict.fromkeys(walk) if state not in self._seen]
             self._seen.update(new)
             states += new
             steps -= len(walk) if new else WALK_STEPS  # end sooner if the state space is small
         return states
+
+    def _next_walk(self, starts: Sequence[State]) -> list[State]:
+        start, length = self.random.choice(starts), WALK_STEPS
+        if self._milestones is not None and self._milestones.states and self.random.random() < CONTINUED_SHARE:
+            start, length = self._milestones.choose(self.random), WALK_STEPS // 2
+        walk = list(itertools.islice(self._walk(start), length))
+        if self._milestones is not None:
+            self._milestones.record(walk)
+        return walk
 
     def _walk(self, state: State | None) -> Iterator[State]:
         weights: dict[object, float] = {}

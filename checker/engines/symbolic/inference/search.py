@@ -12,9 +12,11 @@ import logging
 import math
 import time
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
+from typing import NamedTuple
 
 from .....models.language import ModelError, Protocol
+from .....models.semantics import State
 from .... import ir
 from ..context import EncodingContext
 from ..induction import Induction
@@ -24,6 +26,7 @@ from .candidates import Candidates
 from .samples import enlarged
 from .slicing import relaxed
 from .solver import StepSolver
+from .unbounded import UnboundedSolver
 
 INSTANCE_COUNT = 3
 """The most instances to work in. Each is larger than the one before."""
@@ -49,6 +52,22 @@ Needs = dict[str, list[str]]
 _LOG = logging.getLogger(__name__)
 
 
+class Stop(NamedTuple):
+    """The first state of the CTI at which the search gave up an invariant, and the instance that it belongs to."""
+
+    invariant: str
+    protocol: Protocol
+    state: State
+
+
+class Progress(NamedTuple):
+    """An inductive set, the invariants that were given up, and whether the time ran out."""
+
+    needs: Needs
+    stops: tuple[Stop, ...] = ()
+    is_late: bool = False
+
+
 def search_lemmas(
     protocol: Protocol,
     context: EncodingContext,
@@ -57,41 +76,45 @@ def search_lemmas(
     seeds: Sequence[str],
     seed: int,
     deadline: float,
-) -> Iterator[Needs]:
-    """Yield better and better inductive sets. One without the invariants withdraws the earlier ones.
+) -> Iterator[Progress]:
+    """Yield better and better inductive sets. Each replaces the earlier ones, and may lack some of the invariants.
 
     No lemma is added after the monotonic `deadline`.
 
     Lemmas found in one instance may rely on its bounds, so the search ends when a larger instance needs no others.
     """
     seeds = [name for name in seeds if name not in invariants]
-    pool = _Pool(
-        candidates, [name for name in (*invariants, *seeds) if not candidates.is_on_steps(name)], seeds, deadline
-    )
+    assumed = [name for name in (*invariants, *seeds) if not candidates.is_on_steps(name)]
+    pool = _Pool(candidates, assumed, invariants, seeds, deadline)
+    unbounded = UnboundedSolver(context, seed)
     known: Needs = {}
-    goals = [*invariants, NO_FAILURE]
+    wanted, extra = list(invariants), [NO_FAILURE]
     for number, instance in enumerate(_instances(protocol, context)):
         if number > 1 and candidates.reads_history and _is_sparse(instance.induction.context):
             return  # its few messages per route would show less than the histories of the previous instance
         _LOG.debug("instance %s", dict(instance.protocol.parameters))
-        search = _Search(pool, StepSolver(instance, candidates.use(instance.protocol), seed), known)
-        is_inductive = search.establish(invariants)
-        if is_inductive and not known:
-            yield search.result(invariants)
-        if is_inductive and not search.establish(goals, FAILURE_CTIS):
-            goals = list(invariants)
-            is_inductive = search.establish(goals)  # new samples may have refuted one of their lemmas
-        if not is_inductive:
-            if not (known and pool.is_late):
-                yield {}
-                yield search.remainder()
+        search = _Search(pool, StepSolver(instance, candidates.use(instance.protocol), unbounded, seed), known)
+        wanted = search.establish_most(wanted)
+        if wanted and not known:
+            yield pool.progress(search.result(wanted))
+        if wanted and not search.establish([*wanted, *extra], FAILURE_CTIS):
+            extra = []
+            wanted = search.establish_most(wanted)  # new samples may have refuted one of their lemmas
+        if pool.is_late and not known.keys() & set(invariants) <= set(wanted):
+            return  # the earlier result is better
+        if not wanted:
+            yield pool.progress({})
+            yield pool.progress(search.remainder())
             return
-        kept = [*goals, *search.inductive(seeds)]  # a bounded core may omit seeds that the unbounded proof needs
-        yield (inferred := search.result(kept))
+        # A bounded core may omit seeds that the unbounded proof needs.
+        kept = [*wanted, *extra, *search.inductive(seeds)]
+        inferred = search.result(kept)
+        yield pool.progress(inferred)
         if inferred.keys() - {NO_FAILURE} <= known.keys():
             return
         search.minimize(kept)
-        yield (known := search.result(kept))
+        known = search.result(kept)
+        yield pool.progress(known)
 
 
 def _is_sparse(context: EncodingContext) -> bool:
@@ -114,13 +137,18 @@ class _Pool:
 
     candidates: Candidates
     active: list[str]
+    invariants: Sequence[str]
     seeds: Sequence[str]
     deadline: float
     counterexamples: int = 0
+    stops: list[Stop] = field(default_factory=list)
 
     @property
     def is_late(self) -> bool:
         return time.monotonic() > self.deadline
+
+    def progress(self, needs: Needs) -> Progress:
+        return Progress(needs, tuple(self.stops), self.is_late)
 
 
 class _Search:
@@ -147,6 +175,15 @@ class _Search:
             if not self._justify(name):
                 self._drop(name)
         return False
+
+    def establish_most(self, goals: Sequence[str]) -> list[str]:
+        """Establish the goals, going on with the others when one is given up. Return those that are inductive."""
+        while not self.establish(goals):
+            left = [name for name in goals if name not in self._candidates.dropped]
+            if len(left) == len(goals):  # the time is over
+                return [name for name in goals if self._is_settled(name)]
+            goals = left
+        return list(goals)
 
     def result(self, goals: Iterable[str]) -> Needs:
         """Return the established goals with the lemmas that they need."""
@@ -179,7 +216,9 @@ class _Search:
             if name in members and name not in goals:
                 others = [each for each in self._pool.active if each in members and each != name]
                 users = [each for each in members if each != name and name in self._needs[each]]
-                cores = list(itertools.takewhile(_is_found, (self._support(user, others) for user in users)))
+                cores = list(
+                    itertools.takewhile(_is_found, (self._support(user, others, insists=False) for user in users))
+                )
                 if len(cores) == len(users):
                     self._needs |= {user: core or [] for user, core in zip(users, cores, strict=True)}
                     members = self._closure(goals)
@@ -204,7 +243,7 @@ class _Search:
         # Each lemma in the core becomes a goal, so prefer those that are goals already.
         spare = [each for each in active if each in self._needs or each in self._earlier or each in self._pool.seeds]
         spare = list(dict.fromkeys([*spare, *[name] * is_lemma]))
-        core = self._support(name, spare)
+        core = self._support(name, spare, insists=name in self._earlier)
         guesses = 0
         while core is None and (core := self._support(name, active)) is None:
             if guesses == CLAUSE_CTIS and name in candidates.clauses:
@@ -217,14 +256,19 @@ class _Search:
                 candidates.explore()
                 self._drop_refuted()
             self._pool.counterexamples += 1
-            if is_lemma and not candidates.holds_in_samples(name):
+            is_refuted = is_lemma and not candidates.holds_in_samples(name)
+            if is_refuted and name not in self._pool.invariants:
                 return False
             state, model = self._solver.counterexample(candidates.compiled.get(name), self._compiled(active))
+            if is_refuted:
+                self._note_stop(name, state)
+                return False
             if any(map(self._assume, candidates.derived(state))):
                 continue
             guesses += 1
             if not any(map(self._assume, candidates.excluding(state))):
                 _LOG.debug("no candidate excludes %s", state)
+                self._note_stop(name, state)
                 if is_lemma:
                     # Every inductive set of candidates holds before the step, and so after it.
                     candidates.explore_from([self._solver.successor(model)])
@@ -233,11 +277,16 @@ class _Search:
         spare = [each for each in spare if each in active]
         for unwanted in sorted(core, key=candidates.size, reverse=True):
             if unwanted in core and unwanted not in spare:
-                fewer = self._support(name, [each for each in dict.fromkeys((*spare, *core)) if each != unwanted])
+                others = [each for each in dict.fromkeys((*spare, *core)) if each != unwanted]
+                fewer = self._support(name, others, insists=False)
                 core = core if fewer is None else fewer
         self._needs[name] = core
         _LOG.debug("preserved with %d lemmas: %s", len(core), name)
         return True
+
+    def _note_stop(self, name: str, state: State) -> None:
+        if name in self._pool.invariants:
+            self._pool.stops.append(Stop(name, self._solver.protocol, state))
 
     def _assume(self, name: str) -> bool:
         """Add a candidate to the assumed lemmas. Return False if it is among them or cannot be encoded."""
@@ -270,8 +319,8 @@ class _Search:
     def _compiled(self, names: Iterable[str]) -> list[ir.Property]:
         return [self._candidates.compiled[name] for name in names]
 
-    def _support(self, name: str, assumed: Sequence[str]) -> list[str] | None:
-        core = self._solver.support(self._candidates.compiled.get(name), self._compiled(assumed))
+    def _support(self, name: str, assumed: Sequence[str], insists: bool = True) -> list[str] | None:
+        core = self._solver.support(self._candidates.compiled.get(name), self._compiled(assumed), insists)
         return None if core is None else [each.name for each in core]
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from typing import Any, TypeVar
 
@@ -23,21 +24,43 @@ from ..symbolic_state import Fields, SymbolicState
 from ..transitions import Transition
 from ..unrolling import merge_states
 from ..values import Value
+from .unbounded import UnboundedSolver
 
 K = TypeVar("K")
+
+CONFLICTS = 1_000
+"""The budget of a query. One that needs more is usually unsatisfiable."""
+
+PREFERENCE_CONFLICTS = 200
+"""The budget for showing that one more field of a hard CTI can be simple."""
+
+GROWTH = 4
+"""The factor by which the budget grows after each turn of the unbounded solver."""
+
+SIMPLIFY_CONFLICTS = 10_000
+"""The conflicts before the solver simplifies its clauses, which takes longer than most queries."""
+
+NO_LIMIT = 2**32 - 1
 
 Goal = ir.Property | None
 """A property that every step must preserve, or None for the claim that no step fails."""
 
 
+class OverBudget(Exception):
+    """A query was not decided within its budget."""
+
+
 class StepSolver:
     """One arbitrary step. Each property is encoded once before it and once after it, behind assumption literals."""
 
-    def __init__(self, instance: SmallInstance, system: System, seed: int) -> None:
+    def __init__(self, instance: SmallInstance, system: System, unbounded: UnboundedSolver, seed: int) -> None:
+        self.protocol = instance.protocol
         self._system = system
+        self._unbounded = unbounded
         self._induction = induction = instance.induction
         self._solver = z3.SolverFor("QF_FD")
         self._solver.set("random_seed", seed)
+        self._solver.set("simplify.delay", SIMPLIFY_CONFLICTS)
         self._literals: list[z3.BoolRef] = []
         self._holds: dict[str, int] = {}
         self._breaks: dict[str, int] = {}
@@ -50,7 +73,17 @@ class StepSolver:
         for chosen, _, taken in self._moves:
             self._after = _merge_changes(self._after, chosen, before, taken.state)
         self._add(*start.facts, *(implies(chosen, fact) for chosen, _, taken in self._moves for fact in taken.facts))
-        self._simple = [self._literal(each) for each in preferences(before) if not isinstance(each, bool)]
+        titles = dict.fromkeys(move.title for _, move, _ in self._moves)
+        self._steps = {
+            title: self._literal(any_of(chosen for chosen, move, _ in self._moves if move.title == title))
+            for title in titles
+        }
+        self._step: list[int] = []
+        """The literal of the step to which the latest query was restricted, if any."""
+        self._step_cores: dict[str, dict[str, list[frozenset[str]]]] = {}
+        """For each hard goal and each step, the sets of lemmas that are known to suffice."""
+        self._conflicts = NO_LIMIT
+        self._simple = {self._literal(each): each for each in preferences(before) if not isinstance(each, bool)}
 
     def _add(self, *formulas: Formula) -> None:
         for formula in formulas:
@@ -70,7 +103,7 @@ class StepSolver:
         return self._holds[lemma.name]
 
     def _violation(self, goal: Goal) -> int:
-        name = goal.name if goal else ""
+        name = _name(goal)
         if name not in self._breaks:
             self._breaks[name] = self._literal(self._encode_violation(goal))
         return self._breaks[name]
@@ -91,33 +124,95 @@ class StepSolver:
         stepped = any_of(conj(chosen, taken.enabled) for chosen, _, taken in moves)
         return conj(stepped, neg(encoded.holds), *encoded.facts)
 
-    def _core(self, assumed: Sequence[int]) -> set[int] | None:
-        """Return an unsatisfiable subset of the literals, or None if they are satisfiable."""
+    def _core(self, assumed: Sequence[int], conflicts: int) -> set[int] | None:
+        """Return an unsatisfiable subset of the literals, or None if they are satisfiable. Raises: `OverBudget`."""
+        if conflicts != self._conflicts:
+            self._conflicts = conflicts
+            self._solver.set("max_conflicts", min(conflicts, NO_LIMIT))
         context, solver = self._solver.ctx.ref(), self._solver.solver
         # The C API avoids wrapping each of several hundred literals in every call.
         terms: Any = (z3.Ast * len(assumed))(*[self._literals[number].ast for number in assumed])
-        if z3.Z3_solver_check_assumptions(context, solver, len(assumed), terms) != z3.Z3_L_FALSE:
+        answer = z3.Z3_solver_check_assumptions(context, solver, len(assumed), terms)
+        if answer == z3.Z3_L_UNDEF:
+            raise OverBudget
+        if answer == z3.Z3_L_TRUE:
             return None
         core = self._solver.unsat_core()
         ids = {z3.Z3_ast_vector_get(context, core.vector, i).value for i in range(len(core))}
         return {number for number in assumed if self._literals[number].ast.value in ids}
 
-    def support(self, goal: Goal, lemmas: Sequence[ir.Property]) -> list[ir.Property] | None:
-        """Return some of the lemmas under which no step violates the goal, or None if there is a CTI."""
-        core = self._core([self._violation(goal), *map(self.assume, lemmas)])
+    def support(self, goal: Goal, lemmas: Sequence[ir.Property], insists: bool) -> list[ir.Property] | None:
+        """Return some of the lemmas under which no step violates the goal, or None if there is a CTI.
+
+        Unless the caller `insists` on an answer, a query that exceeds its budget gives None too.
+        """
+        self._step = []
+        name = _name(goal)
+        if name not in self._step_cores and not self._unbounded.has_decided(name):
+            with suppress(OverBudget):
+                return self._bounded_support(goal, lemmas, CONFLICTS)
+        needed = set[str]()
+        for title, step in self._steps.items():  # usually only one step is hard
+            self._step = [step]
+            known = self._step_cores.setdefault(name, {}).setdefault(title, self._unbounded.cores(name, title))
+            core = next((each for each in known if each <= {lemma.name for lemma in lemmas}), None)
+            if core is None:
+                core = self._support_step(goal, title, lemmas, insists)
+                if core is None:
+                    return None
+                known.append(core)
+            needed |= core
+        return [each for each in lemmas if each.name in needed]
+
+    def _bounded_support(self, goal: Goal, lemmas: Sequence[ir.Property], conflicts: int) -> list[ir.Property] | None:
+        core = self._core([self._violation(goal), *self._step, *map(self.assume, lemmas)], conflicts)
         return None if core is None else [each for each in lemmas if self.assume(each) in core]
 
+    def _support_step(
+        self, goal: Goal, title: str, lemmas: Sequence[ir.Property], insists: bool
+    ) -> frozenset[str] | None:
+        """Decide one step, with the two solvers in turn."""
+        turn = 0
+        while True:
+            with suppress(OverBudget):
+                core = self._bounded_support(goal, lemmas, CONFLICTS * GROWTH**turn)
+                return None if core is None else frozenset(each.name for each in core)
+            if not insists:
+                return None
+            needed = None if goal is None else self._unbounded.core(goal, title, lemmas, turn)
+            if needed is not None:
+                return needed
+            turn += 1
+
     def counterexample(self, goal: Goal, lemmas: Sequence[ir.Property]) -> tuple[State, z3.ModelRef]:
-        """Return the first state of a CTI, which must exist, and its model.
+        """Return the first state of the CTI that `support` has just found, and its model.
 
         Most fields get their simplest value, so that a clause that excludes the state is likely to matter to the goal.
         """
-        kept = [self._violation(goal), *map(self.assume, lemmas)]
+        kept = [self._violation(goal), *self._step, *map(self.assume, lemmas)]
         simple = list(self._simple)
-        while core := self._core([*kept, *simple]):
-            simple.remove(max(core.intersection(simple)))
-        model = self._solver.model()
+        try:
+            while core := self._core([*kept, *simple], CONFLICTS):
+                simple.remove(max(core.intersection(simple)))
+            model = self._solver.model()
+        except OverBudget:
+            model = self._simplify_in_order(kept)
         return self._decode(self._before, model), model
+
+    def _simplify_in_order(self, required: Sequence[int]) -> z3.ModelRef:
+        """Add one preference at a time. That takes more queries, but a hard one costs only its own preference."""
+        kept = list(required)
+        self._core(kept, NO_LIMIT)
+        model = self._solver.model()
+        for literal, preference in self._simple.items():
+            if z3.is_true(model.eval(preference, model_completion=True)):
+                kept.append(literal)
+                continue
+            with suppress(OverBudget):
+                if self._core([*kept, literal], PREFERENCE_CONFLICTS) is None:
+                    kept.append(literal)
+                    model = self._solver.model()
+        return model
 
     def successor(self, model: z3.ModelRef) -> State:
         """Return the second state of a CTI."""
@@ -129,6 +224,10 @@ class StepSolver:
         declared = replace(context, program=context.program.replaced(network=context.program.cls.network))
         state = replace(state, network=replace(state.network, context=declared))
         return decode_state(self._system, state, evaluator(model))
+
+
+def _name(goal: Goal) -> str:
+    return goal.name if goal else ""
 
 
 def _merge_changes(

@@ -12,6 +12,7 @@ from typing import Annotated, Any
 
 from .....models import language
 from .....models.language.fields import StorageClass
+from .....models.language.proofs import proof_classes, source_of_members
 from .... import ir
 from .terms import Clause, Namespace
 from .wording import break_lines, describe, lemma_name
@@ -81,9 +82,10 @@ def _annotation(type_: ir.Type, names: Namespace) -> str:
 
 
 def unused_name(wanted: str, cls: type, taken: Sequence[str]) -> str:
-    """Return a name that neither the class nor `taken` has, numbering it if necessary."""
+    """Return a name that is not `taken`, and is free in the model and all its proof classes. Number it if necessary."""
+    owners = [*map(source_of_members, cls.__mro__), *proof_classes(cls)]
     name, number = wanted, 1
-    while hasattr(cls, name) or name in taken:
+    while name in taken or any(hasattr(each, name) for each in owners):
         name = f"{wanted}_{(number := number + 1)}"
     return name
 

@@ -49,15 +49,24 @@ class Table:
 
     def counterexample(self, clause: Clause) -> dict[Term, Any] | None:
         """Return values of the variables that make a clause false, or None if it holds in all states."""
-        table = self
-        for loop in clause.loops:
-            table = table._extended(loop)
+        table = self._under(clause.loops)
         open_ = (1 << len(table.origin)) - 1
         for atom, truth in clause.literals:
             open_ &= table._rows_where(atom, not truth)
             if not open_:
                 break
         return table._binding(open_.bit_length() - 1) if open_ else None
+
+    def balance(self, loops: Sequence[Loop], atom: Term) -> int:
+        """Return the number of bindings for which an atom is true, less the number for which it is false."""
+        table = self._under(loops)
+        return table._rows_where(atom, True).bit_count() - table._rows_where(atom, False).bit_count()
+
+    def _under(self, loops: Sequence[Loop]) -> Table:
+        table = self
+        for loop in loops:
+            table = table._extended(loop)
+        return table
 
     def _binding(self, row: int) -> dict[Term, Any]:
         codes, values = self._columns[self.variable]

@@ -2,34 +2,44 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
-from functools import cached_property
-from typing import Any
+from functools import cached_property, reduce
+from typing import Any, NamedTuple
 
 from .... import ir
 
 NUMBER_SIZE = 3
 
 
+class Guard(NamedTuple):
+    """The source of a condition that a term needs to be defined, and that of its negation."""
+
+    text: str
+    denial: str
+
+
 @dataclass(frozen=True)
 class Term:
     """An expression. `form` computes it from the values of `parts`, which it calls `{0}`, `{1}` and so on.
 
-    A variable has no form. The term is defined if none of the optionals in `guards` is None. An atom is a Boolean term,
-    and `denial` is the text of its negation. A clause holds wherever one of its atoms is undefined.
+    A variable has no form. The term is defined if its `guards` hold. An atom is a Boolean term, and `denial` is the
+    text of its negation. A clause holds wherever one of its atoms is undefined.
     """
 
     text: str
     type: ir.Type = field(compare=False)
     form: str = field(default="", compare=False)
     parts: tuple[Term, ...] = field(default=(), compare=False)
-    guards: tuple[str, ...] = field(default=(), compare=False)
+    guards: tuple[Guard, ...] = field(default=(), compare=False)
     denial: str = field(default="", compare=False)
     is_rich: bool = field(default=False, compare=False)
     """Whether an atom builds a value or calls a method. A clause has at most one, or it might hold by coincidence."""
     words: str = field(default="", compare=False)
     """The meaning of an atom whose text is hard to read."""
+    requires: str = field(default="", compare=False)
+    """A form that says whether `form` is defined, for one that would not raise otherwise."""
 
     @cached_property
     def variables(self) -> frozenset[str]:
@@ -48,8 +58,14 @@ class Term:
     def unwrapped(self) -> Term:
         """Return the payload of an optional, or any other term unchanged."""
         if isinstance(self.type, ir.OptionalT):
-            return replace(self, type=self.type.item, guards=(*self.guards, self.text))
+            is_present = Guard(f"{self.text} is not None", f"{self.text} is None")
+            return replace(self, type=self.type.item, guards=(*self.guards, is_present))
         return self
+
+    def negated(self) -> Term:
+        """Return the negation of an atom."""
+        words = f"it is false that {self.words}" if self.words else ""
+        return replace(self, form=f"not ({self.form})", text=self.denial, denial=self.text, words=words)
 
 
 SELF = Term("self", ir.Never())
@@ -64,6 +80,16 @@ def term(form: str, type_: ir.Type, *parts: Term) -> Term:
 def atom(form: str, denial: str, *parts: Term) -> Term:
     """Apply a Boolean form to terms. `denial` is the form of its negation; if empty, that is `not form`."""
     return replace(term(form, ir.Bool(), *parts), denial=(denial or f"not {form}").format(*(p.text for p in parts)))
+
+
+def same(one: Term, other: Term) -> Term:
+    """Return the atom for equality."""
+    return atom("{0} == {1}", "{0} != {1}", one, other)
+
+
+def differ(one: Term, other: Term) -> Term:
+    """Return the atom for inequality."""
+    return atom("{0} != {1}", "{0} == {1}", one, other)
 
 
 @dataclass(frozen=True)
@@ -99,7 +125,7 @@ class Clause:
     def disjuncts(self) -> list[str]:
         """The source of the disjuncts, without repeated guards."""
         ordered = sorted(self.literals, key=lambda literal: literal[1])
-        guards = [f"{guard} is None" for each, _ in ordered for guard in each.guards]
+        guards = [guard.denial for each, _ in ordered for guard in each.guards]
         tests = [each.text if truth else each.denial for each, truth in ordered]
         return list(dict.fromkeys([*guards, *tests])) or ["False"]
 
@@ -137,16 +163,28 @@ class Namespace:
 
     def name(self, value: Any, wanted: str = "") -> str:
         """Return a name for a value, by default its own. A name that means something else gets a suffix."""
+        if not wanted and (nested := self._nested_name(value)):
+            return nested
         name = wanted or value.__name__
         while self.values.setdefault(name, value) is not value:
             name += "_"
         return name
 
+    def _nested_name(self, value: Any) -> str:
+        """Return the name of a class that another class contains, such as `Worker.State`, or else nothing."""
+        first, *path = getattr(value, "__qualname__", "").split(".")
+        outer = self.values.get(first) or getattr(sys.modules.get(getattr(value, "__module__", "")), first, None)
+        if not path or reduce(lambda owner, name: getattr(owner, name, None), path, outer) is not value:
+            return ""
+        return ".".join([self.name(outer), *path])
+
     def function(self, of: Term) -> Callable[..., Any]:
         """Return the function from the values of a term's parts to its value, which is None if it is undefined."""
         names = [f"_{i}" for i in range(len(of.parts))]
-        checks = " or ".join(f"{name} is None" for name, part in zip(names, of.parts, strict=True) if part.guards)
-        undefined = f"None if {checks} else " if checks else ""
+        checks = [f"{name} is None" for name, part in zip(names, of.parts, strict=True) if part.guards]
+        if of.requires:
+            checks.append(f"not ({of.requires.format(*names)})")
+        undefined = f"None if {' or '.join(checks)} else " if checks else ""
         source = f"lambda {', '.join(names)}: {undefined}({of.form.format(*names)})"
         if source not in self._functions:
             self._functions[source] = eval(source, self.values)

@@ -46,7 +46,7 @@ def describe(clause: Clause) -> str:
     if not clause.literals:
         return f"There is no {' and '.join(map(_describe_loop, clause.loops))}."
     *others, last = _in_reading_order(clause)
-    conditions = [f"{guard} is not None" for atom, _ in clause.literals for guard in atom.guards]
+    conditions = [guard.text for atom, _ in clause.literals for guard in atom.guards]
     conditions += [_say(atom, not truth) for atom, truth in others]
     claim = _say(*last)
     if conditions:

@@ -1,0 +1,47 @@
+"""Name what a property or a step does that no candidate lemma can speak of."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from .... import ir
+from ....ir.callgraph import fields_read, walk_reachable
+from ....ir.timers import declared
+from .grammar import MAX_LITERALS, is_comparable, types_in
+
+_COLLECTIONS = (ir.SeqT, ir.SetT, ir.MapT)
+
+
+def describe_limits(program: ir.Program, invariant: str, step: str) -> list[str]:
+    """Return phrases for what inference cannot express, among that which an invariant and a step depend on."""
+    claims = [program.functions[each.function] for each in program.properties if each.name == invariant]
+    methods = [program.functions[name] for name in program.steps if name.rpartition(".")[2] == step]
+    fields = declared((*program.shared, *(field for each in program.processes for field in each.fields)))
+    read, claimed = fields_read(program, *claims, *methods), fields_read(program, *claims)
+    limits = list(_about_lists([each for each in fields if each.name in claimed], program))
+    if any(map(_is_arithmetic, walk_reachable(program, *claims, *methods))):
+        limits.append("arithmetic")
+    for field in fields:
+        if field.name in read and sum(isinstance(each, _COLLECTIONS) for each in types_in(field.type)) > 1:
+            limits.append(f"the inner collections of {field.name}")
+    return list(dict.fromkeys(limits)) or [f"a lemma with more than two variables or {MAX_LITERALS} conditions"]
+
+
+def _about_lists(fields: list[ir.Field], program: ir.Program) -> Iterator[str]:
+    has_quorums = any(isinstance(node, ir.Majority) for node in ir.walk(*program.functions.values()))
+    for log in fields:
+        if not isinstance(log.type, ir.SeqT):
+            continue
+        has_commit_index = any(is_comparable(each.type, ir.Int(0, log.type.most)) for each in fields)
+        if has_quorums and has_commit_index:
+            yield "that a quorum of logs has an entry, as commit safety and leader completeness need"
+        else:
+            yield f"the items of {log.name}, apart from copies and log matching"
+
+
+def _is_arithmetic(node: ir.Node) -> bool:
+    """Return whether a node computes more than the next or the previous number."""
+    if not isinstance(node, ir.Arithmetic):
+        return isinstance(node, ir.Sum)
+    is_step = any(isinstance(each, ir.Literal) and each.value == 1 for each in (node.left, node.right))
+    return not (is_step and node.op in (ir.ArithmeticOp.ADD, ir.ArithmeticOp.SUBTRACT))

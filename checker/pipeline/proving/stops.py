@@ -1,0 +1,53 @@
+"""Bring a failed proof up to date with what lemma inference achieved, and with where it stopped."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import replace
+
+from ....models.semantics import Outcome, PropertyEvaluator, PropertyFailed, System
+from ....traces import Trace
+from ... import ir
+from ...core import build_cti
+from ...core.proof import Answer, Obligation, ObligationResult, Proof
+from ...engines.symbolic.inference.limits import describe_limits
+from ...engines.symbolic.inference.search import Stop
+
+
+def with_partial_proof(failed: Proof, partial: Proof) -> Proof:
+    """List the invariants that another proof covers, and take their obligations from it."""
+    others = [each for each in failed.outcomes if each.obligation.property not in partial.invariants]
+    if all(each.answer is Answer.PROVED for each in others):  # it must not turn into a proof without its checks
+        return replace(failed, proved=partial.invariants)
+    own = [each for each in partial.outcomes if each.obligation.property in partial.invariants]
+    return replace(failed, proved=partial.invariants, outcomes=(*others, *own))
+
+
+def with_stops(failed: Proof, stops: Sequence[Stop], program: ir.Program) -> Proof:
+    """Put the counterexamples at which inference gave up first. The earlier ones may be excluded by its lemmas."""
+    traces = [trace for trace in map(_take_step, stops) if trace is not None]
+    if not traces:
+        return failed
+    first = {}
+    for trace in traces:
+        obligation = Obligation("consecution", trace.violated, trace.moments[-1].step.title)
+        first[obligation] = ObligationResult(obligation, Answer.NOT_INDUCTIVE, 0.0, trace=trace)
+    outcomes = (*first.values(), *(each for each in failed.outcomes if each.obligation not in first))
+    limits = describe_limits(program, traces[0].violated, traces[0].moments[-1].step.name)
+    return replace(failed, outcomes=outcomes, inexpressible=tuple(limits))
+
+
+def _take_step(stop: Stop) -> Trace | None:
+    """Return the step that breaks the invariant, unless the model's own limits of the network forbid it."""
+    system, before = System(stop.protocol), stop.state
+    evaluator = PropertyEvaluator(system, [stop.invariant])
+    with suppress(PropertyFailed):
+        for step, tried in system.attempts(before):
+            if not isinstance(tried, Outcome) or not system.within(tried.state):
+                continue
+            if list(evaluator.of_state(tried.state)):
+                return build_cti(system, [before, tried.state], stop.invariant, [stop.invariant])
+            if list(evaluator.of_step(before, step, tried.state)):
+                return build_cti(system, [before, tried.state], stop.invariant, [])
+    return None
