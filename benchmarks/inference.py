@@ -1,4 +1,4 @@
-"""Time of whole proofs that start without any lemma."""
+"""Time of whole proofs that start without any lemma, and the declared lemmas and invariants that they come to use."""
 
 from __future__ import annotations
 
@@ -13,7 +13,23 @@ from quorate.models.paxos import Paxos
 from quorate.models.raft import Raft
 from quorate.models.two_phase_commit import TwoPhaseCommit
 
-from .unproved import commit, echo, fencing, moving_lock, register, synod, terms, vote_once
+from .unproved import (
+    abd,
+    commit,
+    echo,
+    fencing,
+    handoff,
+    moving_lock,
+    register,
+    shipping,
+    slots,
+    suffixes,
+    synod,
+    terms,
+    textbook,
+    vote_once,
+)
+from .unproved.set_aside import chain, fetching, whole_logs
 
 
 class Case(NamedTuple):
@@ -32,10 +48,23 @@ CASES = {
     "terms": Case(terms.Terms()),
     "vote_once": Case(vote_once.VoteOnce()),
     "synod": Case(synod.Synod()),
+    "shipping": Case(shipping.Shipping()),
+    "handoff": Case(handoff.Handoff()),
+    "abd": Case(abd.Abd()),
+    "suffixes": Case(suffixes.Suffixes()),
+    "textbook": Case(textbook.Textbook()),
+    "slots": Case(slots.Slots()),
     "two_phase_commit": Case(TwoPhaseCommit(), ("consistent",)),
     "raft": Case(Raft(), ("single_leader_per_epoch",)),
     "paxos": Case(Paxos(), ("agreement",)),
 }
+
+SET_ASIDE = {
+    "chain": Case(chain.Chain()),
+    "fetching": Case(fetching.Fetching()),
+    "whole_logs": Case(whole_logs.WholeLogs()),
+}
+"""The cases that run only if they are named, so that no tuning sees them."""
 
 
 def cpu_seconds() -> float:
@@ -46,19 +75,21 @@ def cpu_seconds() -> float:
 def measure(name: str, seed: int, seconds: float | None) -> str:
     """Return the table row of a case."""
     cpu, wall = cpu_seconds(), time.monotonic()
-    proof = prove(*CASES[name], (), infer=True, seed=seed, time_limit=seconds)
+    proof = prove(*(CASES | SET_ASIDE)[name], (), infer=True, seed=seed, time_limit=seconds)
     times = f"{time.monotonic() - wall:.0f} | {cpu_seconds() - cpu:.0f}"
-    return f"| `{name}` | {seed} | {proof.outcome} | {', '.join(proof.unbounded)} | {len(proof.lemmas)} | {times} |"
+    declared = [each for each in proof.lemmas if f"def {each}(" not in proof.inferred]
+    lemmas = f"{len(proof.lemmas) - len(declared)} | {', '.join(f'`{each}`' for each in declared) or 'none'}"
+    return f"| `{name}` | {seed} | {proof.outcome} | {', '.join(proof.unbounded)} | {lemmas} | {times} |"
 
 
 def main() -> None:
     """Print a table row for each case and seed."""
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--case", action="append", choices=CASES, help="default: all")
+    parser.add_argument("--case", action="append", choices=CASES | SET_ASIDE, help="default: all but those set aside")
     parser.add_argument("--seed", action="append", type=int, help="default: 0")
     parser.add_argument("--seconds", type=float, help="as --time-limit of quorate prove")
     arguments = parser.parse_args()
-    print("| model | seed | result | unbounded | lemmas | wall s | CPU s |\n" + "|---" * 7 + "|")
+    print("| model | seed | result | unbounded | inferred | declared | wall s | CPU s |\n" + "|---" * 8 + "|")
     for name in arguments.case or CASES:
         for seed in arguments.seed or [0]:
             print(measure(name, seed, arguments.seconds), flush=True)

@@ -183,10 +183,9 @@ class LogTemplates:
             for state in _states(own, log.subject.loops[0].variable):
                 claims = [differ(current, written), state.negated(), log.reaches(place.position)]
                 yield self._template(_loops(segment, log), claims, (), f"author is past {name} item")
-            for won, state in itertools.product(
-                self._wins(own, author, Key(written, site)), (*_states(own, author), None)
-            ):
-                claim = self._some_author(own, won, its, written, state)
+            wins = self._wins(own, author, Key(written, site))
+            for won, pending in itertools.product(wins, (*_states(own, author), None)):
+                claim = self._some_author(own, won, its, written, pending)
                 yield self._template(place.loops, [claim.as_atom()], (), f"{name} item has an author")
 
     def _wins(self, own: Subjects, author: Term, stamp: Key) -> list[Phrase]:
