@@ -136,3 +136,124 @@ def test_a_failure_leaves_lemmas_to_continue_from(folder, quorate, run):
     with (folder / "own.py").open("a") as file:
         file.write("    @lemma\n    def even(self) -> bool:\n        return self.made % 2 == self.shipped % 2 == 0\n")
     assert run("prove", "--no-infer")["outcome"] == "proved"
+
+
+EVEN = """
+    @invariant
+    def is_even(self) -> bool:
+        return self.received % 2 == 0
+"""
+
+
+def test_a_failure_lists_the_proved_invariants_and_shows_where_inference_stopped(folder, quorate, run):
+    (folder / "own.py").write_text(RELAY.replace("+= 1", "+= 2") + EVEN)
+    found = run("prove", *UNHURRIED)
+    assert (found["outcome"], found["proved"], found["inexpressible"]) == ("not proved", ["safe"], ["arithmetic"])
+    assert found["failure"]["property"] == "is_even"
+    assert {each["answer"] for each in found["obligations"] if each["property"] == "safe"} == {"proved"}
+    result = quorate("prove", "own.py", *UNHURRIED, "-v")
+    made, shipped = (int(re.search(rf"{name} *=? *(\d+)", result.stdout)[1]) for name in ("made", "shipped"))
+    assert shipped <= made  # the established lemma holds in the state that is shown
+    result = quorate("prove", "own.py", *UNHURRIED)
+    assert result.exit_code == 3
+    assert re.search(r"proved +safe\n.*limit +inference cannot express arithmetic", result.stdout, re.DOTALL)
+
+
+def test_a_failure_shows_a_dict_as_traces_do(folder, quorate):
+    changed = RELAY.replace("colour: bool = shared(False)", "log: dict[Count, bool] = shared({})")
+    (folder / "own.py").write_text(changed.replace("<= self.made", "<= self.made or 0 in self.log"))
+    assert "log={}" in quorate("prove", "own.py", "--no-infer").stdout
+
+
+@pytest.fixture
+def saved(folder, run):
+    """Return a function that saves the lemmas of a model, and then edits the model but not the saved class."""
+
+    def save(text=RELAY, *edits):
+        file = folder / "own.py"
+        file.write_text(text)
+        run("prove", "--save-lemmas", *UNHURRIED)
+        model, decorator, lemmas = file.read_text().partition("@proof_of")
+        for old, new in edits:
+            model = model.replace(old, new)
+        file.write_text(model + decorator + lemmas)
+        return file
+
+    return save
+
+
+NESTED = RELAY.replace("    most: int", "    class Phase(Enum):\n        OFF, ON = 0, 1\n\n    most: int")
+NESTED = NESTED.replace("from typing", "from enum import Enum\nfrom typing")
+NESTED = NESTED.replace("colour: bool = shared(False)", "phase: Phase = shared(Phase.OFF)")
+NESTED = NESTED.replace("self.received = self.shipped", "self.received = 1 if self.phase is Relay.Phase.ON else 0")
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        NESTED.replace("self.shipped = self.made", "self.phase = Relay.Phase.ON if self.made else self.phase"),
+        RELAY.replace("class Relay", "def proof_of(n: int) -> int:\n    return n\n\n\nclass Relay"),
+    ],
+    ids=["nested-class", "own-proof-of"],
+)
+def test_saved_lemmas_name_what_they_mean(text, saved, run):
+    saved(text)
+    found = run("prove", "--no-infer")
+    assert (found["outcome"], found["warnings"]) == ("proved", [])
+
+
+def test_lemmas_are_saved_before_the_code_that_runs_and_other_line_ends_stay(folder, run):
+    main = b'\n\nif __name__ == "__main__":\n    print(Relay())\n'
+    (folder / "own.py").write_bytes(RELAY.replace("\n", "\r\n", 1).encode() + main)
+    run("prove", "--save-lemmas", *UNHURRIED)
+    content = (folder / "own.py").read_bytes()
+    assert (content.count(b"\r"), content.endswith(main), b"class RelayLemmas" in content) == (1, True, True)
+
+
+def test_lemmas_that_would_not_load_leave_the_file_alone(folder, quorate):
+    text = f"{RELAY}\n\nassert 'RelayLemmas' not in globals() or 1 / 0\n"
+    (folder / "own.py").write_text(text)
+    before = sorted(folder.glob("*.py"))
+    result = quorate("prove", "own.py", "--save-lemmas", *UNHURRIED)
+    assert ((folder / "own.py").read_text(), sorted(folder.glob("*.py"))) == (text, before)
+    assert (result.exit_code, "not saved" in result.stderr, "@lemma" in result.stdout) == (2, True, True)
+
+
+def test_saving_for_another_invariant_keeps_the_proof_of_the_first(folder, run):
+    other = "\n    @invariant\n    def is_behind(self) -> bool:\n        return self.received <= self.made + 1\n"
+    (folder / "own.py").write_text(RELAY + other)
+    for name in ("safe", "is_behind"):
+        run("prove", "--invariant", name, "--save-lemmas", *UNHURRIED)
+    for name in ("safe", "is_behind"):
+        assert run("prove", "--invariant", name, "--no-infer")["outcome"] == "proved"
+
+
+@pytest.mark.parametrize(
+    ("edit", "warning"),
+    [
+        (("shipped", "posted"), "no longer compiles"),
+        (("def safe", "def sound"), None),
+        (("def ship(", "def relates_made_shipped("), "no longer compiles"),
+    ],
+    ids=["field", "invariant", "name-of-a-lemma"],
+)
+def test_saved_lemmas_survive_a_renaming(edit, warning, saved, run):
+    saved(RELAY, edit)
+    assert run("check", "--exactly")["verdict"] == "holds"
+    found = run("prove", "--save-lemmas", *UNHURRIED)
+    assert found["outcome"] == "proved"
+    assert [warning in each for each in found["warnings"]] == ([True] if warning else [])
+    again = run("prove", "--no-infer")
+    assert (again["outcome"], again["warnings"]) == ("proved", [])
+
+
+def test_a_false_saved_lemma_is_dropped_with_a_warning(saved, run):
+    saved(RELAY, ("shipped = self.made", "shipped = self.made + 1"), ("= self.shipped", "= self.made"))
+    found = run("prove", "--no-infer")
+    assert found["outcome"] == "proved"
+    assert ["is false in a reachable state" in each for each in found["warnings"]] == [True]
+
+
+def test_dropping_a_saved_lemma_hides_no_bug(saved, run):
+    saved(RELAY, ("shipped = self.made", "shipped = self.made + (1 if self.made > 3 else 0)"))
+    assert run("prove", *UNHURRIED)["outcome"] == "violated"

@@ -374,3 +374,52 @@ def test_a_cluster_may_have_the_name_of_a_sort(build, name):
             return not is_alone or all(len(x) == len(y) for a in self.{name} for x in a.logs for y in a.logs)
     """
     assert can_be_false(build(text, "top", name))
+
+
+@pytest.mark.parametrize(
+    ("comprehension", "breaks"),
+    [
+        ("key: old for key, old in self.seen.items()", False),
+        ("key: max_of(old, self.seen[key]) for key, old in self.seen.items()", False),
+        ("key: 0 for key in self.seen", False),
+        ("key: key for key in self.seen", False),
+        ("key: old + 1 if key > 3 else old for key, old in self.seen.items()", True),
+        ("key: self.seen[self.last] for key in self.seen", True),
+    ],
+)
+def test_a_comprehension_over_an_unbounded_map_reads_its_old_values(build, comprehension, breaks):
+    text = f"""
+    def max_of(one: Count, other: Count) -> Count:
+        return one if one > other else other
+
+    class Model(Protocol):
+        top: int = 1
+        last: Count = shared(0)
+        seen: Map[Count, Count] = shared(every(0))
+
+        @action
+        def update(self) -> None:
+            self.seen = Map({{{comprehension}}})
+
+        @invariant
+        def claim(self) -> bool:
+            return all(value <= key for key, value in self.seen.items())
+    """
+    induction = build(text, "top")
+    (move,) = induction.kinds
+    query = induction.consecution(induction.encode_move(move), induction.assumed[0])
+    assert answer(query.formulas) is (Sat.SAT if breaks else Sat.UNSAT)
+
+
+def test_a_comprehension_that_leaves_out_keys_is_not_encoded(build):
+    text = """
+    class Model(Protocol):
+        top: int = 1
+        seen: Map[Count, Count] = shared(every(0))
+
+        @invariant
+        def claim(self) -> bool:
+            return 2 in Map({key: value for key, value in self.seen.items() if value > 0})
+    """
+    with pytest.raises(ModelError, match="every key"):
+        can_be_false(build(text, "top"))

@@ -190,8 +190,11 @@ class ProofDriver:
         proof, program = failed.proof, failed.model.program
         for each in sorted(remainders, key=lambda each: len(each.invariants), reverse=True):
             lemmas = replace(proof, inferred=each.source, established=each.lemmas)
-            if each.invariants and (partial := self._prove_some(each, failed.scope)):
-                return with_stops(with_partial_proof(lemmas, partial), each.stops, program)
+            some = self._prove_some(each, failed.scope) if each.invariants else None
+            if some is not None and some.violation:
+                return replace(proof, violation=some.violation)
+            if some:
+                return with_stops(with_partial_proof(lemmas, some), each.stops, program)
             if each.lemmas and not each.invariants and self._are_proved(each, failed.scope):
                 return with_stops(lemmas, each.stops, program)
         return with_stops(proof, remainders[0].stops, program) if remainders else proof
@@ -201,7 +204,9 @@ class ProofDriver:
         goal, options = replace(self._goal, invariants=found.invariants), replace(self._options, unbounded=scope)
         try:
             proof = ProofAttempt(goal, ProofModel.compile(found.protocol), options, self._search).run(found.lemmas, ())
-        except ModelError:
+        except ModelError as error:
+            if error.code not in ENCODING_ERRORS:
+                raise
             return None
         if proof.interrupted:
             raise KeyboardInterrupt

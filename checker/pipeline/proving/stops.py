@@ -9,7 +9,7 @@ from dataclasses import replace
 from ....models.semantics import Outcome, PropertyEvaluator, PropertyFailed, System
 from ....traces import Trace
 from ... import ir
-from ...core import build_cti
+from ...core import SelfCheckFailed, build_cti
 from ...core.proof import Answer, Obligation, ObligationResult, Proof
 from ...engines.symbolic.inference.limits import describe_limits
 from ...engines.symbolic.inference.search import Stop
@@ -39,10 +39,11 @@ def with_stops(failed: Proof, stops: Sequence[Stop], program: ir.Program) -> Pro
 
 
 def _take_step(stop: Stop) -> Trace | None:
-    """Return the step that breaks the invariant, unless the model's own limits of the network forbid it."""
+    """Return the step that breaks the invariant, if the reference engine can take one."""
     system, before = System(stop.protocol), stop.state
     evaluator = PropertyEvaluator(system, [stop.invariant])
-    with suppress(PropertyFailed):
+    # The search leaves out ghost fields and limits that do not matter to it, so its state may not be one of the model.
+    with suppress(PropertyFailed, SelfCheckFailed):
         for step, tried in system.attempts(before):
             if not isinstance(tried, Outcome) or not system.within(tried.state):
                 continue

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from .....models.language.fields import StorageClass
 from .... import ir
 from ....ir.callgraph import fields_read, walk_reachable
 from ....ir.timers import declared
@@ -32,8 +33,9 @@ def _about_lists(fields: list[ir.Field], program: ir.Program) -> Iterator[str]:
     for log in fields:
         if not isinstance(log.type, ir.SeqT):
             continue
-        has_commit_index = any(is_comparable(each.type, ir.Int(0, log.type.most)) for each in fields)
-        if has_quorums and has_commit_index:
+        # A property of commits reads a commit index, or a ghost field that records them.
+        has_index = any(is_comparable(each.type, ir.Int(0, log.type.most)) for each in fields)
+        if has_quorums and (has_index or any(each.keeping is StorageClass.GHOST for each in fields)):
             yield "that a quorum of logs has an entry, as commit safety and leader completeness need"
         else:
             yield f"the items of {log.name}, apart from copies and log matching"

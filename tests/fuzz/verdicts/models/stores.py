@@ -100,7 +100,12 @@ CONTAINERS = [
         Container(
             "Map[Level, T]",
             "every(D)",
-            ("F[K] = X", "F |= {K: X}"),
+            (
+                "F[K] = X",
+                "F |= {K: X}",
+                "F = Map({key: X if key == K else old for key, old in F.items()})",
+                "F = Map({key: X if key >= K else F[key] for key in F})",
+            ),
             ("F[K] == X", "K + 1 in F", "K + 2 in F"),
             ("max(F)", "min(F)", "len(F)"),
             "F.values()",
