@@ -33,8 +33,8 @@ CONFIGURATIONS: tuple[Mapping[str, Any], ...] = (_FLATTENED, {}, {"smt.mbqi.forc
 _NESTED_TRIGGERS = {"smt.mbqi": False}
 """Only triggers, on the quantifiers as they are nested. Merged, a lemma about two messages needs one on every route."""
 
-NESTED_RLIMIT = 150_000
-"""Resource limit of the attempt with nested triggers that opens the first round."""
+NESTED_ROUND, NESTED_RLIMIT = 2, 150_000
+"""The round that opens with nested triggers, and their resource limit. Nearly all queries of a proof end before it."""
 
 CORE_SECONDS = 5.0
 """Time limit for one unsat core query."""
@@ -119,7 +119,7 @@ def solve_once(formulas: Sequence[Formula], units: int, seconds: float | None) -
 def _schedule(variants: int, budget: SolverBudget) -> Iterator[tuple[int, Mapping[str, Any], int, int]]:
     """Yield the variant, configuration, seed and resource limit of each attempt."""
     for turn in itertools.count(budget.first) if budget.last is None else range(budget.first, budget.last):
-        if turn == 0 and budget.flatten:
+        if turn == NESTED_ROUND and budget.flatten:
             yield from ((number, _NESTED_TRIGGERS, budget.seed, NESTED_RLIMIT) for number in range(variants))
         restart = turn - len(QUICK_RLIMITS)
         units = QUICK_RLIMITS[turn] if restart < 0 else BASE_RLIMIT * 2 ** (restart // 2)

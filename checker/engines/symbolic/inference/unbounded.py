@@ -15,10 +15,7 @@ from .. import order
 from ..context import EncodingContext
 from ..induction import Induction, SolverQuery
 from ..instances import title_in
-from ..solving import SolverBudget, quantified_core
-
-TURN_ROUNDS = 2
-"""The rounds of the solver in each turn."""
+from ..solving import NESTED_ROUND, SolverBudget, quantified_core
 
 
 class UnboundedSolver:
@@ -44,7 +41,7 @@ class UnboundedSolver:
             return None
         if (self._latest.assumed, self._latest.others) != (tuple(lemmas), (goal,)):
             self._latest = Induction(self._context, tuple(lemmas), (goal,))
-        budget = SolverBudget(None, self._seed, first=turn * TURN_ROUNDS, last=(turn + 1) * TURN_ROUNDS)
+        budget = SolverBudget(None, self._seed, first=NESTED_ROUND + turn, last=NESTED_ROUND + turn + 1)
         needed, layers = frozenset[str](), self._layers(goal, lemmas)
         try:
             for query in self._queries(goal, title_in(self._context, title)):
