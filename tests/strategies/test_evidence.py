@@ -6,6 +6,7 @@ from dataclasses import replace
 import pytest
 
 from quorate.checker import Scale, check, check_for
+from quorate.checker.core import Stop, StopReason
 from quorate.checker.core.omissions import list_gaps
 from quorate.checker.core.runs import Log, Outcome, Search
 from quorate.checker.reporting import brief
@@ -248,6 +249,17 @@ def test_a_pass_lists_the_lowest_searches_that_had_too_many_states(variant, monk
     intercept(monkeypatch, limit_epochs)
     result = check_for(variant("rounds", ("not self.has_old_answer", "True"))())
     assert result.coverage.left_out == ("exhaustive searches at epochs=3; nodes=5 epochs=2 (too large for this check)",)
+
+
+def test_searches_that_a_lack_of_memory_ended_are_not_called_too_large(variant, monkeypatch):
+    def run_out(run, do):
+        return Outcome(run, stop=Stop("no memory", StopReason.MEMORY)) if run.parameters["epochs"] > 2 else do()
+
+    keep_only(monkeypatch, lambda run: isinstance(run, Search) and run.purpose != "next sizes")
+    intercept(monkeypatch, run_out)
+    result = check_for(variant("rounds", ("not self.has_old_answer", "True"))())
+    assert result.verdict == "inconclusive"
+    assert result.coverage.left_out[0].endswith("(the check stopped early)")
 
 
 def test_a_property_that_fails_initially_at_higher_bounds_does_not_stop_the_others(variant, quickly):
