@@ -194,6 +194,8 @@ FIELDS: dict[str, Any] = {
     "lemmas": NAMES,
     "dropped": NAMES,
     "established": NAMES,
+    "proved": NAMES,
+    "inexpressible": NAMES,
     "meanings": {"type": "object", "additionalProperties": {"type": "string"}},
     "verdict": ANSWER,
     "reason": {"type": "string", "minLength": 1},
