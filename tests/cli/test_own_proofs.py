@@ -254,6 +254,14 @@ def test_a_false_saved_lemma_is_dropped_with_a_warning(saved, run):
     assert ["is false in a reachable state" in each for each in found["warnings"]] == [True]
 
 
+@pytest.mark.parametrize("divisor", ["self.made", "(2 - self.made)"], ids=["at-once", "later"])
+def test_a_saved_lemma_that_raises_is_dropped(divisor, saved, run):
+    with saved().open("a") as file:
+        file.write(f"\n    @lemma\n    def divides(self) -> bool:\n        return 1 // {divisor} >= -1\n")
+    found = run("prove", "--no-infer")
+    assert (found["outcome"], found["dropped"]) == ("proved", ["divides"])
+
+
 def test_dropping_a_saved_lemma_hides_no_bug(saved, run):
     saved(RELAY, ("shipped = self.made", "shipped = self.made + (1 if self.made > 3 else 0)"))
     assert run("prove", *UNHURRIED)["outcome"] == "violated"

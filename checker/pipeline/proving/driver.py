@@ -86,6 +86,9 @@ class ProofDriver:
         try:
             return self._attempt(goal.extended, request.lemmas, request.houdini, scopes)
         except ModelError as error:
+            if request.lemmas is None and goal.is_stale(error):
+                saved = [name for name in goal.extended.lemmas if name in goal.saved]
+                return self._attempt(goal.extended, None, [*request.houdini, *saved], scopes)
             if error.code not in ENCODING_ERRORS or goal.extended is goal.plain:
                 raise
             note = f"the lemmas of the proof classes are not used: {describe_error(error)}"

@@ -22,6 +22,7 @@ from ....models.language.protocol import as_instance_of
 from ....models.language.recovery import recovery_goals
 from ....models.language.temporal import temporal_declarations
 from ....models.semantics.retransmissions import with_retransmissions
+from ...core import ModelFailed
 from ...core.proof import LeftOut
 from ...frontend import check_unused, compile_model
 from ...ir import Program
@@ -76,6 +77,10 @@ class ProofGoal:
     def stale(self) -> tuple[str, ...]:
         """Those of the `saved` members that no longer compile."""
         return omitted_members(type(self.extended.protocol))
+
+    def is_stale(self, error: ModelError) -> bool:
+        """Return whether an error was raised by a saved lemma, which is then as good as false."""
+        return isinstance(error, ModelFailed) and error.found is not None and error.found.violated in self.saved
 
 
 def choose_goal(protocol: Protocol, request: ProofRequest) -> ProofGoal:

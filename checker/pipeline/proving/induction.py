@@ -46,7 +46,7 @@ class ProofAttempt:
     def run(self, lemmas: Sequence[str] | None, houdini: Sequence[str]) -> Proof:
         """Prove the goal with these lemmas, by default all, and conjectures. Raises: as `quorate.checker.prove`."""
         fixed = [name for name in self.model.lemmas if name not in houdini] if lemmas is None else lemmas
-        refuted = _refute_by_search(self.model.protocol, houdini)
+        refuted = _refute_by_search(self.goal, self.model.protocol, houdini)
         dispensable = {*houdini, *(OPTIONAL_LEMMAS if lemmas is None else ())}
 
         def is_refuted(name: str) -> bool:
@@ -158,9 +158,15 @@ def _extend(proof: Proof, outcomes: Iterable[ObligationResult]) -> Proof:
     return replace(proof, outcomes=(*proof.outcomes, *outcomes))
 
 
-def _refute_by_search(protocol: Protocol, names: Sequence[str]) -> list[str]:
+def _refute_by_search(goal: ProofGoal, protocol: Protocol, names: Sequence[str]) -> list[str]:
     """Return the properties that a short explicit search violates, which saves solver time."""
     if not names:
         return []
-    result = check(protocol, properties=names, go_on=True, limits=REFUTATION_LIMITS)
+    try:
+        result = check(protocol, properties=names, go_on=True, limits=REFUTATION_LIMITS)
+    except ModelFailed as error:
+        if not goal.is_stale(error):
+            raise
+        others = [name for name in names if name != error.trace.violated]
+        return [error.trace.violated, *_refute_by_search(goal, protocol, others)]
     return [violation.name for violation in result.violations]
