@@ -17,7 +17,7 @@ SAMPLES = {
     "any-ref": [("disks", 5), ("quorums", 2)],
     "lists": [("disks", 9), ("quorums", 29)],
     "assigned": [("disks", 5), ("quorums", 2)],
-    "in-record": [("disks", 5), ("quorums", 2), ("general", 13)],
+    "in-record": [("disks", 5), ("quorums", 2), ("general", 20)],
     "in-function": [("general", 2)],
     "split": [("disks", 80), ("disks", 41)],
     "adversary": [("quorums", 7), ("quorums", 85)],
