@@ -19,7 +19,7 @@ Execution: a step does not fail; this kind has no property.
 
 
 IS_FALSE, DOES_NOT_COMPILE = "is false in a reachable state", "no longer compiles"
-"""The reasons for dropping a lemma that hold for any invariants and in any scope."""
+"""The reasons for a dropped lemma that do not depend on which invariants are being proved."""
 
 
 class Answer(str, Enum):  # noqa: UP042  # StrEnum would change str()
@@ -163,7 +163,7 @@ class Proof:
     proved: tuple[str, ...] = ()
     """The invariants that have a complete proof with those lemmas, although the others have none."""
     inexpressible: tuple[str, ...] = ()
-    """What inference has no lemmas for, among that which the first failure depends on."""
+    """The features of the failed invariant and step that inferred lemmas cannot express, such as arithmetic."""
 
     def __bool__(self) -> bool:
         return self.answer is Answer.PROVED

@@ -31,10 +31,10 @@ CONFIGURATIONS: tuple[Mapping[str, Any], ...] = (_FLATTENED, {}, {"smt.mbqi.forc
 """Quantifier instantiation settings. The quick rounds use the first, and the restarts each in turn."""
 
 _NESTED_TRIGGERS = {"smt.mbqi": False}
-"""Only triggers, on the quantifiers as they are nested. Merged, a lemma about two messages needs one on every route."""
+"""Instantiates by triggers only, without merging quantifiers. Merged triggers fail on lemmas about two messages."""
 
 NESTED_ROUND, NESTED_RLIMIT = 2, 150_000
-"""The round that opens with nested triggers, and their resource limit. Nearly all queries of a proof end before it."""
+"""The round that first tries nested triggers, and their resource limit. An earlier round slows the proof of Raft."""
 
 CORE_SECONDS = 5.0
 """Time limit for one unsat core query."""

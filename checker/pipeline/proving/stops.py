@@ -7,6 +7,7 @@ from contextlib import suppress
 from dataclasses import replace
 
 from ....models.semantics import Outcome, PropertyEvaluator, PropertyFailed, System
+from ....models.semantics.evaluator import violated_properties
 from ....traces import Trace
 from ... import ir
 from ...core import SelfCheckFailed, build_cti
@@ -47,8 +48,9 @@ def _take_step(stop: Stop) -> Trace | None:
         for step, tried in system.attempts(before):
             if not isinstance(tried, Outcome) or not system.within(tried.state):
                 continue
-            if list(evaluator.of_state(tried.state)):
-                return build_cti(system, [before, tried.state], stop.invariant, [stop.invariant])
-            if list(evaluator.of_step(before, step, tried.state)):
-                return build_cti(system, [before, tried.state], stop.invariant, [])
+            for broken in violated_properties(
+                system=system, evaluator=evaluator, before=before, step=step, after=tried.state
+            ):
+                assumed = [] if broken.on_step else [stop.invariant]
+                return build_cti(system, [before, tried.state], stop.invariant, assumed)
     return None

@@ -1,4 +1,4 @@
-"""Name what a property or a step does that no candidate lemma can speak of."""
+"""The limits of lemma inference, for the report of a failed proof."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ _COLLECTIONS = (ir.SeqT, ir.SetT, ir.MapT)
 
 
 def describe_limits(program: ir.Program, invariant: str, step: str) -> list[str]:
-    """Return phrases for what inference cannot express, among that which an invariant and a step depend on."""
+    """Describe the features of an invariant and a step that inferred lemmas cannot express."""
     claims = [program.functions[each.function] for each in program.properties if each.name == invariant]
     methods = [program.functions[name] for name in program.steps if name.rpartition(".")[2] == step]
     fields = declared((*program.shared, *(field for each in program.processes for field in each.fields)))

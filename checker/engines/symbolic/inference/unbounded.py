@@ -59,7 +59,7 @@ class UnboundedSolver:
     def _layers(self, goal: ir.Property, lemmas: Sequence[ir.Property]) -> list[tuple[str, ...]]:
         """Return growing subsets of the lemmas: those about nothing but what the goal reads, about some of it, and all.
 
-        Unrelated lemmas can make a query a hundred times as slow.
+        Unrelated lemmas slow the solver, which instantiates their quantifiers too.
         """
         own = self._reads(goal)
         within = tuple(each.name for each in lemmas if self._reads(each) <= own)
