@@ -18,7 +18,7 @@ class _MonkeyPatch(pytest.MonkeyPatch):
         origin = getattr(replaced, "__module__", "")  # a function of the compiler may be patched where it is imported
         is_compiler = f"{name}.".startswith(COMPILER) or f"{origin}.".startswith(COMPILER)
         if is_compiler and arguments[:1] != ("fingerprint_of",):
-            super().setattr("quorate.checker.frontend.translations.fingerprint_of", lambda cls: None)
+            super().setattr("quorate.checker.frontend.caching.translations.fingerprint_of", lambda cls: None)
             super().setattr("quorate.checker.ir.provenance._keys", {})
         super().setattr(target, *arguments, **options)
 

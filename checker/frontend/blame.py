@@ -17,10 +17,10 @@ from types import FunctionType
 from ...models.language import ModelError
 from ...models.semantics.lineage import is_bundled_class
 from .. import ir
-from .functions import FunctionCompiler
-from .source import is_bundled_file, walk_ast_statements
-from .symbols import find_method
-from .types import format_annotation
+from .declarations.source import is_bundled_file, walk_ast_statements
+from .declarations.symbols import find_method
+from .declarations.types import format_annotation
+from .statements.functions import FunctionCompiler
 
 _NAMES_THE_BASE = ("hidden-method", "redeclared-type", "handwritten-sending")
 _TYPE_ERRORS = ("no-handler", "type-mismatch", "never-equal", "no-operator", "not-a-collection", "unknown-attribute")

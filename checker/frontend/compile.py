@@ -28,10 +28,20 @@ from ..ir.verify import verify
 from .aliasing.objects import declared as declared_value
 from .aliasing.objects import forget_field_hints
 from .blame import blame_overrides
-from .collect import DeclarationCollector, declared_fields, handled_messages
-from .constants import DefaultTranslator
-from .convert import convert
-from .declarations import (
+from .checks.effects import check_effects, check_parameter_constraints, check_quorums
+from .checks.flags import check_flags
+from .checks.ghosts import check_ghosts
+from .checks.guard_rule import check_guard_rule, list_doubtful_iterables
+from .checks.guards import check_guards
+from .checks.identities import symmetric_names
+from .checks.nesting import too_deep
+from .checks.placement import check_guards_before_sync, check_placement
+from .checks.proofs import check_premises, check_proof_histories
+from .checks.signatures import check_messages
+from .checks.symmetry import check_identities, find_hiding_skips, record_asymmetries
+from .declarations.collect import DeclarationCollector, declared_fields, handled_messages
+from .declarations.constants import DefaultTranslator
+from .declarations.settings import (
     check_bounds,
     check_decorators,
     check_fifo_handlers,
@@ -42,28 +52,18 @@ from .declarations import (
     check_results,
     check_settings,
 )
-from .effects import check_effects, check_parameter_constraints, check_quorums
+from .declarations.source import SourceIndex, is_bundled_file, name_place
+from .declarations.symbols import SymbolTable, defining_class, find_method
+from .declarations.types import Annotations, origin_of
 from .errors import ModelErrors, make_error
-from .flags import check_flags
+from .expressions.convert import convert
 from .forwarding import add_forwarding
-from .functions import FunctionCompiler, forget_signatures, has_interface
-from .ghosts import check_ghosts
-from .guard_rule import check_guard_rule, list_doubtful_iterables
-from .guards import check_guards
-from .identities import symmetric_names
 from .iteration_order.analysis import check_order_free
 from .iteration_order.probing import probe_skipped_items
-from .nesting import too_deep
-from .placement import check_guards_before_sync, check_placement
-from .proofs import check_premises, check_proof_histories
 from .scope import CompilationAborted
-from .signatures import check_messages
-from .source import SourceIndex, is_bundled_file, name_place
-from .symbols import SymbolTable, defining_class, find_method
-from .symmetry import check_identities, find_hiding_skips, record_asymmetries
+from .statements.functions import FunctionCompiler, forget_signatures, has_interface
 from .timers.lowering import lower_timers
 from .timers.rules import check_timers
-from .types import Annotations, origin_of
 from .usage import overridden_methods, record_usage
 
 

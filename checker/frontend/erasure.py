@@ -5,7 +5,7 @@ from __future__ import annotations
 from .. import ir
 from . import build
 from .aliasing.origins import Origins
-from .variables import ClassArgument
+from .statements.variables import ClassArgument
 
 NEVER_LOST = "never lost"
 """The mark of a constant that stands for `has_lost_writes`, or its negation, in a protocol that does not record it."""

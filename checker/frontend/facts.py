@@ -7,7 +7,7 @@ from ...models.language.external import is_external
 from ...models.language.timers import RunningTimer
 from ...models.semantics.facts import ModelFacts
 from ..ir.facts import find_facts
-from .translations import translation_of
+from .caching.translations import translation_of
 
 
 def translate_for_facts(model: type[Protocol]) -> ModelFacts:

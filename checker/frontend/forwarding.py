@@ -11,7 +11,7 @@ from ...models.language.forwarding import FORWARDED, forwarding_guards
 from ...models.language.records import is_signed
 from .. import ir
 from ..ir.callgraph import walk_reachable
-from .functions import FunctionCompiler
+from .statements.functions import FunctionCompiler
 
 
 def add_forwarding(program: ir.Program, compiler: FunctionCompiler) -> ir.Program:

@@ -11,13 +11,13 @@ from typing import Protocol, TypeVar
 from ...models.language import ModelError, Place
 from .. import ir
 from .aliasing.origins import Change, Operation, Origins
-from .convert import convert
+from .declarations.source import place_of
+from .declarations.symbols import SymbolTable
+from .declarations.types import Annotations
 from .errors import make_error
-from .evaluation import with_callees
-from .narrowing import reads_fields, reads_local
-from .source import place_of
-from .symbols import SymbolTable
-from .types import Annotations
+from .expressions.convert import convert
+from .expressions.evaluation import with_callees
+from .statements.narrowing import reads_fields, reads_local
 
 Lower = Callable[["LocalScope", ast.expr, ir.Type | None], ir.Expr]
 """A translator from Python expressions to the IR. The result need not have the hinted type."""

@@ -16,11 +16,11 @@ from ...models.language.aliases import is_bundled
 from ...models.language.hints import expand_aliases, is_admitted
 from ...models.language.recovery import recovery_functions
 from .. import ir
-from .functions import FunctionCompiler
-from .identities import addressing_clusters
-from .source import SourceIndex, is_bundled_file, nodes_of
-from .symbols import SymbolTable, user_classes
-from .types import ref_arguments
+from .checks.identities import addressing_clusters
+from .declarations.source import SourceIndex, is_bundled_file, nodes_of
+from .declarations.symbols import SymbolTable, user_classes
+from .declarations.types import ref_arguments
+from .statements.functions import FunctionCompiler
 
 
 def record_usage(program: ir.Program, compiler: FunctionCompiler) -> ir.Program:

@@ -20,7 +20,7 @@ from ..core.dead_candidates import require_progress
 from ..core.runs import Outcome, Run, Search
 from ..engines.native.dialect import reusing_compiler
 from ..frontend import compile_model
-from ..frontend.caveats import model_caveats
+from ..frontend.checks.caveats import model_caveats
 from ..runtime.cache import caching_on_disk
 from ..runtime.deadline import Deadline
 from ..strategies.auto_bounds.driver import AutomaticCheck, count_workers, search_with_automatic_bounds

@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from ...models.language.memo import once_per_check
 from .. import ir
-from ..frontend.identities import possible_names, symmetric_names
+from ..frontend.checks.identities import possible_names, symmetric_names
 from ..frontend.iteration_order.skipping import find_failures
 from ..ir.callgraph import reachable_functions
 from ..ir.features import functions_with

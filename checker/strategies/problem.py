@@ -15,7 +15,7 @@ from ...models.semantics import PropertyEvaluator, System
 from ...models.semantics.properties import properties
 from ..core import Problem, Symmetry, TracePrefix, symmetry_of
 from ..frontend import compile_model
-from ..frontend.caveats import model_caveats
+from ..frontend.checks.caveats import model_caveats
 from ..ir import Assert, Program, walk
 
 

@@ -127,7 +127,7 @@ def test_assertion_after_a_guard_is_found_with_symmetry(tmp_path):
 
 
 def test_step_that_fails_only_in_an_image_fails_the_self_check(tmp_path, monkeypatch):
-    monkeypatch.setattr("quorate.checker.frontend.symmetry.find_skips", lambda program, **options: [])
+    monkeypatch.setattr("quorate.checker.frontend.checks.symmetry.find_skips", lambda program, **options: [])
     with pytest.raises(NotSymmetric):
         check(disks(tmp_path, GUARD_THEN_ASSERTION)(), engine="reference", symmetry=True)
 

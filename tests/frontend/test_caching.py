@@ -11,8 +11,9 @@ from click.testing import CliRunner
 from quorate.checker import Verdict, check, shrink
 from quorate.checker.cli import main
 from quorate.checker.frontend import compile as frontend
-from quorate.checker.frontend import compile_model, translations
-from quorate.checker.frontend.fingerprint import fingerprint_of
+from quorate.checker.frontend import compile_model
+from quorate.checker.frontend.caching import translations
+from quorate.checker.frontend.caching.fingerprint import fingerprint_of
 from quorate.checker.ir.printer import show
 from quorate.checker.ir.provenance import model_key
 from quorate.checker.loading.model import load

@@ -4,7 +4,7 @@ from collections import Counter
 
 import pytest
 
-from quorate.checker.frontend.totality import Totality
+from quorate.checker.frontend.checks.totality import Totality
 from quorate.checker.ir.signs import Signs
 
 from .guards import try_model

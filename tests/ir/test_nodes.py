@@ -6,7 +6,9 @@ import pickle
 import pytest
 
 from quorate.checker import ir
-from quorate.checker.frontend import compile_model, expressions, statements
+from quorate.checker.frontend import compile_model
+from quorate.checker.frontend.expressions import dispatch as expressions
+from quorate.checker.frontend.statements import dispatch as statements
 from quorate.checker.ir import printer
 from quorate.checker.ir.verify import IllegalProgram, verify
 from quorate.models.language import Place, Process

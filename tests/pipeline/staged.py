@@ -9,7 +9,7 @@ from types import SimpleNamespace
 from quorate.checker.core import Coverage, Result, StopReason, Verdict, Violation
 from quorate.checker.core.recovery import RecoveryResult
 from quorate.checker.core.temporal import TemporalCoverage
-from quorate.checker.frontend import translations
+from quorate.checker.frontend.caching import translations
 from quorate.checker.pipeline import execute, plan, temporal
 from quorate.checker.reporting.formats import ReportCase
 from quorate.checker.strategies import problem, temporal_bounds

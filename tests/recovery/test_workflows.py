@@ -11,7 +11,7 @@ import pytest
 
 from quorate.checker import check, check_for, replay, shrink
 from quorate.checker.frontend import compile_model
-from quorate.checker.frontend.overrides import specification_warnings
+from quorate.checker.frontend.checks.overrides import specification_warnings
 from quorate.checker.loading.bundled import everything
 from quorate.checker.strategies.recovery import sampling, search
 from quorate.checker.workflows.compare.definitions import Definitions

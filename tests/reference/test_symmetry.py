@@ -103,7 +103,7 @@ class FirstStep(Lamps):
 def test_asymmetric_property_fails_the_self_check(
     model: type[Lamps], engine: Engine, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("quorate.checker.frontend.symmetry.find_dependences", lambda program: ())
+    monkeypatch.setattr("quorate.checker.frontend.checks.symmetry.find_dependences", lambda program: ())
     with pytest.raises(SelfCheckFailed, match=r"(?=.*lamps).*second_first"):
         check_by(model(), engine=engine, symmetry=True)
 

@@ -13,10 +13,10 @@ from typing import Any
 from ....models.language import ModelError
 from ... import ir
 from ...ir.features import heard_class
+from ..declarations.symbols import SymbolTable
 from ..errors import make_error
-from ..evaluation import deferred_parts, free_variables, with_callees
+from ..expressions.evaluation import deferred_parts, free_variables, with_callees
 from ..iteration_order.loops import assigned_locals, current_key, pattern_names
-from ..symbols import SymbolTable
 from . import objects as ob
 from . import operations as op
 from .holders import LOOP, OPERAND, OUTBOX, Frame, Holder, Holders, shared_error

@@ -9,12 +9,12 @@ from types import FunctionType
 
 from ... import ir
 from .. import build
-from ..evaluation import read_names
+from ..declarations.source import SourceIndex
+from ..declarations.static import bound_names, resolve_static
+from ..declarations.symbols import find_method
+from ..expressions.evaluation import read_names
 from ..scope import LocalScope
-from ..source import SourceIndex
-from ..static import bound_names, resolve_static
-from ..symbols import find_method
-from ..variables import Closure
+from ..statements.variables import Closure
 from .links import is_linked, is_read_later, stable_location
 from .origins import Change
 

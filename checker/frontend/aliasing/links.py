@@ -15,11 +15,11 @@ from functools import lru_cache
 from ....models.language import ModelError
 from ... import ir
 from .. import build
-from ..evaluation import read_names
+from ..expressions.evaluation import read_names
 from ..iteration_order.orderings import walk_statements
-from ..locations import Location, locate
-from ..mutation import MUTATORS
 from ..scope import LocalScope
+from ..statements.in_place import MUTATORS
+from ..statements.locations import Location, locate
 from . import objects as ob
 
 _OPERATORS = {

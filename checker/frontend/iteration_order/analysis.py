@@ -7,8 +7,8 @@ from dataclasses import dataclass, field
 
 from ....models.language import ModelError
 from ... import ir
+from ..checks.identities import symmetric_names, unexpected_senders
 from ..errors import make_error
-from ..identities import symmetric_names, unexpected_senders
 from .loops import (
     assigned_locals,
     assigned_once,

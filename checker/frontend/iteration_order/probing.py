@@ -9,8 +9,8 @@ from ....models.language import ModelError
 from ....models.language.orders import Reordering, find_iterable
 from ... import ir
 from ...ir.callgraph import walk_reachable
+from ..declarations.source import SourceIndex
 from ..errors import make_error
-from ..source import SourceIndex
 from .analysis import source_text
 
 

@@ -17,7 +17,7 @@ from ... import ir
 from ...ir.callgraph import fields_written, walk_reachable
 from ...ir.monotonicity import evaluates_all, is_always_true
 from ...ir.signs import Signs
-from ..evaluation import free_variables, may_fail
+from ..expressions.evaluation import free_variables, may_fail
 from .loops import assigned_locals, find_exits, pattern_names
 from .updates import extreme_arguments, is_same, strip
 

@@ -7,7 +7,7 @@ import ast
 from ....models.language.timers import RunningTimer
 from ....models.semantics.timers.timing import START
 from ... import ir
-from ..arguments import check_arguments
+from ..expressions.arguments import check_arguments
 from ..scope import LocalScope
 
 

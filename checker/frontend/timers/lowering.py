@@ -15,9 +15,9 @@ from ... import ir
 from ...ir.callgraph import fields_written
 from ...ir.timers import is_timer
 from ..aliasing.objects import declared
-from ..constants import DefaultTranslator
-from ..functions import FunctionCompiler
-from ..symbols import FieldInfo, ParameterBinding
+from ..declarations.constants import DefaultTranslator
+from ..declarations.symbols import FieldInfo, ParameterBinding
+from ..statements.functions import FunctionCompiler
 from .durations import find_timing
 
 

@@ -10,10 +10,10 @@ from ....models.language.timers import MAX_TIMERS, RunningTimer
 from ... import ir
 from ...ir.callgraph import walk_reachable
 from ...ir.timers import is_timer
+from ..declarations.symbols import defining_class
 from ..errors import make_error
-from ..functions import FunctionCompiler
 from ..scope import Notes
-from ..symbols import defining_class
+from ..statements.functions import FunctionCompiler
 
 _IN_MESSAGE = (
     "if the real receiver counts from the arrival, send an int and start Timer(m.duration) there; if it compares a "

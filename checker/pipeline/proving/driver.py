@@ -15,7 +15,7 @@ from ...core import ModelFailed, SelfCheckFailed, Violation
 from ...core.proof import DOES_NOT_COMPILE, IS_FALSE, Answer, Proof
 from ...engines.symbolic.houdini import drop_reasons
 from ...engines.symbolic.prove import Progress, ProofOptions, Prover
-from ...frontend.caveats import model_caveats
+from ...frontend.checks.caveats import model_caveats
 from ...ir import Broadcast, Send, Sent, walk
 from ...runtime.resources import available_cpus
 from ..real_time import describe_impossible, repair

@@ -18,7 +18,7 @@ from ....models.language.fields import FieldDeclaration, StorageClass
 from ....models.language.loops import forget_loops
 from ....models.language.protocol import cluster_classes, source_class, substituted_processes
 from ... import ir
-from ...frontend.source import SourceIndex
+from ...frontend.declarations.source import SourceIndex
 from ...ir.callgraph import reachable_functions
 from ...ir.changes import changed_classes
 from .mistakes import EditKind, Mistake, MistakeFinder, substitute

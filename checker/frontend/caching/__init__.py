@@ -1,0 +1,1 @@
+"""The cache of translations, and the fingerprint of a model that keys it."""

@@ -1,0 +1,1 @@
+"""Static checks of a model, with their errors and warnings."""

@@ -1,0 +1,40 @@
+"""The warnings about a model itself, which every check and proof of it shows."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ....models.language.memo import once_per_check
+from ...ir import Program
+from ...ir.callgraph import direct_callees, fields_read, fields_written
+from ...ir.cuts import with_cut_steps
+from .overrides import specification_warnings
+from .unused import check_unused
+
+
+@once_per_check
+def model_caveats(program: Program) -> tuple[str, ...]:
+    """Return the warnings. Raises: `ModelError` if a candidate change has no effect."""
+    return *check_unused(program), *specification_warnings(program), *_instant_restarts(program), *_doubts(program)
+
+
+def _doubts(program: Program) -> Iterator[str]:
+    for step, place in program.doubtful_guards:
+        yield (
+            f"a lookup in {step}, at line {place.line}, might fail if heard(...) had fewer messages; only the "
+            "reference engine tries that, so test its index or key first"
+        )
+
+
+def _instant_restarts(program: Program) -> Iterator[str]:
+    """Warn if a restart uses timers after an interrupted step. Any other crash can be put off until its restart."""
+    if program.timing is None:
+        return
+    timers = {each.name for each in program.timing.fields}
+    interrupted = {each.process for each in with_cut_steps(program)[1] if each.restarts}
+    for process in program.processes:
+        if process.type in interrupted and process.restart and process.epilogue:
+            (own,) = set(direct_callees(*program.functions[process.restart].body)) - {process.epilogue}
+            restart = program.functions[own]
+            if timers & (fields_read(program, restart) | fields_written(program, restart)):
+                yield f"{own} uses timers, and runs at once after a crash at a sync point; downtime is not checked"

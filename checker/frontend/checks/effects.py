@@ -1,0 +1,215 @@
+"""Side-effect analysis, and the restrictions on properties, histories, quorum rules and parameter constraints."""
+
+from __future__ import annotations
+
+import itertools
+from collections import Counter
+from collections.abc import Iterator
+
+from ....models.language import ModelError
+from ....models.language.fields import StorageClass
+from ... import ir
+from ...ir.callgraph import reachable_functions, walk_reachable
+from ..errors import make_error
+
+Effect = ir.ToField | ir.Send | ir.Broadcast | ir.Disconnect | ir.Require | ir.Sync
+
+
+def find_effects(program: ir.Program, *names: str) -> Iterator[Effect]:
+    """Yield every field assignment, send, disconnect, sync point and guard in these functions and their callees."""
+    for function in reachable_functions(program, *names):
+        yield from (node for node in ir.walk(*function.body) if isinstance(node, Effect))
+
+
+def check_effects(program: ir.Program) -> Iterator[ModelError]:
+    """Report misplaced side effects. Properties must be pure, and histories may write only protocol ghost fields."""
+    for prop in (*program.properties, *program.assumptions, *program.temporal):
+        names = [prop.function, *([prop.witness] if prop.witness else [])]
+        yield from _check_pure(program, prop.name, *names)
+    for name in (*program.constraints, *(each.function for each in program.fault_conditions)):
+        yield from _check_pure(program, name.rpartition(".")[2], name)
+    yield from _check_comprehensions(program)
+    yield from _check_evaluation_order(program)
+    yield from _check_process_calls(program)
+    ghosts = {field.name for field in program.shared if field.keeping is StorageClass.GHOST}
+    for name in program.histories:
+        yield from _changes_previous_state(program, name)
+        for effect in _own_effects(program, name):
+            if not isinstance(effect, ir.ToField) or effect.name not in ghosts:
+                details = {"function": name.rpartition(".")[2], "does": describe_effect(effect)}
+                yield make_error("history-effect", effect.place, **details)
+
+
+def _changes_previous_state(program: ir.Program, history: str) -> Iterator[ModelError]:
+    """Report helpers with side effects that a history may call on the state before the step."""
+    for call in walk_reachable(program, program.functions[history]):
+        match call:
+            case ir.Call(owner=ir.Expr(type=ir.ProtocolT()) as owner) if not isinstance(owner, ir.Self):
+                for effect in itertools.islice(find_effects(program, *call.functions), 1):
+                    details = {
+                        "function": history.rpartition(".")[2],
+                        "does": f"{describe_effect(effect)} other than through self",
+                    }
+                    yield make_error("history-effect", call.place, **details)
+
+
+def _check_pure(program: ir.Program, title: str, *names: str) -> Iterator[ModelError]:
+    for effect in find_effects(program, *names):
+        yield make_error("property-side-effect", effect.place, property=title, does=describe_effect(effect))
+
+
+def _own_effects(program: ir.Program, name: str) -> Iterator[Effect]:
+    """Yield the effects of a protocol method, except changes to processes, which are reported separately."""
+    for function in reachable_functions(program, name):
+        effects = (node for node in ir.walk(*function.body) if isinstance(node, Effect))
+        of_process = isinstance(function.owner, ir.ProcessT)
+        yield from (effect for effect in effects if not of_process or isinstance(effect, ir.Require))
+
+
+def _check_comprehensions(program: ir.Program) -> Iterator[ModelError]:
+    """Report effectful calls in comprehensions, where order and short-circuiting decide whether they run."""
+    for function in reachable_functions(program, *program.steps, *program.histories):
+        generated = [node for node in ir.walk(*function.body) if isinstance(node, _COMPREHENSIONS)]
+        for call in {call.place: call for call in ir.walk(*generated) if isinstance(call, ir.Call)}.values():
+            for effect in find_effects(program, *call.functions):
+                helper = call.functions[0].rpartition(".")[2]
+                yield make_error("effect-in-passing", call.place, helper=helper, does=describe_effect(effect))
+                break
+
+
+def _check_evaluation_order(program: ir.Program) -> Iterator[ModelError]:
+    """Report effectful calls that the IR would evaluate twice, or in a different order than Python."""
+    for function in reachable_functions(program, *program.steps, *program.histories):
+        nodes = list(ir.walk(*function.body))
+        moved = (node for node in nodes if isinstance(node, _REORDERED) and not _is_in_order(node))
+        suspects = [
+            *ir.walk(*(part for node in moved for part in ir.children(node))),
+            *(call for node in nodes if isinstance(node, ir.Stmt) for call in _repeated_calls(node)),
+        ]
+        for call in {node.place: node for node in suspects if isinstance(node, ir.Call)}.values():
+            for effect in itertools.islice(find_effects(program, *call.functions), 1):
+                helper = call.functions[0].rpartition(".")[2]
+                yield make_error("effect-out-of-order", call.place, helper=helper, does=describe_effect(effect))
+
+
+def _repeated_calls(statement: ir.Stmt) -> list[ir.Call]:
+    """Return the calls that occur several times in the expressions of a statement."""
+    nodes = ir.walk(*(child for child in ir.children(statement) if isinstance(child, ir.Expr)))
+    calls = [node for node in nodes if isinstance(node, ir.Call)]
+    counts = Counter((call.place, call.functions) for call in calls)
+    return [call for call in calls if counts[call.place, call.functions] > 1]
+
+
+_REORDERED = (ir.Call, ir.MakeRecord, ir.MakeMap, ir.Replace, ir.Send, ir.Broadcast)
+
+
+def _is_in_order(node: ir.Node) -> bool:
+    """Return whether operands are evaluated in source order. Literals, including defaults, are ignored."""
+    if isinstance(node, ir.Broadcast):
+        return isinstance(node.to, ir.Peers | ir.Members)  # Python reads an overridden `peers` after the message
+    places = [(part.place.line, part.place.column) for part in ir.children(node) if not isinstance(part, ir.Literal)]
+    return places == sorted(places)
+
+
+_COMPREHENSIONS = (ir.Quantified, ir.Sum, ir.ExtremeOf, ir.OnlyOf, ir.SetOf, ir.SeqOf, ir.MapOf)
+
+
+def _check_process_calls(program: ir.Program) -> Iterator[ModelError]:
+    """Report protocol steps that call a process method with side effects."""
+    for function in reachable_functions(program, *program.initial, *program.actions, *program.histories):
+        for call in ir.walk(*function.body):
+            if isinstance(call, ir.Call) and call.owner is not None and isinstance(call.owner.type, ir.ProcessT):
+                yield from _check_process_call(program, function, call)
+
+
+def _check_process_call(program: ir.Program, function: ir.Function, call: ir.Call) -> Iterator[ModelError]:
+    effects = [e for e in find_effects(program, *call.functions) if not isinstance(e, ir.Require)]
+    if effects and not isinstance(function.owner, ir.ProcessT):
+        helper = call.functions[0].rpartition(".")[2]
+        details = {"function": function.name.rpartition(".")[2], "helper": helper, "does": describe_effect(effects[0])}
+        yield make_error("foreign-effect", call.place, **details)
+
+
+def describe_effect(effect: Effect) -> str:
+    """Describe an effect as a verb phrase."""
+    match effect:
+        case ir.ToField(name=name):
+            return f"assigns the field {name}"
+        case ir.Require():
+            return "has a guard"
+        case ir.Disconnect():
+            return "breaks a connection"
+        case ir.Sync():
+            return "has a sync point"
+    return "sends a message"
+
+
+def check_quorums(program: ir.Program) -> Iterator[ModelError]:
+    """Report quorum rules that are not predicates on a set, or that depend on the state."""
+    for function in program.functions.values():
+        if function.quorum:
+            problem = _describe_bad_signature(function)
+            if problem:
+                details = {"method": _method_name(function), "problem": problem, "protocol": program.name}
+                yield make_error("quorum-signature", function.place, **details)
+            yield from _check_stateless(program, function)
+
+
+def _method_name(function: ir.Function) -> str:
+    return function.name.rpartition(".")[2]
+
+
+def _describe_bad_signature(function: ir.Function) -> str:
+    if not isinstance(function.owner, ir.ProtocolT):
+        return "it is not a method of a protocol"
+    if len(function.parameters) != 1:
+        return f"it takes {len(function.parameters)} arguments, not one set"
+    (taken,) = function.parameters
+    if not isinstance(taken.type, ir.SetT):
+        return f"it takes {ir.describe(taken.type)}, not a set"
+    return "" if isinstance(function.returns, ir.Bool) else f"it returns {ir.describe(function.returns)}, not bool"
+
+
+def _check_stateless(program: ir.Program, rule: ir.Function) -> Iterator[ModelError]:
+    for function in reachable_functions(program, rule.name):
+        for node in ir.walk(*function.body):
+            reads = _describe_state_access(node)
+            if reads:
+                yield make_error("quorum-of-state", node.place, method=_method_name(rule), reads=reads)
+
+
+def _describe_state_access(node: ir.Node) -> str:
+    match node:
+        case ir.ReadField(name=name):
+            return f"reads the field {name}"
+        case ir.Sent() | ir.UnderWay():
+            return "reads the network"
+        case ir.IsDown():
+            return "asks whether a process is down"
+        case ir.IsFaulty():
+            return "asks whether a process is faulty"
+    return describe_effect(node) if isinstance(node, Effect) else ""
+
+
+def check_parameter_constraints(program: ir.Program) -> Iterator[ModelError]:
+    """Report `@fits` methods that are not predicates on parameters and cluster sizes."""
+    for rule in (program.functions[name] for name in program.rules):
+        if rule.parameters or not isinstance(rule.returns, ir.Bool):
+            problem = f"takes {rule.parameters[0].name}" if rule.parameters else f"returns {ir.describe(rule.returns)}"
+            yield make_error("fits-signature", rule.place, method=_method_name(rule), does=problem)
+        for function in reachable_functions(program, rule.name):
+            counts = [node.value for node in ir.walk(*function.body) if isinstance(node, ir.Length)]
+            for node in ir.walk(*function.body):
+                looks = _describe_non_parameter(node, counts)
+                if looks:
+                    yield make_error("fits-of-state", node.place, method=_method_name(rule), looks=looks)
+
+
+def _describe_non_parameter(node: ir.Node, counts: list[ir.Expr]) -> str:
+    """Describe a use of anything but parameters, or return "". The operands of `len` in `counts` are allowed."""
+    match node:
+        case ir.Processes():
+            return "" if any(node is each for each in counts) else "reads processes"
+        case ir.Domain():
+            return "iterates over a domain"
+    return _describe_state_access(node)

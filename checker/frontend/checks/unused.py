@@ -1,0 +1,258 @@
+"""Detect dead code, such as a misspelt override, an undecorated handler or a process class in no cluster."""
+
+from __future__ import annotations
+
+import ast
+import difflib
+import sys
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import cached_property, lru_cache
+from types import FunctionType
+
+from ....models.language import ModelError, Process, Protocol
+from ....models.language.arithmetic import names_in
+from ....models.language.decorators import CostRole, find_cost_method
+from ....models.language.fields import FieldDeclaration, ParameterDescriptor
+from ....models.language.memo import once_per_check, unchanging_models
+from ....models.language.protocol import cluster_classes, source_class
+from ....models.language.recovery import recovery_functions
+from ....models.semantics.properties import interface
+from ... import ir
+from ..declarations.source import MAX_CACHED_FILES, SourceIndex, nodes_of, walk_ast_statements
+from ..declarations.symbols import find_method
+from ..errors import ModelErrors
+
+_ROOTS = (Process, Protocol)
+_BUNDLED = Process.__module__.removesuffix("language.process")
+_INVARIANTS = f"{_BUNDLED.removesuffix('models.')}invariants"
+_DECORATOR_ADVICE = {
+    Process: "a step with @action, @receive or @restart",
+    Protocol: "a property with @invariant, a step with @action or @history",
+}
+_EXPORT_ADVICE = "(or list it in __all__ if other modules use it)"
+_TYPO_SIMILARITY = 0.8
+"""The minimum similarity at which a name counts as a misspelling of another."""
+
+
+@once_per_check
+@unchanging_models()
+def check_unused(program: ir.Program) -> tuple[str, ...]:
+    """Return warnings for unused process classes and methods that may be used elsewhere.
+
+    Raises:
+        ModelError: If an unused definition was clearly meant to change the model.
+    """
+    search = _UnusedFinder(program)
+    unused = [*search.classes(), *search.attributes()]
+    errors = [definition.to_error() for definition in unused if definition.is_error]
+    if errors:
+        raise ModelErrors(errors)
+    return tuple(definition.warning for definition in unused if definition.warning)
+
+
+@dataclass(frozen=True)
+class _UnusedDefinition:
+    """An unused definition, with its diagnostic and severity."""
+
+    place: ir.Place
+    what: str
+    advice: str
+    is_error: bool
+    warning: str = ""
+
+    def to_error(self) -> ModelError:
+        because = "the check would run without your change"
+        return ModelError("not-in-the-model", self.what, place=self.place, because=because, instead=self.advice)
+
+
+class _UnusedFinder:
+    """A search of the modules that define a protocol, its processes and their base classes.
+
+    Bundled modules are skipped. A base class in a separate module may have helpers for other subclasses.
+    """
+
+    def __init__(self, program: ir.Program) -> None:
+        self._program = program
+        self._sources = SourceIndex()
+        processes = [cls for process in program.processes for cls in process.type.classes]
+        self._classes: list[type] = [program.cls, *processes]
+        self._written = source_class(program.cls)
+        self._own = {base.__module__ for base in program.cls.__mro__ if issubclass(base, self._written)}
+        extended = {base.__module__ for cls in self._classes for base in cls.__mro__ if issubclass(base, _ROOTS)}
+        self._modules = {program.cls.__module__, *(name for name in extended if not name.startswith(_BUNDLED))}
+
+    def classes(self) -> Iterator[_UnusedDefinition]:
+        """Yield process classes that no protocol of the module uses, directly or as a base class.
+
+        Decorated classes, such as mutants, count as used. So do those that `__init_subclass__` may add to a subclass.
+        """
+        module = self._written.__module__
+        classes = [v for v in vars(sys.modules[module]).values() if isinstance(v, type) and v.__module__ == module]
+        used = {base for process in self._program.processes for cls in process.type.classes for base in cls.__mro__}
+        for protocol in (each for each in classes if issubclass(each, Protocol)):
+            with suppress(ModelError, NameError):  # another model of the file may be unfinished
+                used.update(base for process in cluster_classes(protocol).values() for base in process.__mro__)
+        used.update([each for base in used for each in _classes_in_subclass_hook(base)])
+        for each in classes:
+            if issubclass(each, Process) and each not in used and not self._sources.cls(each).decorator_list:
+                yield self._without_cluster(each)
+        yield from (self._without_cluster(each) for each in self._imported() if each not in used)
+
+    def _imported(self) -> Iterator[type[Process]]:
+        """Yield the non-bundled process classes that the module imports but never refers to."""
+        tree = self._sources.tree(self._sources.file(self._written))
+        imports = (node for node in walk_ast_statements(tree) if isinstance(node, ast.ImportFrom))
+        for name in (alias.asname or alias.name for node in imports for alias in node.names):
+            imported = vars(sys.modules[self._written.__module__]).get(name)
+            if (
+                isinstance(imported, type)
+                and issubclass(imported, Process)
+                and not imported.__module__.startswith(_BUNDLED)
+            ):
+                yield from () if self._is_mentioned(self._written, name) else (imported,)
+
+    def _without_cluster(self, cls: type[Process]) -> _UnusedDefinition:
+        what = f"{cls.__name__} is in no cluster"
+        clusters = [c.name for c in self._program.clusters if issubclass(cls, c.process.classes)]
+        advice = f"add it to one: {(*clusters, 'servers')[0]}: Cluster[{cls.__name__}] = cluster(3) {_EXPORT_ADVICE}"
+        is_error = not self._is_mentioned(self._written, cls.__name__)
+        return _UnusedDefinition(
+            self._sources.class_place(cls), what, advice, is_error, f"{what}, so its code never runs"
+        )
+
+    def attributes(self) -> Iterator[_UnusedDefinition]:
+        """Yield unused methods, fields and settings."""
+        seen = dict.fromkeys((base, name) for cls in self._classes for base, name in self._declared(cls))
+        for cls, name in seen:
+            if not self._is_used(cls, name):
+                yield self._diagnose(cls, name)
+
+    def _declared(self, cls: type) -> Iterator[tuple[type, str]]:
+        """Yield the defining class and name of each attribute from the searched modules, unless it is overridden."""
+        names = dict.fromkeys(name for base in cls.__mro__ for name in vars(base) if not name.startswith("__"))
+        for name in names:
+            definer = next(base for base in cls.__mro__ if name in vars(base))
+            if definer.__module__ in self._modules:
+                yield definer, name
+
+    def _is_used(self, cls: type, name: str) -> bool:
+        method = find_method(cls, name)
+        if name in {find_cost_method(cls, part) for part in CostRole} or name in self._used_in_recovery:
+            return True
+        if method is not None and method[1] is cls:
+            return self._is_called(method[0]) or self._used_by_overridden(cls, name)
+        if isinstance(vars(cls)[name], FieldDeclaration | ParameterDescriptor):
+            return _is_in_a_base(cls, name) or self._is_mentioned(cls, name) or name in self._fields
+        return _is_in_a_base(cls, name) or name.startswith("_")
+
+    def _used_by_overridden(self, cls: type, name: str) -> bool:
+        """Return whether a helper is used by a method that a subclass overrides."""
+        for below in (each for each in self._classes if issubclass(each, cls)):
+            for other in dict.fromkeys(each for base in cls.__mro__ for each in vars(base)):
+                inherited, now = find_method(cls, other), find_method(below, other)
+                if inherited and now and now[1] not in cls.__mro__ and self._refers_to(inherited[0], name):
+                    return True
+        return False
+
+    def _refers_to(self, function: FunctionType, name: str) -> bool:
+        nodes = nodes_of(self._sources.function(function))
+        return any(isinstance(node, ast.Attribute) and node.attr == name for node in nodes)
+
+    def _is_called(self, function: FunctionType) -> bool:
+        try:
+            return (function.__code__.co_filename, self._sources.function(function).lineno) in self._called
+        except ModelError:
+            return True  # Without source, as for a lambda, assume that it is called.
+
+    def _diagnose(self, cls: type, name: str) -> _UnusedDefinition:
+        is_method = find_method(cls, name) is not None
+        known = [each for base in cls.__mro__[1:] for each in vars(base) if not each.startswith("_")]
+        meant = difflib.get_close_matches(name, known, n=1, cutoff=_TYPO_SIMILARITY)
+        changes = self._is_candidate(cls) and (
+            is_method or isinstance(vars(cls)[name], FieldDeclaration | ParameterDescriptor)
+        )
+        elsewhere = _is_in_a_base(cls, name) or name in self._interface_members or self._is_mentioned(cls, name)
+        what = f"{cls.__name__}.{name} overrides nothing, and nothing in the model uses it"
+        advice = f"did you mean {meant[0]}?" if meant else _default_advice(cls)
+        warns = is_method and cls.__module__ in self._own
+        warning = f"{cls.__name__}.{name} is never called: {advice}" if warns else ""
+        is_error = (changes or any(self._may_be_typo(cls, name, each) for each in meant)) and not elsewhere
+        return _UnusedDefinition(
+            self._sources.attribute(cls, name), what, f"{advice} {_EXPORT_ADVICE}", is_error, warning
+        )
+
+    def _is_candidate(self, cls: type) -> bool:
+        """Return whether a class is a candidate change itself, as opposed to a base that several of them share."""
+        changed = any(issubclass(base, _ROOTS) and base not in _ROOTS for base in cls.__mro__[1:])
+        return changed and cls.__module__ in {each.__module__ for each in self._classes}
+
+    def _may_be_typo(self, cls: type, name: str, meant: str) -> bool:
+        """Return whether `name` may be a misspelling of `meant`. A cluster of unrelated processes is not."""
+        clusters = {cluster.name: cluster.process.classes for cluster in self._program.clusters}
+        return name not in clusters or issubclass(clusters[name][0], clusters.get(meant, ()))
+
+    @cached_property
+    def _used_in_recovery(self) -> set[str]:
+        """The names that recovery goals and retransmissions can reach. These run in Python and are not compiled."""
+        return {function.__name__ for function in recovery_functions(self._classes)}
+
+    @cached_property
+    def _called(self) -> set[tuple[str, int]]:
+        return {(function.place.file, function.place.line) for function in self._program.functions.values()}
+
+    @cached_property
+    def _fields(self) -> set[str]:
+        nodes = ir.walk(*self._program.functions.values())
+        return {node.name for node in nodes if isinstance(node, ir.ReadField | ir.ToField | ir.Parameter)}
+
+    @cached_property
+    def _interface_members(self) -> set[str]:
+        """The members of structural interfaces. A class may define them for a property that is not listed now."""
+        prefixes = (_INVARIANTS, *self._own)
+        modules = [sys.modules[name] for name in list(sys.modules) if name.startswith(prefixes)]
+        return {name for module in modules for each in vars(module).values() for name in _members(each)}
+
+    def _is_mentioned(self, cls: type, name: str) -> bool:
+        """Return whether the module of `cls` refers to the name, in code or in a string."""
+        references = _references_in(self._sources.tree(self._sources.file(cls)))
+        return name in references or any(
+            name in names_in(text) for text in references if isinstance(text, str) and name in text
+        )
+
+
+def _classes_in_subclass_hook(cls: type) -> list[type]:
+    """Return the global classes that the `__init_subclass__` of this very class refers to."""
+    hook = getattr(vars(cls).get("__init_subclass__"), "__func__", None)
+    if not isinstance(hook, FunctionType):
+        return []
+    values = (hook.__globals__.get(name) for name in hook.__code__.co_names)
+    return [value for value in values if isinstance(value, type)]
+
+
+def _default_advice(cls: type) -> str:
+    marks = _DECORATOR_ADVICE[Process if issubclass(cls, Process) else Protocol]
+    return f"override an existing method, decorate {marks}, or remove it"
+
+
+def _members(each: object) -> tuple[str, ...]:
+    return interface(each) if isinstance(each, type) and getattr(each, "_is_protocol", False) else ()
+
+
+def _is_in_a_base(cls: type, name: str) -> bool:
+    return any(name in vars(base) for base in cls.__mro__[1:])
+
+
+@lru_cache(MAX_CACHED_FILES)
+def _references_in(tree: ast.Module) -> frozenset[object]:
+    return frozenset(word for node in ast.walk(tree) for word in _referenced_names(node))
+
+
+def _referenced_names(node: ast.AST) -> Iterable[object]:
+    match node:
+        case ast.Name(id=name, ctx=ast.Load()) | ast.Attribute(attr=name):
+            return (name,)
+        case ast.Constant(value=value):
+            return (value,)
+    return ()

@@ -1,0 +1,1 @@
+"""Translate Python expressions to the IR."""

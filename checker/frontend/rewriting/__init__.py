@@ -1,0 +1,1 @@
+"""Rewrite Python idioms as simpler Python, before it is translated."""

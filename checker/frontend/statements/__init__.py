@@ -1,0 +1,1 @@
+"""Translate Python statements and functions to the IR."""
