@@ -25,12 +25,16 @@ FORBIDDEN = {
     "list": (*THIRD_PARTY, *ENGINES, *OTHERS),
     "check die-hard --engine reference": (
         *THIRD_PARTY,
-        "quorate.checker.engines.symbolic.obligations",
+        "quorate.checker.engines.symbolic.solving.obligations",
         "quorate.models.mutants",
     ),
     # It loads LLVM once, for all the workers that it forks.
-    "check die-hard": (*NOT_NATIVE, "quorate.checker.engines.symbolic.obligations", "quorate.models.mutants"),
-    "simulate die-hard": (*NOT_NATIVE, "quorate.checker.engines.symbolic.obligations", "quorate.models.mutants"),
+    "check die-hard": (*NOT_NATIVE, "quorate.checker.engines.symbolic.solving.obligations", "quorate.models.mutants"),
+    "simulate die-hard": (
+        *NOT_NATIVE,
+        "quorate.checker.engines.symbolic.solving.obligations",
+        "quorate.models.mutants",
+    ),
     "layout die-hard": (*THIRD_PARTY, "quorate.checker.engines.native.engine", "quorate.models.mutants"),
     "ir die-hard": (*THIRD_PARTY, "quorate.checker.engines.native", "quorate.models.mutants"),
 }

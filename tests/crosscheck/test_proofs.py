@@ -8,9 +8,9 @@ import pytest
 
 from quorate.checker import Answer, ModelFailed, SelfCheckFailed, bmc, prove
 from quorate.checker.engines.reference import sampling
-from quorate.checker.engines.symbolic import induction
-from quorate.checker.engines.symbolic.frame import SymbolicFrame
-from quorate.checker.engines.symbolic.properties import EncodedProperty
+from quorate.checker.engines.symbolic.code.frame import SymbolicFrame
+from quorate.checker.engines.symbolic.code.properties import EncodedProperty
+from quorate.checker.engines.symbolic.solving import induction
 from quorate.models.language import (
     Bag,
     Cluster,

@@ -7,10 +7,13 @@ from typing import Annotated
 import pytest
 
 from quorate.checker import ModelFailed, ProofOutcome, SelfCheckFailed, ir, prove
-from quorate.checker.engines.symbolic import induction, pinning, quorums, unbounded_check
-from quorate.checker.engines.symbolic.frame import SymbolicFrame
-from quorate.checker.engines.symbolic.moves import TransitionRelation
-from quorate.checker.engines.symbolic.properties import EncodedProperty
+from quorate.checker.engines.symbolic.code.frame import SymbolicFrame
+from quorate.checker.engines.symbolic.code.properties import EncodedProperty
+from quorate.checker.engines.symbolic.crosschecks import pinning
+from quorate.checker.engines.symbolic.crosschecks import unbounded as unbounded_check
+from quorate.checker.engines.symbolic.formulas import quorums
+from quorate.checker.engines.symbolic.solving import induction
+from quorate.checker.engines.symbolic.system.moves import TransitionRelation
 from quorate.models.language import (
     Bag,
     Cluster,

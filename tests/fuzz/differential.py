@@ -11,16 +11,16 @@ import z3
 
 from quorate.checker import ir
 from quorate.checker.core import Ceiling
-from quorate.checker.engines.symbolic.algebra import equal
+from quorate.checker.engines.symbolic.code.properties import encode_property
 from quorate.checker.engines.symbolic.context import EncodingContext
-from quorate.checker.engines.symbolic.decoding import decode_state
-from quorate.checker.engines.symbolic.encoding import encode_state
-from quorate.checker.engines.symbolic.fresh import VariableFactory
-from quorate.checker.engines.symbolic.logic import all_of, any_of, as_term, neg
-from quorate.checker.engines.symbolic.moves import TransitionRelation
-from quorate.checker.engines.symbolic.properties import encode_property
-from quorate.checker.engines.symbolic.unrolling import merge_states
-from quorate.checker.engines.symbolic.values import SymTotalMap
+from quorate.checker.engines.symbolic.formulas.algebra import equal
+from quorate.checker.engines.symbolic.formulas.fresh import VariableFactory
+from quorate.checker.engines.symbolic.formulas.logic import all_of, any_of, as_term, neg
+from quorate.checker.engines.symbolic.formulas.values import SymTotalMap
+from quorate.checker.engines.symbolic.system.decoding import decode_state
+from quorate.checker.engines.symbolic.system.encoding import encode_state
+from quorate.checker.engines.symbolic.system.moves import TransitionRelation
+from quorate.checker.engines.symbolic.system.unrolling import merge_states
 from quorate.models.language import ModelError
 from quorate.models.semantics import Cut, Outcome, PropertyEvaluator, StepFailed, System
 from quorate.models.semantics.properties import PropertyFailed

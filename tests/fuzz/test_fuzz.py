@@ -10,7 +10,7 @@ from hypothesis import given
 from quorate.checker import ir
 from quorate.checker.engines.native.lower.kernel import cells
 from quorate.checker.engines.native.lower.methods import expressions
-from quorate.checker.engines.symbolic import scalars
+from quorate.checker.engines.symbolic.code import scalars
 
 from . import campaign
 from .differential import ENGINES, compare

@@ -9,15 +9,15 @@ from typing import Any
 import z3
 
 from quorate.checker import ir
-from quorate.checker.engines.symbolic import values as v
-from quorate.checker.engines.symbolic.algebra import equal
+from quorate.checker.engines.symbolic.code.frame import Effects
+from quorate.checker.engines.symbolic.code.statements import run
 from quorate.checker.engines.symbolic.context import EncodingContext
-from quorate.checker.engines.symbolic.frame import Effects
-from quorate.checker.engines.symbolic.fresh import VariableFactory
-from quorate.checker.engines.symbolic.lifting import lift
-from quorate.checker.engines.symbolic.logic import Formula, all_of, as_term, conj, neg
-from quorate.checker.engines.symbolic.statements import run
-from quorate.checker.engines.symbolic.symbolic_state import Fields, SymbolicState
+from quorate.checker.engines.symbolic.formulas import values as v
+from quorate.checker.engines.symbolic.formulas.algebra import equal
+from quorate.checker.engines.symbolic.formulas.fresh import VariableFactory
+from quorate.checker.engines.symbolic.formulas.lifting import lift
+from quorate.checker.engines.symbolic.formulas.logic import Formula, all_of, as_term, conj, neg
+from quorate.checker.engines.symbolic.system.symbolic_state import Fields, SymbolicState
 from quorate.models.language import ModelError, Ref
 from quorate.models.language.decorators import Disabled
 

@@ -9,15 +9,15 @@ from collections.abc import Iterator, Sequence
 import z3
 
 from quorate.checker.engines.symbolic.context import EncodingContext
-from quorate.checker.engines.symbolic.crosscheck import enumerate_models
-from quorate.checker.engines.symbolic.decoding import decode_state
-from quorate.checker.engines.symbolic.encoding import encode_state
-from quorate.checker.engines.symbolic.fresh import VariableFactory
-from quorate.checker.engines.symbolic.logic import Formula, as_term
-from quorate.checker.engines.symbolic.moves import TransitionRelation
-from quorate.checker.engines.symbolic.symbolic_state import SymbolicState
-from quorate.checker.engines.symbolic.transitions import Move, Transition
-from quorate.checker.engines.symbolic.unrolling import merge_states
+from quorate.checker.engines.symbolic.crosschecks.bounded import enumerate_models
+from quorate.checker.engines.symbolic.formulas.fresh import VariableFactory
+from quorate.checker.engines.symbolic.formulas.logic import Formula, as_term
+from quorate.checker.engines.symbolic.system.decoding import decode_state
+from quorate.checker.engines.symbolic.system.encoding import encode_state
+from quorate.checker.engines.symbolic.system.moves import TransitionRelation
+from quorate.checker.engines.symbolic.system.symbolic_state import SymbolicState
+from quorate.checker.engines.symbolic.system.transitions import Move, Transition
+from quorate.checker.engines.symbolic.system.unrolling import merge_states
 from quorate.checker.frontend import compile_model
 from quorate.models.language import Protocol
 from quorate.models.semantics import Outcome, State, StepFailed, System

@@ -11,11 +11,11 @@ import pytest
 from quorate.checker import Answer, check, prove
 from quorate.checker.core.permutations import StatePermutation
 from quorate.checker.engines.symbolic.context import EncodingContext
-from quorate.checker.engines.symbolic.induction import Induction
-from quorate.checker.engines.symbolic.matching import StateMatcher
-from quorate.checker.engines.symbolic.obligations import ObligationSolver
-from quorate.checker.engines.symbolic.pinning import PinnedState
-from quorate.checker.engines.symbolic.solving import Sat, SolverBudget
+from quorate.checker.engines.symbolic.crosschecks.matching import StateMatcher
+from quorate.checker.engines.symbolic.crosschecks.pinning import PinnedState
+from quorate.checker.engines.symbolic.solving.induction import Induction
+from quorate.checker.engines.symbolic.solving.obligations import ObligationSolver
+from quorate.checker.engines.symbolic.solving.queries import Sat, SolverBudget
 from quorate.checker.pipeline.proving.goal import choose_goal
 from quorate.checker.pipeline.proving.request import ProofRequest
 from quorate.checker.pipeline.proving.scope import Scopes

@@ -10,8 +10,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from quorate.checker import ir
+from quorate.checker.engines.symbolic.code.statements import EXPRESSIONS, STATEMENTS
 from quorate.checker.engines.symbolic.context import EncodingContext
-from quorate.checker.engines.symbolic.statements import EXPRESSIONS, STATEMENTS
 from quorate.checker.frontend import compile_model
 from quorate.models.language import Protocol
 

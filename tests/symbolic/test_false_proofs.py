@@ -8,11 +8,11 @@ import textwrap
 import pytest
 
 from quorate.checker import prove
+from quorate.checker.engines.symbolic.code.properties import encode_property
 from quorate.checker.engines.symbolic.context import EncodingContext
-from quorate.checker.engines.symbolic.induction import Induction
-from quorate.checker.engines.symbolic.logic import neg
-from quorate.checker.engines.symbolic.properties import encode_property
-from quorate.checker.engines.symbolic.solving import Sat, SolverBudget, solve
+from quorate.checker.engines.symbolic.formulas.logic import neg
+from quorate.checker.engines.symbolic.solving.induction import Induction
+from quorate.checker.engines.symbolic.solving.queries import Sat, SolverBudget, solve
 from quorate.checker.frontend import compile_model
 from quorate.models.language import ModelError
 from quorate.models.language.proofs import with_lemmas

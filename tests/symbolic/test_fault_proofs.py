@@ -12,12 +12,12 @@ import pytest
 from quorate.checker import prove
 from quorate.checker.core import SelfCheckFailed
 from quorate.checker.core.proof import Answer, Obligation
-from quorate.checker.engines.symbolic.bmc import Unroller
+from quorate.checker.engines.symbolic.code.properties import needed_histories
 from quorate.checker.engines.symbolic.context import EncodingContext
-from quorate.checker.engines.symbolic.induction import Induction
-from quorate.checker.engines.symbolic.moves import TransitionRelation
-from quorate.checker.engines.symbolic.obligations import ObligationSolver
-from quorate.checker.engines.symbolic.properties import needed_histories
+from quorate.checker.engines.symbolic.solving.bmc import Unroller
+from quorate.checker.engines.symbolic.solving.induction import Induction
+from quorate.checker.engines.symbolic.solving.obligations import ObligationSolver
+from quorate.checker.engines.symbolic.system.moves import TransitionRelation
 from quorate.checker.frontend import compile_model
 from quorate.models.language import (
     AtMost,

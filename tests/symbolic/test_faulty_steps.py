@@ -9,11 +9,11 @@ from hypothesis import Phase, given
 from hypothesis import strategies as st
 
 from quorate.checker.engines.symbolic.context import EncodingContext
-from quorate.checker.engines.symbolic.crosscheck import enumerate_models
-from quorate.checker.engines.symbolic.decoding import decode_state
-from quorate.checker.engines.symbolic.induction import Induction
-from quorate.checker.engines.symbolic.unbounded_check import Sample, UnboundedCheck
-from quorate.checker.engines.symbolic.unrolling import unroll_initial
+from quorate.checker.engines.symbolic.crosschecks.bounded import enumerate_models
+from quorate.checker.engines.symbolic.crosschecks.unbounded import Sample, UnboundedCheck
+from quorate.checker.engines.symbolic.solving.induction import Induction
+from quorate.checker.engines.symbolic.system.decoding import decode_state
+from quorate.checker.engines.symbolic.system.unrolling import unroll_initial
 from quorate.checker.frontend import compile_model
 from quorate.models.semantics import Outcome, System
 

@@ -9,12 +9,12 @@ from random import Random
 import pytest
 import z3
 
-from quorate.checker.engines.symbolic import values as v
-from quorate.checker.engines.symbolic.algebra import contains, equal, subset
 from quorate.checker.engines.symbolic.context import EncodingContext
-from quorate.checker.engines.symbolic.induction import Induction
-from quorate.checker.engines.symbolic.lifting import lift
-from quorate.checker.engines.symbolic.logic import all_of, as_term, conj, neg
+from quorate.checker.engines.symbolic.formulas import values as v
+from quorate.checker.engines.symbolic.formulas.algebra import contains, equal, subset
+from quorate.checker.engines.symbolic.formulas.lifting import lift
+from quorate.checker.engines.symbolic.formulas.logic import all_of, as_term, conj, neg
+from quorate.checker.engines.symbolic.solving.induction import Induction
 from quorate.checker.frontend import compile_model
 from quorate.models.language import ModelError
 from quorate.models.semantics import Outcome, StepFailed, System

@@ -6,7 +6,7 @@ import z3
 
 from quorate.checker import Answer, prove
 from quorate.checker.engines.symbolic import deadline
-from quorate.checker.engines.symbolic.logic import conj, disj, exists, neg
+from quorate.checker.engines.symbolic.formulas.logic import conj, disj, exists, neg
 from quorate.checker.engines.symbolic.prove import ENCODING_TIMEOUT
 
 from .proof_toys import Stuck

@@ -6,8 +6,18 @@ from random import Random
 import pytest
 import z3
 
-from quorate.checker.engines.symbolic import logic, terms
-from quorate.checker.engines.symbolic.logic import as_term, conj, conjuncts, disj, exists, forall, iff, ite, neg
+from quorate.checker.engines.symbolic.formulas import logic, terms
+from quorate.checker.engines.symbolic.formulas.logic import (
+    as_term,
+    conj,
+    conjuncts,
+    disj,
+    exists,
+    forall,
+    iff,
+    ite,
+    neg,
+)
 
 
 def test_negation_handles_a_deeply_nested_disjunction():

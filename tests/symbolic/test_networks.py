@@ -10,14 +10,14 @@ import z3
 
 from quorate.checker import ir
 from quorate.checker.engines.symbolic import networks
-from quorate.checker.engines.symbolic import values as v
-from quorate.checker.engines.symbolic.algebra import contains, equal
 from quorate.checker.engines.symbolic.context import EncodingContext
-from quorate.checker.engines.symbolic.crosscheck import enumerate_models
-from quorate.checker.engines.symbolic.decoding import decode_value
-from quorate.checker.engines.symbolic.fresh import VariableFactory
-from quorate.checker.engines.symbolic.lifting import lift
-from quorate.checker.engines.symbolic.logic import as_term, iff, neg
+from quorate.checker.engines.symbolic.crosschecks.bounded import enumerate_models
+from quorate.checker.engines.symbolic.formulas import values as v
+from quorate.checker.engines.symbolic.formulas.algebra import contains, equal
+from quorate.checker.engines.symbolic.formulas.fresh import VariableFactory
+from quorate.checker.engines.symbolic.formulas.lifting import lift
+from quorate.checker.engines.symbolic.formulas.logic import as_term, iff, neg
+from quorate.checker.engines.symbolic.system.decoding import decode_value
 from quorate.checker.frontend import compile_model
 from quorate.models.language import Bag, Cluster, Fifo, ModelError, Network, Process, Protocol, Sent, cluster
 from quorate.models.semantics import System

@@ -15,9 +15,9 @@ from click.testing import CliRunner
 from quorate.checker import Answer, Proof, Verdict, check, prove
 from quorate.checker.cli import main
 from quorate.checker.core.proof import Obligation
-from quorate.checker.engines.symbolic import obligations
-from quorate.checker.engines.symbolic.solving import Sat, SolverResult
-from quorate.checker.engines.symbolic.workers import DecisionEvent, decide_all
+from quorate.checker.engines.symbolic.solving import obligations
+from quorate.checker.engines.symbolic.solving.queries import Sat, SolverResult
+from quorate.checker.engines.symbolic.solving.workers import DecisionEvent, decide_all
 from quorate.checker.runtime.pool import run_forked
 from quorate.models.language import ModelError, Protocol
 from quorate.models.mutants import MUTANTS

@@ -11,8 +11,8 @@ from hypothesis import strategies as st
 from quorate.checker import Answer
 from quorate.checker.core.proof import Obligation
 from quorate.checker.engines.symbolic.context import EncodingContext
-from quorate.checker.engines.symbolic.induction import Induction
-from quorate.checker.engines.symbolic.obligations import ObligationSolver
+from quorate.checker.engines.symbolic.solving.induction import Induction
+from quorate.checker.engines.symbolic.solving.obligations import ObligationSolver
 from quorate.checker.frontend import compile_model
 from quorate.models.language import Protocol
 

@@ -12,11 +12,11 @@ import pytest
 from hypothesis import Phase, given
 from hypothesis import strategies as st
 
+from quorate.checker.engines.symbolic.code.properties import encode_property
 from quorate.checker.engines.symbolic.context import EncodingContext
-from quorate.checker.engines.symbolic.induction import Induction
-from quorate.checker.engines.symbolic.logic import iff
-from quorate.checker.engines.symbolic.properties import encode_property
-from quorate.checker.engines.symbolic.solving import Sat, SolverBudget, solve
+from quorate.checker.engines.symbolic.formulas.logic import iff
+from quorate.checker.engines.symbolic.solving.induction import Induction
+from quorate.checker.engines.symbolic.solving.queries import Sat, SolverBudget, solve
 from quorate.checker.frontend import compile_model
 from quorate.models.semantics import Outcome, PropertyEvaluator, System
 

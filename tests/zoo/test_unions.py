@@ -7,8 +7,8 @@ import pytest
 from quorate.checker import Answer, check, prove
 from quorate.checker.engines.native.layout.domains import rep_for_domain
 from quorate.checker.engines.symbolic.context import EncodingContext
-from quorate.checker.engines.symbolic.skeletons import enumerate_domain
-from quorate.checker.engines.symbolic.unions import split_variants
+from quorate.checker.engines.symbolic.formulas.skeletons import enumerate_domain
+from quorate.checker.engines.symbolic.formulas.unions import split_variants
 from quorate.checker.frontend import compile_model
 from quorate.checker.ir import parts
 from quorate.checker.reduction.network_reads import find_network_reads

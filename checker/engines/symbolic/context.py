@@ -24,10 +24,10 @@ from ...ir.cuts import CutStep, with_cut_steps
 from ...ir.fits import parts
 from ...ir.instance import Instance
 from ...ir.routes import Route, accepted_messages, find_routes
-from . import order
-from .map_keys import key_ranges
-from .ranges import RangeFacts
-from .values import Set, mixed_clusters_error
+from .code.map_keys import key_ranges
+from .formulas import order
+from .formulas.ranges import RangeFacts
+from .formulas.values import Set, mixed_clusters_error
 
 MAX_DOMAIN_SIZE = 20_000
 """The largest domain to enumerate. Formulas for larger ones would not fit in memory."""

@@ -31,14 +31,14 @@ from ...core import (
 from ...core.proof import Answer, Obligation, ObligationResult, Proof
 from ...runtime.pool import run_forked
 from .context import EncodingContext
-from .crosscheck import CrossCheck
+from .crosschecks.bounded import CrossCheck
+from .crosschecks.unbounded import Sample, UnboundedCheck
 from .deadline import EncodingTimeout, encoding_limit
-from .induction import Induction
-from .instances import SmallInstance
-from .obligations import POSTPONED, ObligationSolver, SolverDecision
-from .quorums import require_quorums
-from .unbounded_check import Sample, UnboundedCheck
-from .workers import DecisionEvent, ProgressEvent, decide_all
+from .formulas.quorums import require_quorums
+from .solving.induction import Induction
+from .solving.instances import SmallInstance
+from .solving.obligations import POSTPONED, ObligationSolver, SolverDecision
+from .solving.workers import DecisionEvent, ProgressEvent, decide_all
 
 ENCODING_TIMEOUT = "the time limit was reached while encoding the model"
 

@@ -20,7 +20,7 @@ from ...core import (
 from ...ir.features import hearing_functions
 from ...runtime.pool import run_forked
 from ...runtime.stop import COMPLETED, Stop, StopReason
-from .bmc import BmcWitness, SolverUnknown, Unroller
+from .solving.bmc import BmcWitness, SolverUnknown, Unroller
 
 
 @dataclass

@@ -14,8 +14,8 @@ from ...core import ModelFailed, SelfCheckFailed, Violation
 from ...core.proof import Proof, UnboundedChecks
 from ...engines.reference.coverage import CoverageTarget, CoverageTargets
 from ...engines.reference.sampling import Survey
+from ...engines.symbolic.crosschecks.unbounded import Sample
 from ...engines.symbolic.prove import Prover
-from ...engines.symbolic.unbounded_check import Sample
 from .search import SEARCH_TRANSITIONS, ViolationSearch
 
 T = TypeVar("T")

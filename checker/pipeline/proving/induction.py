@@ -14,8 +14,8 @@ from ....traces import Trace
 from ...core import Limits, ModelFailed, SelfCheckFailed, Violation, reconstruct_trace
 from ...core.proof import Answer, Obligation, ObligationResult, Proof
 from ...engines.reference.sampling import survey
-from ...engines.symbolic.houdini import drop_reasons, prove_with_candidates
 from ...engines.symbolic.prove import ProofOptions, Prover
+from ...engines.symbolic.solving.houdini import drop_reasons, prove_with_candidates
 from ...strategies.changes import Change
 from ...strategies.problem import build_problem
 from ..api import check

@@ -19,9 +19,9 @@ from .....models.language import ModelError, Protocol
 from .....models.semantics import State
 from .... import ir
 from ..context import EncodingContext
-from ..induction import Induction
-from ..instances import SmallInstance, instances
 from ..networks.sets import MAX_DENSE_MESSAGES
+from ..solving.induction import Induction
+from ..solving.instances import SmallInstance, instances
 from .candidates import Candidates
 from .samples import enlarged
 from .slicing import relaxed

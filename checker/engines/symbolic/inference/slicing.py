@@ -9,8 +9,8 @@ from typing import Any
 from .....models.language import Bag
 from .... import ir
 from ....ir.callgraph import fields_read, fields_written
+from ..code.properties import needed_histories
 from ..context import EncodingContext
-from ..properties import needed_histories
 
 _LIMITS = ("capacity", "duplicates")
 

@@ -12,18 +12,18 @@ import z3
 from .....models.semantics import State, System
 from .... import ir
 from .. import networks
-from ..algebra import choose
-from ..decoding import decode_state, evaluator
-from ..fresh import VariableFactory
-from ..instances import SmallInstance
-from ..logic import Formula, any_of, as_term, conj, implies, neg
-from ..minimize import preferences
+from ..code.properties import Footprint, encode_property
+from ..formulas.algebra import choose
+from ..formulas.fresh import VariableFactory
+from ..formulas.logic import Formula, any_of, as_term, conj, implies, neg
+from ..formulas.values import Value
 from ..networks.unordered import UnorderedEncoding
-from ..properties import Footprint, encode_property
-from ..symbolic_state import Fields, SymbolicState
-from ..transitions import Transition
-from ..unrolling import merge_states
-from ..values import Value
+from ..solving.instances import SmallInstance
+from ..solving.minimize import preferences
+from ..system.decoding import decode_state, evaluator
+from ..system.symbolic_state import Fields, SymbolicState
+from ..system.transitions import Transition
+from ..system.unrolling import merge_states
 from .unbounded import UnboundedSolver
 
 K = TypeVar("K")

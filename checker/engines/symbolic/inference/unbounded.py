@@ -11,11 +11,11 @@ from dataclasses import replace
 from .....models.language import ModelError
 from .... import ir
 from ....ir.callgraph import fields_read, walk_reachable
-from .. import order
 from ..context import EncodingContext
-from ..induction import Induction, SolverQuery
-from ..instances import title_in
-from ..solving import NESTED_ROUND, SolverBudget, quantified_core
+from ..formulas import order
+from ..solving.induction import Induction, SolverQuery
+from ..solving.instances import title_in
+from ..solving.queries import NESTED_ROUND, SolverBudget, quantified_core
 
 
 class UnboundedSolver:

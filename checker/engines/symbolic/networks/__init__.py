@@ -6,12 +6,12 @@ from collections.abc import Iterator
 
 from .....models.language import Bag, Fifo
 from ....ir.routes import Route
-from .. import values as v
+from ..code.frame import unsupported_error
 from ..context import EncodingContext
-from ..frame import unsupported_error
-from ..fresh import VariableFactory
-from ..groups import payload_type
-from ..logic import neg
+from ..formulas import values as v
+from ..formulas.fresh import VariableFactory
+from ..formulas.groups import payload_type
+from ..formulas.logic import neg
 from .counts import MultisetEncoding
 from .decoding import decode_network
 from .network import Delivery, SymbolicNetwork

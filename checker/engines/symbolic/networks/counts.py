@@ -12,13 +12,13 @@ from .....models.language import Bag
 from .....models.semantics.state import Envelope
 from ....ir import types as t
 from ....ir.routes import Route
-from .. import values as v
-from ..algebra import choose, equal
-from ..domain_checks import check_domain
-from ..fresh import VariableFactory
-from ..lifting import enumerate_concrete, lift, lifter
-from ..logic import Formula
-from ..values import Value
+from ..code.domain_checks import check_domain
+from ..formulas import values as v
+from ..formulas.algebra import choose, equal
+from ..formulas.fresh import VariableFactory
+from ..formulas.lifting import enumerate_concrete, lift, lifter
+from ..formulas.logic import Formula
+from ..formulas.values import Value
 from .network import ModelDecoder, RoutedMessage, more_than, require_finitely_many, unbounded_network_error
 from .unordered import UnorderedEncoding
 

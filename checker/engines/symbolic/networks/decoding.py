@@ -12,8 +12,8 @@ from .....models.semantics import System
 from .....models.semantics.network import build_network_semantics
 from ....ir import types as t
 from ..context import EncodingContext
-from ..logic import Formula
-from ..values import Value
+from ..formulas.logic import Formula
+from ..formulas.values import Value
 from .network import ModelDecoder, SymbolicNetwork
 from .unordered import UnorderedEncoding
 

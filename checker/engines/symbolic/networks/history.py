@@ -6,11 +6,11 @@ from dataclasses import dataclass
 from functools import partial
 
 from ....ir import types as t
-from .. import values as v
-from ..algebra import any_member, contains
 from ..context import EncodingContext
-from ..fresh import VariableFactory
-from ..logic import Formula, neg
+from ..formulas import values as v
+from ..formulas.algebra import any_member, contains
+from ..formulas.fresh import VariableFactory
+from ..formulas.logic import Formula, neg
 from .network import SymbolicNetwork
 from .sets import DeliveryEffect, SetEncoding
 

@@ -14,15 +14,15 @@ from .....models.language import ModelError, Ref
 from .....models.semantics.state import Envelope
 from ....ir import types as t
 from ....ir.routes import Route
-from .. import values as v
-from ..algebra import set_items
+from ..code.domain_checks import check_domain
+from ..code.frame import GuardedSend, unsupported_error
 from ..context import EncodingContext
-from ..domain_checks import check_domain
-from ..frame import GuardedSend, unsupported_error
-from ..fresh import VariableFactory
-from ..groups import identity, pack
-from ..logic import Formula, any_of, at_most, conj, disj, exists, neg
-from ..values import Value
+from ..formulas import values as v
+from ..formulas.algebra import set_items
+from ..formulas.fresh import VariableFactory
+from ..formulas.groups import identity, pack
+from ..formulas.logic import Formula, any_of, at_most, conj, disj, exists, neg
+from ..formulas.values import Value
 
 Endpoints = tuple[Ref[Any], Ref[Any]]
 

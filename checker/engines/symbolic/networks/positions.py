@@ -17,14 +17,14 @@ from .....models.language import Ref
 from .....models.semantics.state import Envelope
 from ....ir import types as t
 from ....ir.routes import Route
-from .. import values as v
-from ..algebra import choose, contains, equal, int_less, set_items
-from ..collections import filter_set, from_items, union
-from ..fresh import VariableFactory
-from ..logic import Formula, any_of, conj, exists, forall, implies, neg
-from ..renaming import with_fresh_variables
-from ..scalars import plus
-from ..values import Value
+from ..code.collections import filter_set, from_items, union
+from ..code.scalars import plus
+from ..formulas import values as v
+from ..formulas.algebra import choose, contains, equal, int_less, set_items
+from ..formulas.fresh import VariableFactory
+from ..formulas.logic import Formula, any_of, conj, exists, forall, implies, neg
+from ..formulas.renaming import with_fresh_variables
+from ..formulas.values import Value
 from .network import Delivery, Disconnections, Endpoints, ModelDecoder, RoutedMessage, SymbolicNetwork, only_family
 
 ZERO = v.constant(0)

@@ -14,14 +14,14 @@ from .....models.language import Fifo, Ref
 from .....models.semantics.state import Envelope
 from ....ir import types as t
 from ....ir.routes import Route
-from .. import values as v
-from ..algebra import choose, has_index, int_less
-from ..collections import append_if
-from ..domain_checks import check_domain
-from ..fresh import VariableFactory
-from ..lifting import sequence_items
-from ..logic import Formula, any_of, conj
-from ..values import Value
+from ..code.collections import append_if
+from ..code.domain_checks import check_domain
+from ..formulas import values as v
+from ..formulas.algebra import choose, has_index, int_less
+from ..formulas.fresh import VariableFactory
+from ..formulas.lifting import sequence_items
+from ..formulas.logic import Formula, any_of, conj
+from ..formulas.values import Value
 from .network import (
     Delivery,
     Disconnections,

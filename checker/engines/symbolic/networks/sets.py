@@ -16,14 +16,14 @@ import z3
 from .....models.semantics.state import Envelope
 from ....ir import types as t
 from ....ir.routes import Route
-from .. import values as v
-from ..algebra import choose, distinct, equal
-from ..collections import filter_set, from_items, normalize_set, union
-from ..fresh import VariableFactory
-from ..groups import payload_type
-from ..logic import Formula, disj, neg
-from ..renaming import with_fresh_variables
-from ..values import Value
+from ..code.collections import filter_set, from_items, normalize_set, union
+from ..formulas import values as v
+from ..formulas.algebra import choose, distinct, equal
+from ..formulas.fresh import VariableFactory
+from ..formulas.groups import payload_type
+from ..formulas.logic import Formula, disj, neg
+from ..formulas.renaming import with_fresh_variables
+from ..formulas.values import Value
 from .broadcasts import first_copies
 from .network import ModelDecoder, RoutedMessage, more_than
 from .unordered import UnorderedEncoding

@@ -10,15 +10,15 @@ from typing import Any, Self
 from .....models.language import Bag, Ref, Sent
 from ....ir import types as t
 from ....ir.routes import Route
-from .. import values as v
-from ..algebra import contains, equal, is_known_empty, merge_values, set_items
 from ..context import EncodingContext
-from ..faults import has_budget, spend_budget
-from ..fresh import VariableFactory
-from ..groups import is_in, pack, payload_type, unpack
-from ..lifting import lifter
-from ..logic import Formula, any_of, conj
-from ..values import Value
+from ..formulas import values as v
+from ..formulas.algebra import contains, equal, is_known_empty, merge_values, set_items
+from ..formulas.fresh import VariableFactory
+from ..formulas.groups import is_in, pack, payload_type, unpack
+from ..formulas.lifting import lifter
+from ..formulas.logic import Formula, any_of, conj
+from ..formulas.values import Value
+from ..system.faults import has_budget, spend_budget
 from .network import Delivery, SymbolicNetwork, only_family
 
 

@@ -1,0 +1,1 @@
+"""Encode the expressions, statements and properties of a model."""

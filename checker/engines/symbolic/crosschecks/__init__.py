@@ -1,0 +1,1 @@
+"""Compare the encoding with the reference engine while a proof runs."""

@@ -1,0 +1,1 @@
+"""Solve the obligations of a proof, and search for counterexamples to a given depth."""

@@ -1,0 +1,97 @@
+"""Small bounded instances of an unbounded proof, used for counterexamples and unsat cores."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+from functools import cached_property
+from typing import Any
+
+from .....models.language import ModelError, Protocol
+from .....models.language.parameters import without_derived
+from .....models.semantics import State, System
+from .....models.semantics.steps import DUPLICATE
+from ....ir.roles import ParameterRole, classify_parameters
+from ..context import EncodingContext
+from ..networks import covers_duplicates
+from ..system.decoding import decode_state, evaluator
+from ..system.transitions import Move, Transition
+from .induction import Induction, SolverQuery
+from .minimize import minimize_model
+from .queries import SolverResult
+
+INSTANCE_COUNT = 2
+"""Instances tried: the given parameters, then each unbounded parameter increased by one."""
+
+_FAULT_BUDGETS = (ParameterRole.FAULTS, ParameterRole.HARM)
+
+
+@dataclass(frozen=True)
+class SmallInstance:
+    """An induction in which every type is bounded."""
+
+    protocol: Protocol
+    induction: Induction
+
+    @cached_property
+    def _taken(self) -> dict[tuple[Any, ...], Transition | None]:
+        return {}
+
+    def encode_move(self, move: Move) -> Transition | None:
+        """Return the transition of one of this instance's moves, or None if it is never enabled."""
+        key = (move.title, move.about)
+        if key not in self._taken:
+            self._taken[key] = self.induction.encode_move(move)
+        return self._taken[key]
+
+    def transitions(self, move: Move, general: EncodingContext) -> Iterator[Transition]:
+        """Yield the transitions that a move of the unbounded problem stands for."""
+        for own in self.induction.kinds:
+            is_same = title_in(general, own.title) == move.title and (own.about == move.about or general.any_clusters)
+            if is_same and (taken := self.encode_move(own)):
+                yield taken
+
+    def states(self, query: SolverQuery, reply: SolverResult) -> tuple[State, ...]:
+        """Decode a counterexample, minimising its first state."""
+        assert reply.model is not None
+        model = minimize_model(query.formulas, query.states[0], reply.model)
+        system, evaluate = System(self.protocol), evaluator(model)
+        return tuple(decode_state(system, state, evaluate) for state in query.states)
+
+
+def title_in(context: EncodingContext, title: str) -> str:
+    """Return the title of the moves that stand for a step. An ordinary delivery may cover its duplicate."""
+    return title.replace(DUPLICATE, "") if covers_duplicates(context) else title
+
+
+def instances(protocol: Protocol, induction: Induction) -> Iterator[SmallInstance]:
+    """Lazily yield instances in increasing size, skipping those too large to encode.
+
+    A bounded problem is its own only instance.
+    """
+    if not induction.context.free:
+        yield SmallInstance(protocol, induction)
+        return
+    for more in range(INSTANCE_COUNT):
+        try:
+            small = protocol.with_parameters(**_enlarge_parameters(induction.context, protocol, more))
+            bounded = replace(induction.context, parameters=dict(small.parameters), free=frozenset(), sparse=True)
+            instance = SmallInstance(small, induction.at(bounded))
+            # Enumerate the domains now, to detect an instance that is too large.
+            list(instance.induction.kinds)
+            instance.induction.prepare()
+        except ModelError as error:
+            if error.code not in ("too-many-values", "does-not-fit"):
+                raise
+            continue
+        yield instance
+
+
+def _enlarge_parameters(context: EncodingContext, protocol: Protocol, more: int) -> dict[str, int]:
+    """Return the unbounded parameters increased by `more`. Derived parameters are left to be recomputed.
+
+    A budget of no faults would hide every counterexample that needs one.
+    """
+    names = context.free.intersection(without_derived(type(protocol), protocol.parameters)) - context.sizes
+    faults = {name for name, role in classify_parameters(context.program).items() if role in _FAULT_BUDGETS}
+    return {name: max(protocol.parameters[name] + more, int(name in faults)) for name in names}

@@ -1,0 +1,85 @@
+"""Minimise the first state of a counterexample."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+import z3
+
+from ..formulas import values as v
+from ..formulas.logic import Formula, any_of, as_term, neg
+from ..formulas.values import Value
+from ..system.faults import faulty_processes
+from ..system.symbolic_state import SymbolicState
+
+MINIMIZE_SECONDS = 2.0
+"""Time budget for minimising one state."""
+
+
+def minimize_model(formulas: Sequence[Formula], state: SymbolicState, model: z3.ModelRef) -> z3.ModelRef:
+    """Return a model that prefers small values, small collections and absent optionals.
+
+    The preferences are soft constraints, satisfied greedily in order.
+    """
+    solver, ends = z3.Solver(), time.monotonic() + MINIMIZE_SECONDS
+    for formula in formulas:
+        solver.add(as_term(formula))
+    for preference in preferences(state):
+        if not z3.is_true(model.eval(as_term(preference), model_completion=True)):
+            if time.monotonic() > ends or solver.check(as_term(preference)) != z3.sat:
+                continue
+            model = solver.model()
+        solver.add(as_term(preference))
+    return model
+
+
+def preferences(state: SymbolicState) -> Iterator[Formula]:
+    """Yield the soft constraints. The network comes first, because fewer messages help readability most."""
+    yield from _prefer_simple(getattr(state.network, "held", {}))
+    yield from _prefer_simple(getattr(state.sent, "held", {}))
+    yield from _prefer_all_simple(faulty_processes(state.faults).values())
+    for fields in (*state.processes.values(), state.shared):
+        for value in fields.values():
+            yield from _prefer_simple(value)
+
+
+def _prefer_simple(value: Value) -> Iterator[Formula]:
+    match value:
+        case bool() | None:
+            return
+        case z3.BoolRef():
+            yield neg(value)
+        case v.Cases(of=of):
+            yield from _prefer_low(of)
+        case v.SymOptional(present, item):
+            yield from (() if isinstance(present, bool) else (neg(present),))
+            yield from _prefer_simple(item)
+        case v.SymTuple(items):
+            yield from _prefer_all_simple(items)
+        case v.SymSequence(length, items):
+            yield from _prefer_simple(length)
+            yield from _prefer_all_simple(items)
+        case v.SymBitSet(of):
+            yield from (neg(guard) for guard in of.values() if not isinstance(guard, bool))
+        case v.SymListSet(items):
+            yield from _prefer_all_simple(part for pair in items for part in pair)
+        case v.SymTable(of):
+            yield from _prefer_all_simple(of.values())
+        case dict():
+            yield from _prefer_all_simple(value.values())
+
+
+def _prefer_all_simple(values: Any) -> Iterator[Formula]:
+    for value in values:
+        yield from _prefer_simple(value)
+
+
+def _prefer_low(of: Any) -> Iterator[Formula]:
+    """Prefer the lower half of the values, then the lowest quarter, and so on."""
+    guards = [guard for guard in of.values() if not isinstance(guard, bool)]
+    half = len(guards) // 2
+    while half:
+        yield any_of(guards[:half])
+        half //= 2

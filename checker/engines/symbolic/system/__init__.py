@@ -1,0 +1,1 @@
+"""Encode the states and transitions of a whole system."""
