@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from .core import Limits, ModelFailed, Result, Scale, SelfCheckFailed, Verdict, Violation
-    from .core.proof import Answer, Proof, ProofOutcome
+    from .core.results.proof import Answer, Proof, ProofOutcome
     from .nodes.implementations import Executable, Function, with_node
     from .pipeline.api import check, check_for, simulate
     from .pipeline.proving.api import bmc, prove

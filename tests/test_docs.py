@@ -22,7 +22,7 @@ from click.testing import CliRunner
 
 from quorate.checker.__main__ import main as entry_point
 from quorate.checker.cli import main
-from quorate.checker.core.proof import Proof
+from quorate.checker.core.results.proof import Proof
 from quorate.checker.engines.symbolic.solving import minimize
 from quorate.checker.loading.model import ModelSpec
 from quorate.checker.reporting.formats import REPORTS

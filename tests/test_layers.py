@@ -12,6 +12,7 @@ LAYERS = [
     ["models/language"],
     ["models/semantics", "invariants", "checker/runtime"],
     ["models", "traces", "checker/ir", "checker/nodes"],
+    ["checker/plots"],
     ["logs", "checker/frontend", "checker/core"],
     ["checker/engines", "checker/reduction", "checker/loading"],
     ["checker/strategies", "checker/reporting"],

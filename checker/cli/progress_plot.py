@@ -7,7 +7,7 @@ from pathlib import Path
 
 from ...models.language import ModelError
 from ..core import Progress, Result, Statistics
-from ..core.plots.progress import plot_progress
+from ..core.results.progress_plot import plot_progress
 from ..reporting.console import print_stderr
 from ..reporting.output import write
 

@@ -14,7 +14,7 @@ from ...models.language import ModelError, Protocol
 from ...models.language.proofs import with_proofs_defining
 from ...models.language.protocol import as_instance_of
 from ...models.semantics import System
-from ..core.proof import Obligation, Proof
+from ..core.results.proof import Obligation, Proof
 from ..loading.model import ModelSpec
 from ..reporting.console import keep_verdict, print_stderr
 from ..reporting.proof_brief import brief_report

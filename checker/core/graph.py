@@ -12,7 +12,7 @@ from ...traces.states import encode_state, without_generated
 from .source_files import locate_exception
 
 if TYPE_CHECKING:
-    from .plots.states import StateGraph
+    from ..plots.states import StateGraph
 
 
 def state_graph(
@@ -71,7 +71,7 @@ def _step_label(step: Step, is_forged: bool = False) -> str:
 
 class _GraphBuilder:
     def __init__(self, system: System, evaluator: PropertyEvaluator, max_states: int) -> None:
-        from .plots.states import StateGraph  # networkx takes longer to import than most models to check
+        from ..plots.states import StateGraph  # networkx takes longer to import than most models to check
 
         self._system = system
         self._evaluator = evaluator

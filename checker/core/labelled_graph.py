@@ -10,12 +10,12 @@ from ...models.semantics import Cut, Outcome, PropertyFailed, State, Step, StepF
 from ...models.semantics.temporal import Atom, TemporalSpecification
 from ...traces import Moment
 from ..runtime.stop import LimitExceeded, Stop
+from .counterexamples.finding import Finding, Findings, failed_step
 from .failures import SelfCheckFailed
-from .finding import Finding, Findings, failed_step
 from .limits import Limits
+from .results.growing_network import unbounded_network
+from .results.vacuity import no_initial_state
 from .statistics import Statistics
-from .unbounded import unbounded_network
-from .vacuity import no_initial_state
 
 LABEL_AT = 32
 """Bit offset of an edge's label. The bits below hold its target."""

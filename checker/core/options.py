@@ -12,10 +12,10 @@ from ..runtime.stop import Stop, StopReason
 from .ceiling import Ceiling
 from .focus import Focus
 from .limits import Limits
-from .reduction import Reduction
+from .reduction.dead_messages import Reduction
 from .start_state import StartState
 from .statistics import Progress
-from .symmetry import Symmetry
+from .symmetry.canonical import Symmetry
 
 
 @dataclass(frozen=True)

@@ -11,7 +11,7 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 
 from ..core import INTERRUPTED, Doubt, Result, Stop, StopReason, Verdict, Violation
-from ..core.verdict import restate
+from ..core.results.verdict import restate
 from .phases import Phase, PhaseKind, PhaseResult
 from .plan import choose_bounds
 from .request import BoundsMode

@@ -16,7 +16,6 @@ from ...models.language.recovery import RecoveryGoal, recovery_goals
 from ...models.semantics.recovery import RecoveryScope
 from ...traces import Trace
 from ..core import Limits, ModelFailed, Options, Progress, Result, Statistics, TracePrefix
-from ..core.dead_candidates import require_progress
 from ..core.runs import Outcome, Run, Search
 from ..engines.native.dialect import reusing_compiler
 from ..frontend import compile_model
@@ -37,6 +36,7 @@ from ..strategies.scheduler import Scheduler, Series, Work, alone, is_violation
 from ..strategies.shrinking import shrink_result
 from ..strategies.simulation import run_simulation
 from ..strategies.unbounded_network import check_unbounded_with_fallback
+from ..strategies.vacuity.progress import require_progress
 from ..strategies.witnesses import confirm_precondition
 from .assumptions import require_fair_assumptions
 from .budget import explicit_seconds

@@ -7,8 +7,8 @@ from dataclasses import replace
 
 from ...models.language import Fifo, MessageSet, Network, Place
 from ..core import Result
-from ..core.diagnosis import DisabledOptimisation
-from ..core.warning import ENGINE_FALLBACKS, WarningKind, select_warnings
+from ..core.results.diagnosis import DisabledOptimisation
+from ..core.results.warning import ENGINE_FALLBACKS, WarningKind, select_warnings
 from .diagnosis.optimisations import lost_network_reduction, lost_symmetry, wants_symmetry
 from .phases import PhaseResult
 from .request import BoundsMode

@@ -29,7 +29,7 @@ from ..core import (
     Violation,
     verify_and_explain,
 )
-from ..core.verdict import restate
+from ..core.results.verdict import restate
 from ..strategies.exhaustive import aborted_run
 from ..strategies.problem import compile_problem
 from .budget import explicit_seconds

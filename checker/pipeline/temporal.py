@@ -10,7 +10,7 @@ from ...models.semantics import System
 from ...models.semantics.temporal import TemporalSpecification, mentions_temporal
 from .. import ir
 from ..core import Doubt, Limits, Options, Parameters, Progress, Result, TracePrefix, Verdict, decide
-from ..core.warning import WarningKind, drop_warnings
+from ..core.results.warning import WarningKind, drop_warnings
 from ..frontend import compile_model
 from ..strategies.bounds import Bounds
 from ..strategies.idle_faults import warn_about_idle_faults

@@ -9,7 +9,7 @@ from dataclasses import replace
 from ...models.language.never import NEVER_PREFIX, NeverInvariant
 from ...models.language.protocol import as_instance_of, with_never
 from ..core import Result, Verdict
-from ..core.warning import WarningKind, select_warnings
+from ..core.results.warning import WarningKind, select_warnings
 from ..strategies.vacuity.search import OtherViolation, WitnessSearch
 from .commands import follow_up_arguments
 from .phases import PhaseResult

@@ -22,7 +22,7 @@ from ...traces.network_usage import peak_in_flight
 from ...traces.partial_replay import PartialReplayer
 from ...traces.verify import retake
 from ..core import SelfCheckFailed, verify_and_explain
-from ..core.send_only import ends_in_violation
+from ..core.reduction.send_only import ends_in_violation
 
 _REPLAYABLE = "invariant", "step invariant", "assertion"
 

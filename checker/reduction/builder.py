@@ -9,8 +9,8 @@ from ...models.language import MessageSet
 from ...models.semantics import PropertyEvaluator, System
 from .. import ir
 from ..core import NotReducible, Reduction, symmetry_of
-from ..core.local_moves import fullest_inboxes
-from ..core.reduction import LocalAnalysis, LocalStateLimit
+from ..core.reduction.dead_messages import LocalAnalysis, LocalStateLimit
+from ..core.reduction.local_moves import fullest_inboxes
 from ..ir.features import heard_classes
 from ..ir.instance import Instance
 from ..ir.routes import find_routes

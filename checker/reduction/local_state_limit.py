@@ -8,8 +8,8 @@ from ...models.semantics.cardinality import cardinality
 from ...models.semantics.domains import Domain
 from .. import ir
 from ..core import NotReducible
-from ..core.reduction import LocalStateLimit
-from ..core.warning import TaggedWarning, WarningKind
+from ..core.reduction.dead_messages import LocalStateLimit
+from ..core.results.warning import TaggedWarning, WarningKind
 from ..ir.instance import Instance
 
 

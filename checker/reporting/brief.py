@@ -12,7 +12,7 @@ from ...traces import needs
 from ...traces.export.text import format_causes, format_steps
 from ...traces.show import format_bounds, pluralise
 from ..core import ANY, Coverage, Parameters, Result, StopReason, Verdict, Violation
-from ..core.recovery import RecoveryResult
+from ..core.results.recovery import RecoveryResult
 from . import coverage_text, shards, text
 from .fallbacks import fallback_rows
 from .verdicts import headline_label

@@ -9,8 +9,8 @@ from ...models.language import ModelError
 from ...traces import Replayed
 from ...traces.show import format_bounds, pluralise
 from ..core import Result, Verdict
-from ..core.proof import Proof
-from ..core.result import describe_assumptions
+from ..core.results.proof import Proof
+from ..core.results.result import describe_assumptions
 from . import coverage_text
 from .formats import CaseOutcome, ReportCase
 from .proof_text import describe_scope, format_proof_counterexample, reason

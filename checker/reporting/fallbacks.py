@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ..core import Result
-from ..core.diagnosis import DisabledOptimisation
+from ..core.results.diagnosis import DisabledOptimisation
 from ..core.source_files import PACKAGE_ROOT
 
 

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator, Sequence
 from ...traces import Trace
 from ...traces.export.text import annotate_steps, format_headline
 from ...traces.show import pluralise
-from ..core.proof import InductionGap, Proof
+from ..core.results.proof import InductionGap, Proof
 from .proof_text import ProofReport, headline, limit_rows, reason, report
 from .text import format_labelled_rows
 

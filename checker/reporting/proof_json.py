@@ -8,7 +8,7 @@ from typing import Any
 
 from ...traces import write
 from ..core import Violation
-from ..core.proof import ObligationResult, Proof
+from ..core.results.proof import ObligationResult, Proof
 from ..loading.parameters import parameter_to_json
 from .proof_text import ProofReport, reason
 

@@ -9,7 +9,7 @@ from typing import Any
 from ...traces import write
 from ...traces.moments import find_sentence
 from ..core import Coverage, Parameters, PartialSearch, Result, StartState, Violation
-from ..core.temporal import TemporalCoverage
+from ..core.results.temporal import TemporalCoverage
 from ..loading.parameters import parameter_to_json
 
 SCHEMA = "quorate.result/1"

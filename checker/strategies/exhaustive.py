@@ -10,8 +10,8 @@ from typing import Literal
 from ...models.language import ModelError
 from ...models.semantics import PropertyEvaluator
 from ..core import INTERRUPTED, FinishedRun, LimitExceeded, Options, Problem, Result, Runner, Statistics, Stop
-from ..core.reduction import Mispredicted
-from ..core.warning import TaggedWarning, WarningKind
+from ..core.reduction.dead_messages import Mispredicted
+from ..core.results.warning import TaggedWarning, WarningKind
 from ..engines.native.engine import NativeExplorer, NativeModel
 from ..engines.native.running import FALLBACK_CODES, run_natively
 from ..engines.reference import ReferenceExplorer, SubsumptionExplorer

@@ -16,9 +16,9 @@ from ...models.language.faults import Fault, byzantine_parameters
 from ...models.language.protocol import explicit_parameters
 from ...models.semantics import Kind, Outcome, PropertyFailed, State, Step, System
 from ..core import Result, Verdict
-from ..core.fault_model import is_allowed
-from ..core.vacuity import describe_idle
-from ..core.warning import WarningKind, select_warnings
+from ..core.results.fault_model import is_allowed
+from ..core.results.vacuity import describe_idle
+from ..core.results.warning import WarningKind, select_warnings
 from ..ir import Program
 from .bounds import Bounds
 from .pruned_steps import attempts_on_walks

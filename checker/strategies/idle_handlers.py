@@ -11,8 +11,8 @@ from operator import or_
 from ...models.semantics import Step, System
 from ...models.semantics.state import Locals
 from ..core import Options, Reduction, Result, StopReason, Verdict
-from ..core.vacuity import describe_idle
-from ..core.warning import WarningKind, drop_warnings
+from ..core.results.vacuity import describe_idle
+from ..core.results.warning import WarningKind, drop_warnings
 from .probes import Targets, exhaustive_probes, pursue
 from .problem import CompiledProblem
 

@@ -9,8 +9,8 @@ from random import Random
 
 from ...models.semantics import Cut, Outcome, State, Step, System
 from ..core import ANY, Result
-from ..core.vacuity import describe_idle
-from ..core.warning import WarningKind, select_warnings
+from ..core.results.vacuity import describe_idle
+from ..core.results.warning import WarningKind, select_warnings
 from .problem import CompiledProblem
 
 MAX_ATTEMPTS = 4_000

@@ -12,8 +12,8 @@ from itertools import islice
 from random import Random
 
 from ..core import Doubt, Result, Stop, StopReason, WalkOptions, decide, explain_no_transitions
+from ..core.results.verdict import restate
 from ..core.runs import Outcome, Run, Walks
-from ..core.verdict import restate
 from ..engines.native.engine import NativeWalker
 from ..engines.reference import Walker
 from ..runtime.deadline import Deadline

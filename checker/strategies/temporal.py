@@ -32,7 +32,7 @@ from ..core import (
     verify_and_explain,
 )
 from ..core.labelled_graph import GOAL, PREMISE, LabelledGraph, PredicateFailed
-from ..core.temporal import VACUOUS, TemporalCoverage
+from ..core.results.temporal import VACUOUS, TemporalCoverage
 from ..engines.native.contract import FallbackRequired
 from ..engines.native.engine.cycles import Pattern
 from ..engines.native.engine.graph import NativeGraph

@@ -32,9 +32,9 @@ from ..core import (
     state_graph,
     symmetry_of,
 )
-from ..core.reduction import LocalAnalysis, LocalStateLimit, Mispredicted, Sampling
+from ..core.reduction.dead_messages import LocalAnalysis, LocalStateLimit, Mispredicted, Sampling
+from ..core.results.verdict import doubt_unconfirmed, restate
 from ..core.runs import Outcome, Run, Search
-from ..core.verdict import doubt_unconfirmed, restate
 from ..engines.native.contract import FallbackRequired
 from ..engines.native.running import FALLBACK_CODES
 from ..engines.native.tabulation import tabulate

@@ -28,8 +28,8 @@ from ..core import (
     explain_no_transitions,
     symmetry_of,
 )
-from ..core.fault_model import fault_titles
-from ..core.vacuity import ALL_VACUOUS, MAX_INCREASE, describe_idle, describe_vacuous
+from ..core.results.fault_model import fault_titles
+from ..core.results.vacuity import ALL_VACUOUS, MAX_INCREASE, describe_idle, describe_vacuous
 from ..ir.roles import message_only_bounds
 from .probes import Probe, Targets, exhaustive_probes, pursue
 from .problem import CompiledProblem

@@ -17,7 +17,7 @@ from quorate.checker.cli.bmc import format_bmc_progress
 from quorate.checker.cli.progress import ProgressMeter
 from quorate.checker.cli.prove import make_proof_progress
 from quorate.checker.core import Statistics
-from quorate.checker.core.proof import Answer, Obligation, ObligationResult, Proof
+from quorate.checker.core.results.proof import Answer, Obligation, ObligationResult, Proof
 from quorate.checker.loading.model import ModelSpec
 from quorate.models.language import Protocol
 from quorate.models.semantics import Outcome as Taken

@@ -22,7 +22,7 @@ from quorate.checker.core import (
     reconstruct_trace,
     without_messages,
 )
-from quorate.checker.core.permutations import StatePermutation
+from quorate.checker.core.symmetry.permutations import StatePermutation
 from quorate.checker.engines.native.contract import FallbackRequired
 from quorate.checker.engines.native.dialect import interpret
 from quorate.checker.engines.native.dialect.intrinsics import Words, wrap

@@ -3,7 +3,7 @@
 from typing import Annotated
 
 from quorate.checker import Verdict, check
-from quorate.checker.core.warning import WarningKind
+from quorate.checker.core.results.warning import WarningKind
 from quorate.models.language import Protocol, Range, WeakFairness, action, eventually, require, shared
 
 

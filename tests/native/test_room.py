@@ -3,7 +3,7 @@
 import pytest
 
 from quorate.checker import ModelFailed, Scale, check, simulate
-from quorate.checker.core.warning import WarningKind, select_warnings
+from quorate.checker.core.results.warning import WarningKind, select_warnings
 from quorate.checker.engines.native import fallbacks
 from quorate.checker.engines.native.engine import NativeModel
 from quorate.checker.engines.native.layout import room

@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 
 from quorate.checker import check
 from quorate.checker.core import Limits, Problem, Scale, SelfCheckFailed, reconstruct_trace
-from quorate.checker.core.local_moves import IsolatedProcess
+from quorate.checker.core.reduction.local_moves import IsolatedProcess
 from quorate.checker.engines.native.engine.tables import analysis, crosscheck, implication, search
 from quorate.checker.engines.native.engine.tables.model import TableModel
 from quorate.checker.frontend import compile_model

@@ -8,7 +8,7 @@ import pytest
 
 from quorate.checker import Limits, check, simulate
 from quorate.checker.core import Level, Statistics
-from quorate.checker.core.plots.progress import plot_progress, summarise_progress
+from quorate.checker.core.results.progress_plot import plot_progress, summarise_progress
 from quorate.checker.core.trend import describe_trend, growth
 from quorate.models.classic.die_hard import DieHard
 from quorate.models.language import ModelError

@@ -12,9 +12,9 @@ import networkx
 import pytest
 
 from quorate.checker.core import state_graph
-from quorate.checker.core.plots.fields import flatten_state
-from quorate.checker.core.plots.layers import Arrow, Box, LayeredLayout
-from quorate.checker.core.plots.states import StateGraph
+from quorate.checker.plots.fields import flatten_state
+from quorate.checker.plots.layers import Arrow, Box, LayeredLayout
+from quorate.checker.plots.states import StateGraph
 from quorate.models.classic.die_hard import DieHard
 from quorate.models.language import ModelError, Protocol, Range, action, shared
 from quorate.models.toys import ToyPaxos

@@ -7,8 +7,8 @@ from functools import cache
 from types import SimpleNamespace
 
 from quorate.checker.core import Coverage, Result, StopReason, Verdict, Violation
-from quorate.checker.core.recovery import RecoveryResult
-from quorate.checker.core.temporal import TemporalCoverage
+from quorate.checker.core.results.recovery import RecoveryResult
+from quorate.checker.core.results.temporal import TemporalCoverage
 from quorate.checker.frontend.caching import translations
 from quorate.checker.pipeline import execute, plan, temporal
 from quorate.checker.reporting.formats import ReportCase

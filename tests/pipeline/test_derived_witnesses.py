@@ -10,7 +10,7 @@ from typing import Annotated, Literal
 import pytest
 
 from quorate.checker import ModelFailed, check
-from quorate.checker.core.warning import WarningKind, select_warnings
+from quorate.checker.core.results.warning import WarningKind, select_warnings
 from quorate.checker.frontend import compile_model
 from quorate.checker.pipeline import execute
 from quorate.checker.strategies.vacuity import search

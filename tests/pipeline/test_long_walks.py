@@ -11,8 +11,8 @@ import pytest
 from quorate.checker import check, check_for
 from quorate.checker.core import Limits, ModelFailed, Options, Stop, StopReason, WalkOptions
 from quorate.checker.core.focus import Focus
+from quorate.checker.core.results.warning import WarningKind, select_warnings
 from quorate.checker.core.runs import Outcome
-from quorate.checker.core.warning import WarningKind, select_warnings
 from quorate.checker.engines.native.engine import NativeWalker
 from quorate.checker.frontend import compile_model
 from quorate.checker.reporting import brief, text
@@ -168,7 +168,7 @@ class StalledAndFailing(Stalled):
 
 @pytest.mark.parametrize(("model", "states"), [(Stalled, 3), (StalledAndFailing, 100)])
 def test_a_waived_rule_whose_witness_stays_undecided_gives_a_warning(model, states, monkeypatch):
-    monkeypatch.setattr("quorate.checker.core.dead_candidates.MAX_STATES", states)
+    monkeypatch.setattr("quorate.checker.strategies.vacuity.progress.MAX_STATES", states)
     result = check(model(), waive=["ends_well"], engine="reference", exactly=True)
     [warning] = [each for each in result.warnings if "progress" in each]
     assert (result.verdict, "ends_well" in warning) == ("holds", True)

@@ -3,7 +3,7 @@
 from contextlib import contextmanager
 from unittest.mock import patch
 
-from quorate.checker.core.local_moves import possible_liars
+from quorate.checker.core.reduction.local_moves import possible_liars
 from quorate.checker.engines.native.engine.tables import analysis, cells
 from quorate.checker.engines.native.engine.tables.group import Group
 

@@ -14,7 +14,7 @@ from hypothesis import assume, given
 from hypothesis import strategies as st
 
 from quorate.checker.core import Problem, SelfCheckFailed, UnsoundReduction, reconstruct_trace, without_messages
-from quorate.checker.core.local_moves import IsolatedProcess
+from quorate.checker.core.reduction.local_moves import IsolatedProcess
 from quorate.checker.engines.reference import ReferenceExplorer, subsumption
 from quorate.checker.engines.reference.subsumption import SubsumptionExplorer
 from quorate.checker.loading.model import load

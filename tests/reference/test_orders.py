@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from quorate.checker.core import Options, Problem, Symmetry, symmetry_of
-from quorate.checker.core.permutations import StatePermutation
+from quorate.checker.core.symmetry.permutations import StatePermutation
 from quorate.checker.engines.reference import ReferenceExplorer
 from quorate.checker.frontend import compile_model
 from quorate.models.language import ModelError, Protocol

@@ -3,7 +3,7 @@
 import pytest
 
 from quorate.checker import check
-from quorate.checker.core.fault_model import describe_faults
+from quorate.checker.core.results.fault_model import describe_faults
 from quorate.checker.reporting import brief, result_json, text
 from quorate.models.language import Cluster, Crash, Process, Protocol, action, cluster, durable, sync
 from quorate.models.raft import Raft

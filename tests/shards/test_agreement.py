@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 
 from quorate.checker import Limits, Scale, SelfCheckFailed, Verdict, check
 from quorate.checker.core import Stop
-from quorate.checker.core.warning import WarningKind
+from quorate.checker.core.results.warning import WarningKind
 from quorate.checker.engines.distributed import search, shard
 from quorate.checker.engines.native.dialect import source_of
 from quorate.checker.engines.native.engine import program

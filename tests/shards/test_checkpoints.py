@@ -12,7 +12,8 @@ from typing import Any
 import pytest
 
 from quorate.checker import Limits, Result, Scale, Verdict, check
-from quorate.checker.core import StopReason, report
+from quorate.checker.core import StopReason
+from quorate.checker.core.results import report
 from quorate.checker.engines.distributed import Checkpoints, LocalShardGroup, Shard, ShardLost, checkpoints, search
 from quorate.checker.engines.native import running
 from quorate.models.language import ModelError, Protocol

@@ -7,7 +7,7 @@ import pytest
 
 from quorate.checker import Scale, check, check_for
 from quorate.checker.core import Stop, StopReason
-from quorate.checker.core.omissions import list_gaps
+from quorate.checker.core.results.omissions import list_gaps
 from quorate.checker.core.runs import Log, Outcome, Search
 from quorate.checker.reporting import brief
 from quorate.checker.reporting.result_json import as_data

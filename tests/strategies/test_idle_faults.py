@@ -5,7 +5,7 @@ from typing import Annotated
 import pytest
 
 from quorate.checker import check
-from quorate.checker.core.warning import WarningKind, select_warnings
+from quorate.checker.core.results.warning import WarningKind, select_warnings
 from quorate.checker.pipeline.execute import run_check
 from quorate.checker.pipeline.request import CheckRequest
 from quorate.checker.strategies import idle_faults

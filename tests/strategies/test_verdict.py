@@ -10,8 +10,8 @@ import pytest
 import quorate.checker
 from quorate.checker import check
 from quorate.checker.core import Doubt, Limits, Statistics, Stop, StopReason, decide
+from quorate.checker.core.results.verdict import as_finished, as_sample, restate
 from quorate.checker.core.runs import Log, Outcome, Search, Walks
-from quorate.checker.core.verdict import as_finished, as_sample, restate
 
 from .models import Climb, Endless
 from .plans import NO_MEMORY, bounds_of
@@ -36,7 +36,11 @@ def test_no_other_file_sets_a_verdict_or_builds_coverage():
             results.add(file)
         if name == "Coverage":
             coverage.add(file)
-    assert (verdicts, results, coverage) == ({"core/verdict.py"}, {"core/report.py"}, {"core/claims.py"})
+    assert (verdicts, results, coverage) == (
+        {"core/results/verdict.py"},
+        {"core/results/report.py"},
+        {"core/results/claims.py"},
+    )
 
 
 def test_no_other_package_removes_a_doubt_or_declares_a_search_finished():
@@ -46,7 +50,7 @@ def test_no_other_package_removes_a_doubt_or_declares_a_search_finished():
         if "doubts" in given or given.get("exhaustive") == "True":
             files.add(file)
     # The reference engine says that of its own survey, which is no result.
-    assert files == {"core/verdict.py", "engines/reference/sampling.py"}
+    assert files == {"core/results/verdict.py", "engines/reference/sampling.py"}
 
 
 def test_a_search_that_did_not_finish_is_no_pass_even_without_its_doubt():

@@ -5,10 +5,10 @@ from dataclasses import replace
 
 from quorate.checker import check
 from quorate.checker.core import Verdict
-from quorate.checker.core.claims import merge_usage
+from quorate.checker.core.results.claims import merge_usage
+from quorate.checker.core.results.vacuity import describe_idle, describe_vacuous
+from quorate.checker.core.results.warning import WarningKind, select_warnings
 from quorate.checker.core.runs import Log, Outcome, Search
-from quorate.checker.core.vacuity import describe_idle, describe_vacuous
-from quorate.checker.core.warning import WarningKind, select_warnings
 from quorate.checker.runtime.serialisation import serialise
 
 from ..pipeline.test_rules import Counter

@@ -9,7 +9,7 @@ from itertools import chain, permutations, product
 import pytest
 
 from quorate.checker import Answer, check, prove
-from quorate.checker.core.permutations import StatePermutation
+from quorate.checker.core.symmetry.permutations import StatePermutation
 from quorate.checker.engines.symbolic.context import EncodingContext
 from quorate.checker.engines.symbolic.crosschecks.matching import StateMatcher
 from quorate.checker.engines.symbolic.crosschecks.pinning import PinnedState

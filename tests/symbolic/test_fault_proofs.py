@@ -11,7 +11,7 @@ import pytest
 
 from quorate.checker import prove
 from quorate.checker.core import SelfCheckFailed
-from quorate.checker.core.proof import Answer, Obligation
+from quorate.checker.core.results.proof import Answer, Obligation
 from quorate.checker.engines.symbolic.code.properties import needed_histories
 from quorate.checker.engines.symbolic.context import EncodingContext
 from quorate.checker.engines.symbolic.solving.bmc import Unroller

@@ -14,7 +14,7 @@ from click.testing import CliRunner
 
 from quorate.checker import Answer, Proof, Verdict, check, prove
 from quorate.checker.cli import main
-from quorate.checker.core.proof import Obligation
+from quorate.checker.core.results.proof import Obligation
 from quorate.checker.engines.symbolic.solving import obligations
 from quorate.checker.engines.symbolic.solving.queries import Sat, SolverResult
 from quorate.checker.engines.symbolic.solving.workers import DecisionEvent, decide_all

@@ -9,7 +9,7 @@ from hypothesis import Phase, given
 from hypothesis import strategies as st
 
 from quorate.checker import Answer
-from quorate.checker.core.proof import Obligation
+from quorate.checker.core.results.proof import Obligation
 from quorate.checker.engines.symbolic.context import EncodingContext
 from quorate.checker.engines.symbolic.solving.induction import Induction
 from quorate.checker.engines.symbolic.solving.obligations import ObligationSolver

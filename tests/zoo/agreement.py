@@ -9,7 +9,7 @@ import pytest
 
 from quorate.checker import Limits, ModelFailed, Result, Scale
 from quorate.checker import check as check_by
-from quorate.checker.core.warning import WarningKind, select_warnings
+from quorate.checker.core.results.warning import WarningKind, select_warnings
 from quorate.models.language import Protocol
 
 from ..native.interning import tuned

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from quorate.checker import check
-from quorate.checker.core.unbounded import unbounded_network
+from quorate.checker.core.results.growing_network import unbounded_network
 from quorate.checker.reduction.abstraction import concretise_trace
 from quorate.models.language import Bag, Cluster, Network, cluster, receive
 from quorate.models.language.decorators import keeps_message

@@ -21,7 +21,7 @@ from ...core import (
     require_stuttering,
     saturate_network,
 )
-from ...core.finding import name_by_place
+from ...core.counterexamples.finding import name_by_place
 from ..native.engine.memory import RegionAllocator, signed
 from ..native.engine.model import NativeModel, mask_of
 from ..native.engine.program import is_unbounded

@@ -9,7 +9,7 @@ from typing import NamedTuple, TypeVar
 
 from ....models.language import ModelError
 from ...core import Options
-from ...core.warning import TaggedWarning, WarningKind
+from ...core.results.warning import TaggedWarning, WarningKind
 from .layout.network import SlotOverflow
 from .layout.room import MESSAGES
 from .lower.kernel.sites import FallbackSite

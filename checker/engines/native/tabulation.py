@@ -9,7 +9,7 @@ from ....models.language.garbage import gc_disabled
 from ....models.semantics import System
 from ... import ir
 from ...core import Options, Problem
-from ...core.reduction import Mispredicted, Sampling
+from ...core.reduction.dead_messages import Mispredicted, Sampling
 from ...ir.features import heard_classes
 from ...ir.instance import Instance
 from ...ir.routes import find_routes

@@ -21,7 +21,7 @@ from ...core import (
     first_violation,
     run_until_stopped,
 )
-from ...core.finding import is_known_failure, name_by_place
+from ...core.counterexamples.finding import is_known_failure, name_by_place
 from ...core.limits import charge_state
 
 Choice = tuple[Step, State]

@@ -28,7 +28,7 @@ from ...core import (
     reconstruct_trace,
     symmetry_of,
 )
-from ...core.proof import Answer, Obligation, ObligationResult, Proof
+from ...core.results.proof import Answer, Obligation, ObligationResult, Proof
 from ...runtime.pool import run_forked
 from .context import EncodingContext
 from .crosschecks.bounded import CrossCheck

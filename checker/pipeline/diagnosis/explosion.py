@@ -10,7 +10,7 @@ from dataclasses import replace
 from ....models.language import Bag, ModelError
 from ....models.semantics import PropertyFailed, System
 from ...core import ANY, LimitExceeded, Result, StopReason
-from ...core.diagnosis import Diagnosis
+from ...core.results.diagnosis import Diagnosis
 from ...runtime.supervisor import ForkedWorker, WorkerLost
 from ...strategies.problem import CompiledProblem
 from ..plan import Plan

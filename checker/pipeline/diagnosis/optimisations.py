@@ -12,9 +12,9 @@ from ....models.language.protocol import source_class
 from ....models.semantics import Outcome, PropertyFailed
 from ... import ir
 from ...core import Result, symmetry_of
-from ...core.diagnosis import DisabledOptimisation
-from ...core.reduction import STUTTER
-from ...core.warning import TaggedWarning, WarningKind, select_warnings
+from ...core.reduction.dead_messages import STUTTER
+from ...core.results.diagnosis import DisabledOptimisation
+from ...core.results.warning import TaggedWarning, WarningKind, select_warnings
 from ...ir.callgraph import walk_reachable
 from ...reduction.abstraction import abstract_network
 from ...reduction.network_reads import find_network_reads

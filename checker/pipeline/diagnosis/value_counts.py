@@ -16,7 +16,7 @@ from ....models.language.fields import StorageClass
 from ....models.semantics import Outcome, State, System
 from ....models.semantics.timers.timing import PREFIX
 from ....models.semantics.walks import swarm_weights
-from ...core.diagnosis import Diagnosis, ValueCount
+from ...core.results.diagnosis import Diagnosis, ValueCount
 from ...ir import Program
 
 WALK_STEPS = 60

@@ -8,7 +8,7 @@ from dataclasses import replace
 from ....models.language import Protocol
 from ....models.language.memo import unchanging_models
 from ...core import FinishedRun, Progress, Result
-from ...core.proof import Obligation, Proof
+from ...core.results.proof import Obligation, Proof
 from ...strategies.problem import compile_problem
 from ..caveats import list_literals
 from ..real_time import without_impossible

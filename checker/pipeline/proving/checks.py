@@ -11,7 +11,7 @@ from typing import TypeVar
 from ....models.language import Protocol
 from ....models.semantics import Outcome, State, Step, StepFailed, System
 from ...core import ModelFailed, SelfCheckFailed, Violation
-from ...core.proof import Proof, UnboundedChecks
+from ...core.results.proof import Proof, UnboundedChecks
 from ...engines.reference.coverage import CoverageTarget, CoverageTargets
 from ...engines.reference.sampling import Survey
 from ...engines.symbolic.crosschecks.unbounded import Sample

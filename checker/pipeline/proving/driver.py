@@ -12,7 +12,7 @@ from ....models.language import ModelError, Protocol
 from ....models.language.parameters import dependent_parameters
 from ....models.language.proofs import declared_proof, proof_ghosts
 from ...core import ModelFailed, SelfCheckFailed, Violation
-from ...core.proof import DOES_NOT_COMPILE, IS_FALSE, Answer, Proof
+from ...core.results.proof import DOES_NOT_COMPILE, IS_FALSE, Answer, Proof
 from ...engines.symbolic.prove import Progress, ProofOptions, Prover
 from ...engines.symbolic.solving.houdini import drop_reasons
 from ...frontend.checks.caveats import model_caveats

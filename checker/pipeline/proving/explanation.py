@@ -15,7 +15,7 @@ from ....traces.formatting import format_encoded, format_envelope
 from ....traces.states import encode_envelope
 from ....traces.values import encode
 from ... import ir
-from ...core.proof import InductionGap
+from ...core.results.proof import InductionGap
 from ...engines.symbolic.inference.samples import Sampler
 from ...frontend import compile_model
 from ...ir.callgraph import fields_read, walk_reachable

@@ -23,7 +23,7 @@ from ....models.language.recovery import recovery_goals
 from ....models.language.temporal import temporal_declarations
 from ....models.semantics.retransmissions import with_retransmissions
 from ...core import ModelFailed
-from ...core.proof import LeftOut
+from ...core.results.proof import LeftOut
 from ...frontend import check_unused, compile_model
 from ...ir import Program
 from .request import ProofRequest

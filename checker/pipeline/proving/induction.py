@@ -12,7 +12,7 @@ from ....models.language.aliases import is_bundled
 from ....models.language.proofs import proof_ghosts
 from ....traces import Trace
 from ...core import Limits, ModelFailed, SelfCheckFailed, Violation, reconstruct_trace
-from ...core.proof import Answer, Obligation, ObligationResult, Proof
+from ...core.results.proof import Answer, Obligation, ObligationResult, Proof
 from ...engines.reference.sampling import survey
 from ...engines.symbolic.prove import ProofOptions, Prover
 from ...engines.symbolic.solving.houdini import drop_reasons, prove_with_candidates

@@ -11,7 +11,7 @@ from ....models.semantics.evaluator import violated_properties
 from ....traces import Trace
 from ... import ir
 from ...core import SelfCheckFailed, build_cti
-from ...core.proof import Answer, Obligation, ObligationResult, Proof
+from ...core.results.proof import Answer, Obligation, ObligationResult, Proof
 from ...engines.symbolic.inference.limits import describe_limits
 from ...engines.symbolic.inference.search import Stop
 

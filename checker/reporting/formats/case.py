@@ -9,7 +9,7 @@ from ....models.language import ModelError
 from ....traces import Replay, Replayed, Trace
 from ....traces.show import format_bounds, show
 from ...core import Result, Verdict
-from ...core.proof import Proof, ProofOutcome
+from ...core.results.proof import Proof, ProofOutcome
 from ...runtime.exit_status import ExitStatus
 from ..proof_text import PROOF_STATUSES, describe_scope
 from ..verdicts import STATUSES

@@ -15,7 +15,7 @@ from ....traces.lasso import describe_loop
 from ....traces.moments import find_sentence
 from ....traces.show import pluralise, printable
 from ...core import ModelFailed, Result, Verdict, Violation
-from ...core.proof import Proof
+from ...core.results.proof import Proof
 from ..proof_text import describe_scope, reason
 from .attribution import locate_violation, repository_path
 from .case import CaseOutcome, ReportCase

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from ....models.language import ModelError, Place
 from ....traces.show import printable
 from ...core import Result
-from ...core.proof import Proof
+from ...core.results.proof import Proof
 from ..proof_text import reason
 from .case import CaseOutcome, ReportCase
 from .entries import ReportEntry, report_entries

@@ -9,7 +9,7 @@ from ....models.language import ModelError
 from ....traces import EXPORTERS
 from ....traces.show import printable
 from ...core import Result
-from ...core.proof import Proof
+from ...core.results.proof import Proof
 from .case import CaseOutcome, ReportCase
 from .entries import ReportEntry, decided_entries
 from .truncation import elide_middle, truncate

@@ -11,7 +11,7 @@ from ....traces import EXPORTERS
 from ....traces.export.text import format_reason_lines
 from ....traces.show import printable
 from ...core import Result
-from ...core.proof import Proof
+from ...core.results.proof import Proof
 from .case import CaseOutcome, ReportCase
 from .entries import ReportEntry, report_entries
 from .truncation import MAX_LINE_LENGTH, elide_middle, truncate

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from ....models.language import MessageSet
 from ...core import Result, StopReason
-from ...core.coverage import OVERTIME
+from ...core.results.coverage import OVERTIME
 from ...core.runs import Outcome, Search
 from ...core.trend import WINDOW_LEVELS, growth, remaining_states
 from .budget import Plan

@@ -9,7 +9,7 @@ from itertools import count, cycle
 from random import Random
 
 from ...core import Parameters
-from ...core.claims import main_search
+from ...core.results.claims import main_search
 from ...core.runs import Outcome, Search, Walks
 from ...ir.roles import ParameterRole
 from ..bounds import Bounds

@@ -23,10 +23,10 @@ from ...core import (
     WalkOptions,
     decide,
 )
-from ...core.claims import highest
+from ...core.results.claims import highest
+from ...core.results.vacuity import ALL_VACUOUS, describe_idle, describe_vacuous
+from ...core.results.verdict import as_finished
 from ...core.runs import Frontier, Log, Outcome, Run, Scope, Search, Walks
-from ...core.vacuity import ALL_VACUOUS, describe_idle, describe_vacuous
-from ...core.verdict import as_finished
 from ...engines.external.activity import Activity, descriptions_of
 from .bounds import bound_names, raise_bounds, used_at_start
 from .jobs import Counterexample, Selection, Status

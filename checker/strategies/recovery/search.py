@@ -30,11 +30,11 @@ from ...core import (
     decide,
     verify_and_explain,
 )
-from ...core.claims import highest
-from ...core.recovery import RecoveryResult
+from ...core.results.claims import highest
+from ...core.results.recovery import RecoveryResult
+from ...core.results.verdict import as_sample
+from ...core.results.warning import ENGINE_FALLBACKS, select_warnings
 from ...core.runs import Log, Outcome, Run, Search, Walks
-from ...core.verdict import as_sample
-from ...core.warning import ENGINE_FALLBACKS, select_warnings
 from ...runtime.deadline import Deadline
 from ..scheduler import Series, alone
 from .detector import Effort, StuckDetector

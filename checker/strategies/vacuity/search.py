@@ -18,7 +18,7 @@ from ....models.language.never import NeverInvariant
 from ....models.semantics import PropertyFailed, State, Step, System
 from ....traces.show import format_source_path, show
 from ...core import ModelFailed, Result
-from ...core.vacuity import describe_vacuous
+from ...core.results.vacuity import describe_vacuous
 from ...ir import Program
 from ..bounds import Bounds
 from ..recovery.walks import list_initial_moments, take_walk

@@ -12,7 +12,7 @@ from ....models.language import ModelError
 from ....models.semantics import PropertyEvaluator, System
 from ....models.semantics.properties import properties
 from ...core import FinishedRun, Options, Problem, Result, Statistics, Stop, StopReason, symmetry_of
-from ...core.proof import Proof
+from ...core.results.proof import Proof
 from ...reporting.formats import CaseOutcome, ReportCase
 from ...runtime.pool import WorkerPool
 from ...runtime.resources import divide_memory

@@ -15,7 +15,7 @@ from ....models.language.temporal import temporal_declarations
 from ....models.semantics import System
 from ....models.semantics.properties import properties
 from ...core import Result
-from ...core.proof import Proof
+from ...core.results.proof import Proof
 from ...loading.model_errors import convert_model_errors
 from ...pipeline.budget import USUAL_SECONDS
 from ...pipeline.execute import run_check

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from enum import Enum
 
 from ...core import Result, Verdict
-from ...core.result import describe_assumptions
+from ...core.results.result import describe_assumptions
 from ...runtime.stop import Stop, StopReason
 from .definitions import DefinitionChange
 from .difference import Difference

@@ -9,7 +9,7 @@ from typing import Any
 
 from ....models.language import Ref
 from ....models.semantics import State, System
-from ...core.permutations import StatePermutation
+from ...core.symmetry.permutations import StatePermutation
 
 
 class ProcessSymmetry:

@@ -10,7 +10,7 @@ from ....models.semantics import Property, PropertyEvaluator, PropertyFailed, St
 from ....models.semantics.properties import witnesses
 from ....traces import Reason, Trace, explained
 from ....traces.why import explain_failure
-from ...core.finding import FindingKind, failed_step
+from ...core.counterexamples.finding import FindingKind, failed_step
 from .walks import WalkNavigator
 
 

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 from ....models.language import ModelError, Protocol
 from ....traces.show import format_bounds
 from ...core import Result, Verdict
-from ...core.warning import WarningKind, select_warnings
+from ...core.results.warning import WarningKind, select_warnings
 from ...frontend import compile_model
 from ...pipeline.execute import run_check
 from ...pipeline.request import CheckRequest

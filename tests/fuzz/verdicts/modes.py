@@ -12,9 +12,9 @@ from unittest.mock import patch
 
 from quorate.checker import check, check_for, prove, replay
 from quorate.checker.core import Ceiling, Limits, NotReducible, Options, Verdict, WalkOptions
-from quorate.checker.core.coverage import OVERTIME
 from quorate.checker.core.focus import Focus
-from quorate.checker.core.proof import Answer
+from quorate.checker.core.results.coverage import OVERTIME
+from quorate.checker.core.results.proof import Answer
 from quorate.checker.engines.native import running
 from quorate.checker.engines.native.engine import NativeWalker
 from quorate.checker.frontend import compile_model

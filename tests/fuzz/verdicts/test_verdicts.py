@@ -9,8 +9,8 @@ import pytest
 
 from quorate.checker import check
 from quorate.checker.core import Coverage, Verdict
-from quorate.checker.core.proof import Answer, Obligation, ObligationResult, Proof
-from quorate.checker.core.recovery import RecoveryResult
+from quorate.checker.core.results.proof import Answer, Obligation, ObligationResult, Proof
+from quorate.checker.core.results.recovery import RecoveryResult
 from quorate.models.semantics import System
 
 from ...budgets import AMPLE

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 
 from .....models.semantics import Outcome, Property, PropertyFailed, State, StepFailed
 from ....core import Finding, Findings, failed_step
-from ....core.finding import FindingKind
+from ....core.counterexamples.finding import FindingKind
 from ..contract import ERROR, STATES_AT, STEP_ERROR, STEPS_AT, names_in
 from .control import BAD_STATE, BAD_STEP, DEADLOCK, DEADLOCKS, ENTRY, FAILED, KNOWN, KNOWN_STEPS, PARENT, VERDICT
 from .model import NativeModel, disagreement_error

@@ -11,7 +11,7 @@ from itertools import islice
 
 from .....models.semantics import Outcome, PropertyEvaluator, PropertyFailed, State, StepFailed, Tried
 from ....core import Finding, LimitExceeded, Options, Statistics, WalkOptions, erase_loops, failed_step, first_violation
-from ....core.finding import is_known_failure, name_by_place
+from ....core.counterexamples.finding import is_known_failure, name_by_place
 from ....runtime.meter import PER_SECOND
 from ....runtime.stop import Stop
 from ..contract import CUT, WITHIN, FallbackRequired, undecided_error

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from .....models.semantics import State
 from ....core import Finding, LimitExceeded, unbounded_network
-from ....core.finding import is_known_failure
+from ....core.counterexamples.finding import is_known_failure
 from ....runtime.stop import Stop
 from ..contract import FallbackRequired
 from .control import (

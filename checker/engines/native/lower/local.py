@@ -9,7 +9,7 @@ from typing import Any
 
 from .....models.semantics.domains import NamedDomain
 from .... import ir
-from ....core.local_moves import FaultMove, fault_moves, interrupts
+from ....core.reduction.local_moves import FaultMove, fault_moves, interrupts
 from .. import step_notes
 from ..layout.faults import CrashLayout
 from .kernel.cells import Cell, call, eq, sub

@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import partial
 
 from .... import ir
-from ....core.local_moves import fullest_inboxes
+from ....core.reduction.local_moves import fullest_inboxes
 from ....ir.features import heard_class
 from .. import step_notes
 from .kernel.cells import Cell, bit_and, eq, select

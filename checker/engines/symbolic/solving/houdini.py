@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from .... import ir
-from ....core.proof import IS_FALSE, Answer, Proof
+from ....core.results.proof import IS_FALSE, Answer, Proof
 from ..prove import Prover
 from .obligations import POSTPONED
 

@@ -13,7 +13,7 @@ from .....models.language import Place, Protocol
 from .....models.semantics import State
 from .... import ir
 from ....core import SelfCheckFailed
-from ....core.proof import Answer, Obligation
+from ....core.results.proof import Answer, Obligation
 from ....ir.routes import Route
 from ..deadline import EncodingTimeout, encoding_limit
 from ..formulas import order

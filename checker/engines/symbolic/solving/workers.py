@@ -6,7 +6,7 @@ from collections.abc import Callable, Generator, Iterator, Sequence
 from contextlib import closing
 from typing import NamedTuple
 
-from ....core.proof import Obligation
+from ....core.results.proof import Obligation
 from ....runtime.pool import map_unordered
 from .obligations import SolverDecision
 

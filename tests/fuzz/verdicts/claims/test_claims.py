@@ -4,13 +4,13 @@ from dataclasses import replace
 
 import pytest
 
-from quorate.checker.core import dead_candidates
 from quorate.checker.ir.parameter_uses import ParameterUses
 from quorate.checker.pipeline import execute, plan
 from quorate.checker.reduction import crashes
 from quorate.checker.reduction.monotonicity import MonotonicityScope
 from quorate.checker.strategies import unbounded_network
 from quorate.checker.strategies.auto_bounds import driver, long_walks
+from quorate.checker.strategies.vacuity import progress as dead_candidates
 from quorate.models.semantics import lineage
 
 from ..comparison import compare

@@ -14,8 +14,8 @@ from ......models.language.records import is_signed
 from ......models.semantics import Envelope, System
 from ......models.semantics.cardinality import cardinality
 from .....core import Limits, Options, Statistics, Symmetry
-from .....core.local_moves import forgeable_messages, possible_liars
-from .....core.reduction import MAX_SILENT_DELIVERIES, LocalStateLimit, Sampling
+from .....core.reduction.dead_messages import MAX_SILENT_DELIVERIES, LocalStateLimit, Sampling
+from .....core.reduction.local_moves import forgeable_messages, possible_liars
 from .....runtime.meter import LOCAL_STEP_SECONDS, charge
 from ...contract import AFTER_CRASH
 from ...step_notes import AFTER_DISK_FAULT, routes_of

@@ -10,7 +10,7 @@ from typing import Any
 from ......models.language import Ref
 from ......models.semantics import System
 from .....core import Symmetry
-from .....core.permutations import StatePermutation
+from .....core.symmetry.permutations import StatePermutation
 
 
 class Group:

@@ -11,8 +11,8 @@ from ......models.language import Ref
 from ......models.semantics import Cut, Envelope, StepFailed, System
 from ......models.semantics.local_transitions import Done, Effect
 from ......models.semantics.state import Locals
-from .....core.local_moves import IsolatedProcess, fullest_inboxes
-from .....core.reduction import Sampling
+from .....core.reduction.dead_messages import Sampling
+from .....core.reduction.local_moves import IsolatedProcess, fullest_inboxes
 from ... import step_notes
 from ...contract import LOCAL_CUT, LOCAL_DISABLED, LOCAL_DONE, LOCAL_FAILED, MAX_SENT, FallbackRequired
 from ..memory import Region

@@ -9,7 +9,7 @@ from itertools import filterfalse
 from ......models.language.records import is_signed
 from ......models.semantics import Envelope, State, Step, StepFailed, Tried
 from .....core import Problem
-from .....core.local_moves import forgeable_messages
+from .....core.reduction.local_moves import forgeable_messages
 from ...dialect.intrinsics import wrap
 from . import cells
 from .arena import Cells, payload

@@ -8,7 +8,7 @@ from typing import NamedTuple
 from ......models.language import Partition
 from ......models.semantics import Step, System
 from ......models.semantics.steps import Kind
-from .....core.local_moves import FaultMove, fault_moves
+from .....core.reduction.local_moves import FaultMove, fault_moves
 
 
 class Move(NamedTuple):

@@ -6,7 +6,7 @@ from collections.abc import Sequence, Set
 
 from ......models.semantics.cardinality import cardinality
 from ......models.semantics.domains import NamedDomain
-from .....core.reduction import Sampling
+from .....core.reduction.dead_messages import Sampling
 
 PROJECTIONS = (2**12, 2**6)
 """The limits to try on the number of values of a projection. The second serves if the sample is still too large."""

@@ -22,7 +22,7 @@ from .....core import (
     failed_step,
     no_initial_state,
 )
-from .....core.reduction import Mispredicted
+from .....core.reduction.dead_messages import Mispredicted
 from .....runtime.stop import Stop
 from ...contract import FallbackRequired
 from ..memory import Region, RegionAllocator

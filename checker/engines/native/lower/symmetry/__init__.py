@@ -1,6 +1,6 @@
 """Symmetry reduction: the `canon` kernel replaces a state with its canonical representative.
 
-The result matches the reference engine (`checker.core.symmetry`) cell for cell. Each orbit's members are sorted by
+The result matches the reference engine (`checker.core.symmetry.canonical`) cell for cell. Each orbit's members are sorted by
 signature. If the signatures are distinct or the orbit is exact, this gives a single image; otherwise every order of the
 tied members is tried. The smallest image is the representative.
 """
@@ -11,7 +11,7 @@ import math
 from collections.abc import Iterator, Sequence
 from itertools import combinations
 
-from .....core.symmetry import Symmetry
+from .....core.symmetry.canonical import Symmetry
 from ..errors import NotNative
 from ..kernel.context import Context
 from ..kernel.writer import Writer

@@ -6,7 +6,7 @@ import math
 from collections.abc import Iterator, Sequence
 from functools import reduce
 
-from .....core.permutations import StatePermutation
+from .....core.symmetry.permutations import StatePermutation
 from ...layout.envelopes import EnvelopeBlock
 from ...layout.network import BagLayout, BitStore, FifoLayout, SetLayout, SlotStore
 from ...layout.pack import WORD_BITS

@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from itertools import accumulate
 
-from .....core.symmetry import Symmetry
+from .....core.symmetry.canonical import Symmetry
 from ..kernel.context import Context
 from ..kernel.writer import Writer
 from . import _sort

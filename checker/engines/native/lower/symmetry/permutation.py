@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from ......models.language import Ref
-from .....core.orbits import Orbit
+from .....core.symmetry.orbits import Orbit
 from ...layout.bitsets import BitSet
 from ...layout.reps import ArrayRep, MapRep, OptionalRep, ProductRep, Rep, Scalar, UnionRep
 from ..errors import NotNative

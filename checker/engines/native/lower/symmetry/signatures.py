@@ -1,6 +1,6 @@
 """Symmetry signatures of orbit members, packed into integers that compare lexicographically.
 
-The signatures and their order match `checker.core.orbits`.
+The signatures and their order match `checker.core.symmetry.orbits`.
 """
 
 from __future__ import annotations

@@ -1,0 +1,1 @@
+"""From an engine's finding to a trace that the reference semantics has confirmed."""

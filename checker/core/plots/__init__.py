@@ -1,1 +1,0 @@
-"""Visualisation of results: state graphs, progress plots and notebook output."""

@@ -1,0 +1,1 @@
+"""The reductions that engines apply on an unbounded network."""

@@ -1,0 +1,182 @@
+"""The coverage of a log of runs, computed for `decide` from the engines' results and never from the request."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+
+from ....traces.show import format_bounds
+from ..runs import Frontier, Log, Outcome, Scope, Search, Walks, covers, is_within, reached_by
+from .coverage import ANY, Coverage, Parameters, PartialSearch, RunSummary
+from .omissions import list_left_out
+from .result import Result, Verdict
+from .vacuity import describe_idle, describe_vacuous, idle_steps
+from .warning import WarningKind, drop_warnings, select_warnings
+
+LEADER_CHANGE = "change of leader"
+"""The purpose of the search that a result prefers even if it had to lower another bound."""
+
+
+def main_search(outcomes: Iterable[Outcome]) -> Result | None:
+    """Return the highest exhaustive search that may lead a result, or else the last one at the initial bounds."""
+    best = None
+    for outcome in outcomes:
+        run, result = outcome.run, outcome.result
+        if result is None or not isinstance(run, Search):
+            continue
+        if best is None or not best.exhaustive:
+            best = result if run.is_initial else best
+        elif run.leads and result.exhaustive and result.verdict is not Verdict.INCONCLUSIVE:
+            is_preferred = run.purpose == LEADER_CHANGE and result.any_messages == best.any_messages
+            best = result if is_preferred or is_within(best.parameters, result.parameters) else best
+    return best
+
+
+def build_coverage(log: Log, scope: Scope) -> Coverage:
+    """Return the coverage of the runs."""
+    main = main_search(log.outcomes)
+    main = main if main is not None and main.exhaustive else None
+    base = scope.given if main is None else main.parameters
+    frontier = Frontier({}, ()) if main is None else _frontier(main, log, scope)
+    ran = [(each.run, each.result) for each in log.outcomes if each.result is not None]
+    searches = [result for run, result in ran if isinstance(run, Search)]
+    walks = [(run, result) for run, result in ran if isinstance(run, Walks) and result.distinct_states]
+    explored = [each for each in searches if each.exhaustive and not each.violations]
+    stopped = {str(each.parameters): each for each in searches if not each.exhaustive and each.distinct_states}
+    begun = [_relative(each, base) for each in stopped.values() if not is_within(each.parameters, base)]
+    begun = [replace(each, changed=_numbers(each.changed, base)) for each in begun]
+    replaced = (run.replaces for run, _ in walks if run.purpose == LEADER_CHANGE and run.replaces)
+    passing = [each.parameters for each in explored if each.verdict is Verdict.HOLDS]
+    others = _uncovered(explored, [] if main is None else [base], scope)
+    return Coverage(
+        given=scope.given,
+        seen=None if main is None else base,
+        begun=tuple(each for each in begun if each.changed),
+        walked=sum(result.generated_states for _, result in walks),
+        widest=highest([scope.given, *(run.parameters for run, _ in walks)]),
+        next=frontier.next,
+        untried=tuple(name for name in frontier.next if not any(name in each.changed for each in begun)),
+        fixed=scope.fixed,
+        on_cluster=sum(result.generated_states for run, result in walks if run.on_cluster),
+        cluster_sizes={
+            name: tuple(sorted({run.parameters[name] for run, _ in walks})) for name in scope.clusters if walks
+        },
+        minimum_met=main is not None and not log.shortfall,
+        also_explored=tuple(_relative(each, base) for each in others),
+        simulated_only=next((each for each in replaced if not is_within(each, base)), None),
+        unraised=frontier.unraised,
+        unlimited=tuple(name for name, value in base.items() if value is ANY and name not in scope.on_messages),
+        reached=reached_by(log.outcomes, scope),
+        up_to=tuple(
+            name for name in base if main is not None and name in scope.only_pruning and type(base[name]) is int
+        ),
+        runs=tuple(map(_summarise, log.outcomes)),
+        literals=() if main is None else scope.literals(main),
+        left_out=tuple(list_left_out(log, scope, is_final=main is not None and not frontier.next)),
+        passes_with=passing[-1] if main is None and passing else None,
+    )
+
+
+def merge_usage(result: Result, log: Log, scope: Scope) -> Result:
+    """Count a step as taken if any run took it, and a property as exercised if any exhaustive search did.
+
+    What only a smaller cluster than the declared one reached keeps its warning.
+    """
+    if not result.exhaustive or result.doubts:
+        return result
+    declared = [each for each in log.results if scope.has_declared_clusters(each.parameters)]
+    smaller = [each for each in log.results if not scope.has_declared_clusters(each.parameters)]
+    return _merge_witnesses(_merge_steps(result, declared, smaller, scope), declared, smaller, scope)
+
+
+def _merge_steps(result: Result, declared: Sequence[Result], smaller: Sequence[Result], scope: Scope) -> Result:
+    taken = {name: times for each in reversed(declared) for name, times in each.actions.items() if times}
+    # a fault may have a budget only in other runs
+    counts = {name: 0 for each in (result, *declared) for name in each.actions} | taken
+    idle = idle_steps(counts)
+    known = {*result.actions, *(each.subject for each in select_warnings(result.warnings, WarningKind.IDLE_STEP))}
+    unreported = [name for name in idle if name not in known and not result.beginning]
+    warnings = drop_warnings(result.warnings, WarningKind.IDLE_STEP, counts.keys() - idle)
+    warnings += tuple(map(describe_idle, unreported))
+    for name in [each.subject for each in select_warnings(warnings, WarningKind.IDLE_STEP)]:
+        if sizes := [_describe_smaller(each, scope) for each in smaller if each.actions.get(name)]:
+            warnings = drop_warnings(warnings, WarningKind.IDLE_STEP, [name])
+            warnings += (describe_idle(name, f"was never taken, except in a smaller cluster ({sizes[0]})"),)
+    actions = {name: result.actions.get(name) or counts[name] for name in (*result.actions, *unreported)}
+    return replace(result, actions=actions, warnings=warnings)
+
+
+def _merge_witnesses(result: Result, declared: Sequence[Result], smaller: Sequence[Result], scope: Scope) -> Result:
+    properties, warnings = dict(result.properties), result.warnings
+    for name, verdict in result.properties.items():
+        exercising = [each for each in (*declared, *smaller) if each.properties.get(name) is Verdict.HOLDS]
+        if verdict is not Verdict.INCONCLUSIVE or not exercising:
+            continue
+        properties[name] = Verdict.HOLDS
+        warnings = drop_warnings(warnings, WarningKind.VACUOUS_PROPERTY, [name])
+        if sizes := _describe_smaller(exercising[0], scope):
+            warnings += (describe_vacuous(name, f"may be vacuous: only a smaller cluster exercised it ({sizes})"),)
+    return replace(result, properties=properties, warnings=warnings)
+
+
+def _describe_smaller(result: Result, scope: Scope) -> str:
+    """Return the sizes of the clusters that are smaller than declared, if any."""
+    sizes = {name: result.parameters[name] for name in scope.clusters}
+    return format_bounds({name: size for name, size in sizes.items() if size < scope.given[name]})
+
+
+def highest(bounds: Sequence[Parameters]) -> Parameters:
+    """Return the highest value of each number, and the first of any other parameter."""
+    return {
+        name: max(each[name] for each in bounds) if type(value) is int else value for name, value in bounds[0].items()
+    }
+
+
+def _frontier(main: Result, log: Log, scope: Scope) -> Frontier:
+    wanted, rejected = scope.frontier(main, ()).next, []
+    for outcome in log.outcomes:
+        run = outcome.run
+        if outcome.invalid and isinstance(run, Search) and run.raises in wanted:
+            rejected += [run.raises] if run.parameters[run.raises] == wanted[run.raises] else []
+    return scope.frontier(main, rejected)
+
+
+def _uncovered(searches: Iterable[Result], main: Sequence[Parameters], scope: Scope) -> list[Result]:
+    """Return the searches that neither the main one nor any other covers."""
+    distinct = {tuple(map(str, each.parameters.values())): each for each in searches}
+    kept = []
+    for _, search in sorted(distinct.items()):
+        others = [*main, *(each.parameters for each in distinct.values() if each is not search)]
+        if not any(covers(each, search.parameters, scope.only_pruning) for each in others):
+            kept.append(search)
+    return kept
+
+
+def _relative(search: Result, base: Parameters) -> PartialSearch:
+    changed = {name: value for name, value in search.parameters.items() if value != base[name]}
+    return PartialSearch(changed, search.distinct_states, search.depth)
+
+
+def _numbers(changed: Parameters, base: Parameters) -> Parameters:
+    return {name: value for name, value in changed.items() if ANY not in (value, base[name])}
+
+
+def _summarise(outcome: Outcome) -> RunSummary:
+    run, result = outcome.run, outcome.result
+    if outcome.lacks_native:
+        ending = "the native engine has no code for these bounds"
+    elif outcome.is_skipped:
+        ending = "the budget was used up"
+    elif result is None:
+        ending = str(outcome.stop or outcome.invalid or f"needs a bounded network: {outcome.bounded}")
+    elif result.violations:
+        ending = f"{result.violations[0].name} is violated"
+    elif outcome.unfinished:
+        ending = str(outcome.unfinished)
+    elif isinstance(run, Walks):
+        ending = f"{result.generated_states:,} steps"
+    else:
+        ending = f"all {result.distinct_states:,} states" if result.exhaustive else "too many states"
+    kind = "walks" if isinstance(run, Walks) else "search"
+    parameters = run.parameters if result is None else result.parameters
+    return RunSummary(kind, run.purpose, parameters, run.is_required, ending)

@@ -1,0 +1,65 @@
+"""The faults that a search allows, and descriptions of those whose extent a result's parameters do not show."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+
+from ....models.language import Byzantine, Crash, RestoredDisk
+from ....models.language.arithmetic import evaluate_bound
+from ....models.language.faults import Fault
+from ....models.semantics import Kind, System
+from .coverage import ANY, Parameters
+
+
+def is_allowed(fault: Fault, parameters: Parameters, without: Collection[str] = ()) -> bool:
+    """Return whether a fault has a budget at these bounds, and needs none of the steps in `without`."""
+    if fault.title in without or (isinstance(fault, RestoredDisk) and Kind.BACKUP.value in without):
+        return False
+    budget = fault.at_most if isinstance(fault, Byzantine) else fault.times
+    counted = {name: 1 if value is ANY else value for name, value in parameters.items()}
+    return evaluate_bound(str(budget), counted) > 0
+
+
+def allowed_faults(system: System, searched: Sequence[Parameters] = ()) -> list[Fault]:
+    """Return the faults that are allowed at any of the `searched` bounds, by default at those of the system."""
+    faults, bounds = system.faults, searched or [system.protocol.parameters]
+    return [fault for fault in faults if any(is_allowed(fault, each, system.without) for each in bounds)]
+
+
+def fault_titles(system: System) -> Iterator[str]:
+    """Yield the titles of the fault steps that a search should take."""
+    for fault in allowed_faults(system):
+        if isinstance(fault, RestoredDisk):
+            yield Kind.BACKUP.value
+        if not isinstance(fault, Byzantine):
+            yield fault.title
+
+
+def describe_faults(system: System, searched: Sequence[Parameters] = ()) -> Iterator[str]:
+    """Yield what the searches cover of Byzantine processes, sync points, backups and conditions on faults.
+
+    Bounds appear by name, because a result's parameters may change after its search.
+    """
+    faults = allowed_faults(system, searched)
+    for fault in faults:
+        if isinstance(fault, Byzantine):
+            clusters = " and ".join(dict.fromkeys(ref.cluster for ref in system.shape.members(fault.of)))
+            placement = "in every placement" if system.first is None else "as in the start state"
+            yield f"Byzantine {clusters}: at most {fault.at_most}, {placement}"
+        if isinstance(fault, RestoredDisk):
+            yield f"{fault.title}: from a backup taken at any time (budget: {fault.times})"
+        if isinstance(fault, Crash) and fault.condition:
+            yield f"{fault.title}: only where {fault.condition} is true"
+    yield from _describe_syncs(system, faults)
+
+
+def _describe_syncs(system: System, faults: Sequence[Fault]) -> Iterator[str]:
+    syncing = system.shape.facts.syncing
+    crashes = (fault for fault in faults if isinstance(fault, Crash) and fault.title == Crash.title)
+    checked = syncing & {ref.cluster for fault in crashes for ref in system.shape.members(fault.of)}
+    if checked:
+        only = "" if checked == set(system.shape.classes) else f" of {' and '.join(sorted(checked))}"
+        yield f"sync points: a crash{only} may cut a step short at each"
+    if unchecked := syncing - checked:
+        only = f" of {' and '.join(sorted(unchecked))}" if checked else ""
+        yield f"sync points{only}: not checked, because no Crash fault applies"

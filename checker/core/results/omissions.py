@@ -1,0 +1,143 @@
+"""The work that a check with automatic bounds left out.
+
+What the user can repair is a warning, which fails a strict check. A limit that is normal for a check is a line of its
+summary.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from ....traces.show import format_bounds, format_changes
+from ..runs import Log, Outcome, Scope, Search, Walks, is_within
+from .coverage import ANY, Coverage, Parameters
+from .warning import ENGINE_FALLBACKS, TaggedWarning, WarningKind, select_warnings
+
+MAX_LISTED = 4
+"""The most searches that a summary names. `-v` lists every run."""
+
+
+def list_fallbacks(log: Log) -> Iterator[str]:
+    """Yield a warning for each run that covered less because it was slower or lost a reduction."""
+    for outcome in log.outcomes:
+        if outcome.result is not None:
+            yield from select_warnings(outcome.result.warnings, *ENGINE_FALLBACKS)
+        if (reason := outcome.bounded) and isinstance(outcome.run, Search) and not outcome.run.is_initial:
+            place = reason.place if isinstance(reason, TaggedWarning) else None
+            yield TaggedWarning(reason, WarningKind.NETWORK_FALLBACK, str(reason), place)
+
+
+def list_gaps(log: Log) -> Iterator[str]:
+    """Yield a warning for each part of the required work that did not run."""
+    skipped: dict[object, Outcome] = {}
+    for number, outcome in enumerate(log.outcomes):
+        if not outcome.invalid or _is_settled(outcome, log):
+            continue
+        # Of the values that were tried for one bound, the lowest says most.
+        raised = outcome.run.raises if isinstance(outcome.run, Search) else ""
+        earlier = skipped.get(raised)
+        if earlier is None or outcome.run.parameters[raised] <= earlier.run.parameters[raised]:
+            skipped[raised or number] = outcome
+    yield from (each.invalid for each in skipped.values())
+    if capped := [each.capped for each in log.outcomes if each.capped and not each.run.is_required]:
+        yield f"{capped[0]} in {len(capped)} of the optional searches at higher bounds; they cover nothing"
+    yield from (each.run.shortfall for each in log.outcomes if each.run.shortfall and not each.lacks_native)
+
+
+def list_unfinished(log: Log) -> Iterator[str]:
+    """Yield a warning if the user's time budget ended the required work."""
+    if log.is_timed and log.shortfall:
+        yield f"{log.shortfall} before the required searches finished, so this covers less than a default check"
+
+
+def list_unraised(scope: Scope) -> Iterator[str]:
+    """Yield a warning for each bound that kept its value because it may be part of the design."""
+    for name in scope.possible_durations:
+        yield (
+            f"{name} stays at {scope.given[name]}, because it may limit the duration of a timer; if it only bounds "
+            "the search, give it a higher value in one of the model's sizes"
+        )
+
+
+def list_simulated(coverage: Coverage) -> Iterator[str]:
+    """Yield a warning if random walks took the place of the search for a change of leader."""
+    if not coverage.simulated_only:
+        return
+    bounds = format_changes(coverage.simulated_only, coverage.given)
+    yield (
+        f"a change of leader{bounds} was covered only by simulation; "
+        "to explore it exhaustively, set those bounds with -p"
+    )
+
+
+def _is_settled(shrunk: Outcome, log: Log) -> bool:
+    """Return whether a search of the declared clusters has ruled out a violation that a shrunk one had."""
+    if not isinstance(shrunk.run, Search) or not shrunk.needs_declared:
+        return False
+    return any(each.is_exhaustive and each.run.parameters == shrunk.run.stands_for for each in log.outcomes)
+
+
+def list_left_out(log: Log, scope: Scope, *, is_final: bool) -> Iterator[str]:
+    """Yield the lines of a summary. If the main search `is_final`, no higher bound could have added a state."""
+    explored = [each.parameters for each in log.results if each.exhaustive]
+    if not explored:
+        return
+    if scope.rounds is not None and all(each[scope.rounds] < 2 for each in explored):
+        if scope.rounds in scope.fixed:
+            yield f"a second round, because {scope.rounds} is fixed"
+        elif not is_final:
+            yield f"a second round: no exhaustive search had {scope.rounds}=2"
+    yield from scope.unplanned
+    if is_final:
+        return
+    if missing := _unexplored(log, scope, explored):
+        listed = "; ".join(missing[:MAX_LISTED])
+        if len(missing) > MAX_LISTED:
+            listed += f"; and {len(missing) - MAX_LISTED} more"
+        cause = "the check stopped early" if log.shortfall else "too large for this check"
+        yield f"exhaustive searches at {listed} ({cause})"
+    yield from _list_reduced_runs(log)
+
+
+def _unexplored(log: Log, scope: Scope, explored: Sequence[Parameters]) -> list[str]:
+    """Return the lowest planned searches beyond every explored one, each by the bounds that it raises."""
+    missing: dict[str, Parameters] = {}
+    skipped = [each.run.parameters for each in log.outcomes if each.invalid]  # these have a warning
+    for planned in scope.planned:
+        raised = {
+            name: value
+            for name, value in planned.items()
+            if type(value) is int and value > scope.given[name] and name not in scope.on_messages
+        }
+        if raised and planned not in skipped and not any(_reaches(each, raised) for each in explored):
+            missing[format_bounds(raised)] = {**scope.given, **raised}
+    lowest = []
+    for text, bounds in missing.items():
+        if not any(other is not bounds and is_within(other, bounds) for other in missing.values()):
+            lowest.append(text)
+    return lowest
+
+
+def _reaches(explored: Parameters, wanted: Parameters) -> bool:
+    return all(explored[name] is ANY or explored[name] >= value for name, value in wanted.items())
+
+
+def _list_reduced_runs(log: Log) -> Iterator[str]:
+    """Yield the work that the reference engine, or the cost of a model's steps, removed from the required runs."""
+    planned = taken = 0.0
+    is_slow = has_lower_limits = False
+    for outcome in log.outcomes:
+        run, result = outcome.run, outcome.result
+        if result is None or not run.is_required:
+            continue
+        if isinstance(run, Walks):
+            planned += run.count * run.steps
+            taken += run.count * run.steps * outcome.share
+            is_slow |= result.engine == "reference"
+        elif isinstance(run, Search) and run.limit and result.engine == "reference":
+            has_lower_limits = True
+    if has_lower_limits:
+        yield "larger searches: on the reference engine, each gives up far sooner"
+    if taken < 0.9 * planned:
+        cause = "the reference engine is slower" if is_slow else "the steps of this model are costly"
+        yield f"{min(99.9, 100 - 100 * taken / planned):.1f}% of the random walks, because {cause}"

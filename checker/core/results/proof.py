@@ -1,0 +1,212 @@
+"""Proof obligations and the result of an inductive proof."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field, replace
+from enum import Enum, StrEnum
+from typing import Any, Literal
+
+from ....traces import Trace
+from .result import Violation
+
+ObligationKind = Literal["initiation", "consecution", "implication", "execution"]
+"""The kind of an obligation.
+
+Initiation: the property holds initially. Consecution: a step preserves it. Implication: it follows from the lemmas.
+Execution: a step does not fail; this kind has no property.
+"""
+
+
+IS_FALSE, DOES_NOT_COMPILE = "is false in a reachable state", "no longer compiles"
+"""The reasons for a dropped lemma that do not depend on which invariants are being proved."""
+
+
+class Answer(str, Enum):  # noqa: UP042  # StrEnum would change str()
+    """Status of an obligation or proof, from best to worst."""
+
+    PROVED = "proved"
+    UNKNOWN = "unknown"
+    NOT_INDUCTIVE = "not inductive"
+
+
+class ProofOutcome(StrEnum):
+    """The conclusion about the invariants. If they are *not proved*, they may be true or false."""
+
+    PROVED = "proved"
+    VIOLATED = "violated"
+    NOT_PROVED = "not proved"
+
+
+@dataclass(frozen=True)
+class Obligation:
+    """A proof obligation. `action` is a `Step.title`, or empty if no step is involved."""
+
+    part: ObligationKind
+    property: str
+    action: str = ""
+
+    def __str__(self) -> str:
+        match self.part:
+            case "initiation":
+                return f"{self.property} is true initially"
+            case "consecution":
+                return f"{self.action} preserves {self.property}"
+            case "execution":
+                return f"{self.action or 'initialisation'} never fails"
+        return f"{self.property} follows from the lemmas"
+
+    def describe_failure(self) -> str:
+        """Describe the failure of this obligation."""
+        match self.part:
+            case "initiation":
+                return f"{self.property} is not true of the initial states"
+            case "consecution":
+                return f"{self.action} does not preserve {self.property}"
+            case "execution":
+                return f"{self.action or 'initialisation'} can fail"
+        return f"{self.property} does not follow from the lemmas"
+
+
+@dataclass(frozen=True)
+class ObligationResult:
+    """The solver's result for one obligation."""
+
+    obligation: Obligation
+    answer: Answer
+    seconds: float
+    reason: str = ""
+    """The solver's explanation of an unknown result."""
+    trace: Trace | None = None
+    """A violating initial state or a counterexample to induction; None if none was found in a small cluster."""
+
+
+@dataclass(frozen=True)
+class InductionGap:
+    """The part of a counterexample's assumed state that matters, as text."""
+
+    fields: Mapping[str, list[str]]
+    """The fields and messages by owner."""
+    unreached: tuple[str, ...]
+    """A few of those that occur together in none of the `sampled` reachable states."""
+    sampled: int
+
+
+@dataclass(frozen=True)
+class LeftOut:
+    """A property that a proof does not cover. If it is `searched`, a violation of it refutes the model all the same."""
+
+    name: str
+    kind: Literal["invariant", "step invariant", "recovery goal", "temporal property"]
+    searched: bool = False
+
+
+@dataclass(frozen=True)
+class UnboundedChecks:
+    """The extent of the checks of a proof above its given parameters."""
+
+    instances: int
+    """The sets of raised bounds that were searched for a violation."""
+    searched_states: int
+    states: int
+    """The states that were confirmed to satisfy the unbounded formulas."""
+    transitions: int
+    undecided: int
+    """The states and transitions that the solver neither confirmed nor refuted."""
+
+
+@dataclass(frozen=True)
+class Proof:
+    """The result of an inductive proof. It is truthy only if every obligation was proved."""
+
+    model: str
+    parameters: Mapping[str, Any]
+    invariants: tuple[str, ...]
+    lemmas: tuple[str, ...]
+    outcomes: tuple[ObligationResult, ...]
+    elapsed_seconds: float
+    unbounded: tuple[str, ...] = ()
+    """Bound parameters for which the proof covers all values."""
+    any: tuple[str, ...] = ()
+    """Clusters and symbol classes for which the proof covers all sizes."""
+    k: int = 1
+    seed: int = 0
+    weakened: tuple[str, ...] = ()
+    """Guards that were omitted because they have no symbolic encoding. The proof holds without them."""
+    assumes: tuple[str, ...] = ()
+    """Descriptions of facts that the proof relies on but does not establish."""
+    assumptions: tuple[str, ...] = ()
+    """The model's assumptions. Executions that violate one are not covered."""
+    dropped: Mapping[str, str] = field(default_factory=dict)
+    """Conjectures that Houdini excluded from `lemmas`, each with the reason."""
+    interrupted: bool = False
+    checked_states: int = 0
+    """States cross-checked on the reference engine."""
+    checked_transitions: int = 0
+    """Transitions cross-checked on the reference engine."""
+    violation: Violation | None = None
+    """A violation that the explicit engine reached from an initial state."""
+    limits: tuple[str, ...] = ()
+    """The bounds that are not parameters, such as `Crash(times=1)` and state constraints."""
+    disabled: tuple[str, ...] = ()
+    """The declared faults that the bounds exclude, such as `no crash (crashes=0)`."""
+    warnings: tuple[str, ...] = ()
+    """The ways in which the proof covers less than requested, each with its reason."""
+    inferred: str = ""
+    """The source of the inferred lemmas and their ghost fields, as the body of a proof class."""
+    unbounded_check: UnboundedChecks | None = None
+    """The checks outside the given parameters, if the proof lifts a bound and its obligations were proved."""
+    left_out: tuple[LeftOut, ...] = ()
+    """The properties of the model that the proof says nothing about."""
+    established: tuple[str, ...] = ()
+    """The lemmas in `inferred`, if they are inductive although the invariants are not proved."""
+    proved: tuple[str, ...] = ()
+    """The invariants that have a complete proof with those lemmas, although the others have none."""
+    inexpressible: tuple[str, ...] = ()
+    """The features of the failed invariant and step that inferred lemmas cannot express, such as arithmetic."""
+
+    def __bool__(self) -> bool:
+        return self.answer is Answer.PROVED
+
+    def __repr__(self) -> str:
+        return f"<{', '.join(self.invariants)} of {self.model}: {self.answer.value}>"
+
+    def named(self, model: str) -> Proof:
+        """Return the proof and its traces under the model's command-line name."""
+        outcomes = (replace(each, trace=each.trace and replace(each.trace, model=model)) for each in self.outcomes)
+        violation = self.violation
+        if violation and violation.found:
+            violation = replace(violation, found=replace(violation.found, model=model))
+        return replace(self, model=model, outcomes=tuple(outcomes), violation=violation)
+
+    @property
+    def answer(self) -> Answer:
+        """The overall status. An interrupted proof, or one without obligations, is never proved."""
+        answers = {outcome.answer for outcome in self.outcomes}
+        if Answer.NOT_INDUCTIVE in answers or self.violation:
+            return Answer.NOT_INDUCTIVE
+        return Answer.PROVED if answers == {Answer.PROVED} and not self.interrupted else Answer.UNKNOWN
+
+    @property
+    def outcome(self) -> ProofOutcome:
+        """The conclusion. Unlike `answer`, it tells a false invariant from lemmas that are too weak."""
+        if self.violation:
+            return ProofOutcome.VIOLATED
+        return ProofOutcome.PROVED if self else ProofOutcome.NOT_PROVED
+
+    @property
+    def bounds(self) -> tuple[str, ...]:
+        """The integer parameters that keep their value, such as `servers=3`, followed by `limits`."""
+        kept = ((name, value) for name, value in self.parameters.items() if name not in (*self.unbounded, *self.any))
+        return (*(f"{name}={value}" for name, value in kept if type(value) is int), *self.limits)
+
+    @property
+    def failure(self) -> ObligationResult | None:
+        """The first of `failures`, if any."""
+        return next(iter(self.failures), None)
+
+    @property
+    def failures(self) -> tuple[ObligationResult, ...]:
+        """The failed obligations, with initiation first."""
+        failed = (o for o in self.outcomes if o.answer is Answer.NOT_INDUCTIVE)
+        return tuple(sorted(failed, key=lambda outcome: outcome.obligation.part != "initiation"))

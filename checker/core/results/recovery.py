@@ -1,0 +1,41 @@
+"""The coverage and outcome of a recovery check."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from ....traces.show import format_bounds
+from .coverage import ANY, Parameters
+
+
+@dataclass(frozen=True)
+class RecoveryResult:
+    """The check of one recovery goal."""
+
+    goal: str
+    """The name of the goal."""
+    parameters: Parameters
+    """The bounds within which start states were enumerated, or those of the counterexample."""
+    states: int = 0
+    """The start states within these bounds that met the precondition and were checked."""
+    exhaustive: bool = False
+    """Whether every reachable state within these bounds can recover."""
+    sampled: int = 0
+    """The further start states, taken from random walks at wider bounds."""
+    undecided: int = 0
+    """The start states whose search ran out of budget."""
+    certain: bool | None = None
+    """For a stuck state, whether a bound is ruled out as the cause. None if no state is stuck."""
+    headroom: int = 0
+    """The amount by which bounds were raised before a state counted as stuck."""
+    down: tuple[str, ...] = ()
+    """The processes that stay down in the counterexample."""
+
+    def __str__(self) -> str:
+        if self.certain is not None:
+            return f"{self.goal}: stuck ({'certain' if self.certain else f'suspected, headroom {self.headroom}'})"
+        bounds = format_bounds({name: value for name, value in self.parameters.items() if value is not ANY}, str)
+        scope = f"all {self.states:,} start states" if self.exhaustive else f"the first {self.states:,} start states"
+        sampled = f", and {self.sampled:,} sampled at wider bounds" if self.sampled else ""
+        outcome = f"undecided in {self.undecided:,} of" if self.undecided else "reachable from"
+        return f"{self.goal}: {outcome} {scope}{f' ({bounds})' if bounds else ''}{sampled}"

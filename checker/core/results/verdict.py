@@ -1,0 +1,150 @@
+"""The verdict of a result, and its coverage. No other code sets either.
+
+Other code supplies evidence: the violations that an engine found, whether its search finished, the log of the runs, and
+doubts. A pass needs a finished search. Only the functions here remove a doubt, and none of them can restore a pass
+without other evidence.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
+
+from ....traces.show import format_bounds, pluralise
+from ...runtime.stop import COMPLETED, StopReason
+from ..runs import Log, Outcome, Scope, Search, covers
+from ..statistics import Statistics
+from .claims import build_coverage, merge_usage
+from .omissions import list_fallbacks, list_gaps, list_simulated, list_unfinished, list_unraised
+from .result import Doubt, Result, Verdict
+
+UNDECIDED = Verdict.INCONCLUSIVE
+"""The verdict with which a result is created."""
+
+NO_EVIDENCE = "no search explored all states"
+
+
+def decide(
+    result: Result,
+    doubts: Iterable[Doubt] = (),
+    log: Log | None = None,
+    scope: Scope | None = None,
+    expected: str = "",
+    *,
+    passes_on_sample: bool = False,
+) -> Result:
+    """Return a result with the verdict that the evidence allows.
+
+    With a `log`, the result is that of its main run, and gains the coverage of all runs within their `scope`. A
+    violation outranks every doubt, unless it is the `expected` one. Only a check that `passes_on_sample`, as that of
+    recovery does, can hold without an exhaustive search.
+    """
+    has_failed = any(each.name != expected for each in result.violations)
+    if log is not None and scope is not None:
+        result = _with_log(result, log, scope, has_failed=has_failed)
+        doubts = *_doubts_about(log, expected), *doubts
+    if has_failed:
+        return replace(result, verdict=Verdict.VIOLATED)
+    if every := (*result.doubts, *doubts):
+        return _withdraw(result, every)
+    if result.violations:
+        return replace(result, verdict=Verdict.VIOLATED)
+    if not (result.exhaustive or passes_on_sample):
+        return _withdraw(result, (Doubt(NO_EVIDENCE),))
+    return replace(result, verdict=Verdict.HOLDS)
+
+
+def restate(result: Result, doubts: Sequence[Doubt], expected: str = "") -> Result:
+    """Decide again with other doubts in place of the result's own. There must be one, so it cannot lead to a pass."""
+    assert doubts
+    return decide(replace(result, doubts=()), doubts, expected=expected)
+
+
+def as_sample(result: Result) -> Result:
+    """Return the result of a search that only supplied states to another check, which has a verdict of its own.
+
+    The search's limit and its vacuity say nothing about that check, and neither does its end.
+    """
+    return replace(result, verdict=UNDECIDED, violations=(), doubts=(), exhaustive=False)
+
+
+def as_finished(result: Result, searches: Sequence[Statistics]) -> Result:
+    """Return the merged result of several runs as exhaustive, if there are `searches` among them and all finished."""
+    if not searches or not all(each.complete for each in searches):
+        return result
+    return replace(result, exhaustive=True, stop_reason=StopReason.COMPLETED, doubts=())
+
+
+def _withdraw(result: Result, doubts: tuple[Doubt, ...]) -> Result:
+    """Return the inconclusive result, with the first doubt as its reason."""
+    result = replace(result, verdict=Verdict.INCONCLUSIVE, reason=str(doubts[0].reason), doubts=doubts)
+    if not all(each.is_partial for each in doubts):
+        held = [name for name, each in result.properties.items() if each is Verdict.HOLDS]
+        result = replace(result, properties={**result.properties, **dict.fromkeys(held, Verdict.INCONCLUSIVE)})
+    if stops := [each.stop for each in doubts if each.stop is not StopReason.COMPLETED]:
+        is_interrupted = result.interrupted or StopReason.INTERRUPTED in stops
+        stop_reason = StopReason.INTERRUPTED if is_interrupted else stops[0]
+        result = replace(result, exhaustive=False, stop_reason=stop_reason, interrupted=is_interrupted)
+    return replace(result, unconfirmed=next((each.trace for each in doubts if each.trace), None))
+
+
+def _with_log(result: Result, log: Log, scope: Scope, *, has_failed: bool) -> Result:
+    coverage = build_coverage(log, scope)
+    warnings = list(list_fallbacks(log))
+    if not has_failed:
+        result = merge_usage(result, log, scope)
+        warnings += list_gaps(log)
+        if not result.doubts:
+            warnings += list_unfinished(log)
+    if not result.violations:
+        warnings += list_simulated(coverage)
+        warnings += list_unraised(scope)
+    if log.stop.reason is StopReason.INTERRUPTED:
+        result = replace(result, interrupted=True, stop_reason=StopReason.INTERRUPTED)
+    elif log.stop and result.exhaustive and not result.violations and not (coverage.is_final and coverage.minimum_met):
+        result = replace(result, stop_reason=log.stop.reason)
+    return replace(result, coverage=coverage, warnings=tuple(dict.fromkeys((*result.warnings, *warnings))))
+
+
+def _doubts_about(log: Log, expected: str) -> Iterator[Doubt]:
+    """Yield the reasons that these runs are no pass."""
+    for number, outcome in enumerate(log.outcomes):
+        if outcome.unconfirmed and not any(_refutes(later, outcome) for later in log.outcomes[number:]):
+            yield doubt_unconfirmed(outcome)
+        if outcome.is_untraced and outcome.result is not None:
+            yield from outcome.result.doubts
+    lost = (each.stop for each in log.outcomes if each.stop.reason is StopReason.WORKER_LOST)
+    if stop := next(lost, COMPLETED):
+        yield Doubt(stop, stop.reason)
+    elif capped := [each for each in log.outcomes if each.capped and each.run.is_required]:
+        bounds = format_bounds(capped[0].run.parameters)
+        yield Doubt(f"{capped[0].capped} in a required search{f', with {bounds}' * bool(bounds)}", StopReason.STATES)
+    elif log.stop.reason is StopReason.VIOLATION:  # that of another phase, which has yet to confirm it
+        yield Doubt(log.stop, log.stop.reason)
+    elif (stop := log.shortfall) and not log.is_timed:
+        yield Doubt(f"{stop} before the required searches finished", stop.reason)
+    # The caller normally reports such a run itself. If it does not, the violation must still prevent a pass.
+    for result in log.results:
+        for violation in result.violations:
+            if violation.name != expected:
+                yield Doubt(f"{violation.name} is violated with {format_bounds(result.parameters)}")
+
+
+def _refutes(later: Outcome, suspect: Outcome) -> bool:
+    """Return whether an outcome shows that the protocol's own network has no violation at the suspect's bounds."""
+    run = later.run
+    is_roomy = isinstance(run, Search) and not run.any_messages and run.capacity >= suspect.needs
+    return is_roomy and later.is_exhaustive and covers(run.parameters, suspect.run.parameters, ())
+
+
+def doubt_unconfirmed(outcome: Outcome) -> Doubt:
+    """Return the doubt that a counterexample on the unbounded network leaves until a search refutes it."""
+    trace = outcome.unconfirmed
+    assert trace is not None
+    room = f" with {pluralise(outcome.needs, 'message')} in flight" if outcome.needs else ""
+    reason = (
+        f"{trace.violated or 'a step'} fails with {format_bounds(outcome.run.parameters)} if the network can repeat "
+        f"messages, and no search of the protocol's own network{room} finished; "
+        "check those bounds with -p, or add --time and a message bound to check that network alone"
+    )
+    return Doubt(reason, StopReason.STATES, trace=trace)

@@ -1,0 +1,56 @@
+"""Warnings that the checker itself has to recognise."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from enum import Enum, auto
+
+from ....models.language import Place
+
+
+class WarningKind(Enum):
+    """The finding that a warning reports."""
+
+    OTHER = auto()
+    IDLE_STEP = auto()
+    VACUOUS_PROPERTY = auto()
+    ENGINE_FALLBACK = auto()
+    RARE_FALLBACK = auto()
+    """Steps that the reference engine took because that was faster than starting again. No work was removed."""
+    NETWORK_FALLBACK = auto()
+    SYMMETRY_FALLBACK = auto()
+
+
+ENGINE_FALLBACKS = WarningKind.ENGINE_FALLBACK, WarningKind.RARE_FALLBACK
+
+
+class TaggedWarning(str):
+    """A warning with its kind. Code branches on the attributes; the text is for users.
+
+    A subclass of `str` because `Result.warnings` holds strings. `subject` is the step or property, or the cause of a
+    fallback, and `place` is the line responsible.
+    """
+
+    kind: WarningKind
+    subject: str
+    place: Place | None
+
+    def __new__(
+        cls, text: str, kind: WarningKind = WarningKind.OTHER, subject: str = "", place: Place | None = None
+    ) -> TaggedWarning:
+        warning = super().__new__(cls, text)
+        warning.kind, warning.subject, warning.place = kind, subject, place
+        return warning
+
+
+def select_warnings(warnings: Iterable[str], *kinds: WarningKind) -> list[TaggedWarning]:
+    """Return the warnings of these kinds."""
+    return [each for each in warnings if isinstance(each, TaggedWarning) and each.kind in kinds]
+
+
+def drop_warnings(warnings: Iterable[str], kind: WarningKind, subjects: Iterable[str]) -> tuple[str, ...]:
+    """Return the warnings without those of a kind that concern one of the `subjects`."""
+    dropped = {(kind, subject) for subject in subjects}
+    return tuple(
+        each for each in warnings if not isinstance(each, TaggedWarning) or (each.kind, each.subject) not in dropped
+    )

@@ -1,0 +1,1 @@
+"""Visualisation of results: state graphs and notebook output."""

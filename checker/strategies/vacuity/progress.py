@@ -1,0 +1,103 @@
+"""Detect a model that is safe only because it never elects a leader or decides anything."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from dataclasses import replace
+
+from ....models.language import ModelError, Protocol
+from ....models.semantics import System
+from ....models.semantics.lineage import baselines, is_bundled_protocol
+from ....models.semantics.properties import properties
+from ...core.failures import ModelFailed
+from ...core.results.result import Doubt, Result, Verdict
+from ...core.results.verdict import decide
+
+BoundedSearch = Callable[[Protocol, Sequence[str], int], Result]
+"""Check the named properties at the protocol's own parameters, visiting at most the given number of states."""
+
+MAX_STATES = 300_000
+"""State limit of an auxiliary search. The baseline gets more if the candidate change has many states."""
+
+
+def require_progress(result: Result, protocol: Protocol, search: BoundedSearch, expected: str = "") -> Result:
+    """Turn *holds* into *inconclusive* if a required property is vacuous and the bounds do not explain it."""
+    model = type(protocol)
+    has_failed = any(each.name != expected for each in result.violations)
+    is_open = has_failed or not result.exhaustive or not all(each.is_vacuity for each in result.doubts)
+    # A bundled protocol is its own baseline, which explains whatever it leaves vacuous.
+    if is_open or result.beginning or result.without or is_bundled_protocol(model):
+        return result
+    baseline = _baseline(protocol)
+    required = _required(protocol, is_candidate=baseline is not None)
+    vacuous = _vacuous(result, required)
+    if not vacuous and (unselected := [name for name in required if name not in result.properties]):
+        vacuous, unknown = _probe(_at_explored_bounds(protocol, result), unselected, search)
+        if unknown:
+            warning = f"progress is not confirmed: the search for a state that exercises {', '.join(unknown)} gave up"
+            result = replace(result, warnings=(*result.warnings, warning))
+    if baseline is None:
+        # Bounds below the model's defaults may be meant to isolate one phase, such as elections.
+        if vacuous != required and _is_scaled_down(protocol):
+            return result
+    elif shared := [each.name for each in properties(System(baseline).shape) if each.name in vacuous]:
+        with suppress(ModelError):  # A baseline that fails at run time explains nothing.
+            excused = _vacuous(search(baseline, shared, max(MAX_STATES, 4 * result.distinct_states)), shared)
+            vacuous = [name for name in vacuous if name not in excused]
+    if not vacuous:
+        return result
+    reason = (
+        f"the protocol makes no progress: no reachable state exercises {', '.join(vacuous)}; "
+        "look for a guard that is never true, or raise the bounds"
+    )
+    return decide(result, [Doubt(reason)], expected=expected)
+
+
+def _probe(protocol: Protocol, names: Sequence[str], search: BoundedSearch) -> tuple[list[str], list[str]]:
+    """Return the unselected properties that are vacuous, and those for which a search could not decide that."""
+    try:
+        probe = search(protocol, names, MAX_STATES)
+    except ModelFailed:  # a property that the user left out must not fail the check
+        return [], list(names)
+    return _vacuous(probe, names), [name for name in names if name in probe.unexercised and not probe.exhaustive]
+
+
+def _baseline(protocol: Protocol) -> Protocol | None:
+    """Return the unchanged protocol at the same parameters, if there is one that accepts them."""
+    for model in baselines(type(protocol)):
+        known = {*model._clusters, *model._defaults}
+        with suppress(ModelError):
+            baseline = model(**{name: value for name, value in protocol.parameters.items() if name in known})
+            if properties(System(baseline).shape):
+                return baseline
+    return None
+
+
+def _required(protocol: Protocol, *, is_candidate: bool) -> list[str]:
+    """Return the properties that must not be vacuous: the marked ones, else all for a candidate change."""
+    witnessed = [each for each in properties(System(protocol).shape) if each.witness and not each.lemma]
+    marked = [each.name for each in witnessed if each.required]
+    return marked or [each.name for each in witnessed if is_candidate]
+
+
+def _vacuous(result: Result, names: Sequence[str]) -> list[str]:
+    if result.interrupted and result.verdict is not Verdict.HOLDS:
+        raise KeyboardInterrupt
+    if not result.exhaustive:
+        return []
+    # A waived rule may be violated, and still have a witness that nothing reaches.
+    broken = {each.name for each in result.violations}.intersection(result.unexercised)
+    if result.doubts:  # No property holds, whether or not its own witness was reached.
+        return [name for name in names if name in result.unexercised]
+    return [name for name in names if name in broken or result.properties.get(name) is Verdict.INCONCLUSIVE]
+
+
+def _at_explored_bounds(protocol: Protocol, result: Result) -> Protocol:
+    raised = {name: value for name, value in result.parameters.items() if isinstance(value, int)}
+    return protocol.with_parameters(**raised)
+
+
+def _is_scaled_down(protocol: Protocol) -> bool:
+    defaults = protocol._defaults.items()
+    return any(type(default) is int and protocol.parameters[name] < default for name, default in defaults)
