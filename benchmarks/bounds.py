@@ -43,7 +43,7 @@ from quorate.checker.frontend import compile_model
 from quorate.checker.loading.bundled import everything
 from quorate.checker.runtime.pool import map_unordered, run_forked
 from quorate.checker.strategies.auto_bounds.driver import AutomaticCheck
-from quorate.checker.strategies.bounds import Bounds
+from quorate.checker.strategies.bounds.choices import Bounds
 from quorate.checker.strategies.query import SearchQuery
 from quorate.checker.strategies.scheduler import Scheduler, Work, is_violation
 from quorate.models.language import Process, Protocol

@@ -15,10 +15,10 @@ if TYPE_CHECKING:
     from .pipeline.api import check, check_for, simulate
     from .pipeline.proving.api import bmc, prove
     from .runtime.stop import StopReason
-    from .strategies.replay import replay
-    from .strategies.shrinking import shrink
-    from .strategies.test_generation import Tour, tour
-    from .strategies.trace_migration import Refound, refind
+    from .strategies.traces.replay import replay
+    from .strategies.traces.shrinking import shrink
+    from .strategies.traces.test_generation import Tour, tour
+    from .strategies.traces.trace_migration import Refound, refind
     from .workflows.mutation.analysis import mutate
     from .workflows.mutation.result import Fate, Mutation
 else:

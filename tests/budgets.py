@@ -10,9 +10,10 @@ from quorate.checker.pipeline import budget, execute, recovery
 from quorate.checker.pipeline.diagnosis import explosion
 from quorate.checker.pipeline.recovery import is_checked_by_default
 from quorate.checker.runtime.deadline import Deadline
-from quorate.checker.strategies import scheduler, shrinking
+from quorate.checker.strategies import scheduler
 from quorate.checker.strategies.auto_bounds import driver, raising, required
 from quorate.checker.strategies.auto_bounds.long_walks import LongWalks
+from quorate.checker.strategies.traces import shrinking
 
 AMPLE = 600.0
 """Seconds that no passing test uses up."""

@@ -22,7 +22,7 @@ from ..reporting.console import keep_verdict, print_stderr, print_stdout
 from ..reporting.output import require_folder
 from ..reporting.trace_files import save_in_folder
 from ..reporting.wrapping import fit_terminal
-from ..strategies.test_generation import CoverageTarget, Tour, tour
+from ..strategies.traces.test_generation import CoverageTarget, Tour, tour
 from . import options
 from .command import Subcommand
 from .driver import CHECK_RENDERER, OutputOptions, run_and_report

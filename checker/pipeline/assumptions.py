@@ -6,9 +6,9 @@ from dataclasses import replace
 
 from ...models.language import ModelError
 from ..core import Doubt, Result, Verdict, decide
-from ..strategies.assumptions import find_masking, has_inherited_assumptions
-from ..strategies.bounds import Bounds
+from ..strategies.bounds.choices import Bounds
 from ..strategies.problem import CompiledProblem
+from ..strategies.vacuity.assumptions import find_masking, has_inherited_assumptions
 from .plan import Plan, is_exact
 from .request import BoundsMode
 

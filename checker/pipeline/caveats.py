@@ -9,7 +9,7 @@ from ..core import Result, Verdict
 from ..ir import Program
 from ..ir.literal_bounds import literal_bounds
 from ..ir.roles import ParameterRole, classify_parameters
-from ..strategies.bounds import Bounds
+from ..strategies.bounds.choices import Bounds
 from .commands import exceeds_capacity
 from .plan import Plan, exact_options, message_parameters, names_message_bounds, storage_options
 from .request import BoundsMode

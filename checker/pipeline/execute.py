@@ -24,20 +24,20 @@ from ..runtime.cache import caching_on_disk
 from ..runtime.deadline import Deadline
 from ..strategies.auto_bounds.driver import AutomaticCheck, count_workers, search_with_automatic_bounds
 from ..strategies.auto_bounds.long_walks import LongWalks
-from ..strategies.bounds import Bounds
+from ..strategies.bounds.choices import Bounds
 from ..strategies.exhaustive import explore
-from ..strategies.idle_faults import warn_about_idle_faults
 from ..strategies.problem import CompiledProblem, build_problem, compile_problem
-from ..strategies.pruned_steps import explain_pruned_steps
 from ..strategies.query import SearchQuery
 from ..strategies.recovery.bounds import recovery_bounds
 from ..strategies.recovery.search import StuckSearch, describe_stuck, is_answer
 from ..strategies.scheduler import Scheduler, Series, Work, alone, is_violation
-from ..strategies.shrinking import shrink_result
 from ..strategies.simulation import run_simulation
+from ..strategies.traces.shrinking import shrink_result
 from ..strategies.unbounded_network import check_unbounded_with_fallback
+from ..strategies.vacuity.confirmation import confirm_precondition
+from ..strategies.vacuity.idle_faults import warn_about_idle_faults
 from ..strategies.vacuity.progress import require_progress
-from ..strategies.witnesses import confirm_precondition
+from ..strategies.vacuity.pruned_steps import explain_pruned_steps
 from .assumptions import require_fair_assumptions
 from .budget import explicit_seconds
 from .caveats import list_caveats, list_literals
@@ -352,7 +352,9 @@ def _resume_if_started(search: SearchPlan, request: CheckRequest) -> SearchPlan:
 def _explore(search: SearchPlan, compiled: CompiledProblem, options: Options) -> Result:
     """Explore the state space within fixed bounds."""
     if search.scale is not None:
-        from ..strategies.sharded import explore_sharded  # imports numpy, which takes longer than a small check
+        from ..strategies.checkpoints.sharded import (
+            explore_sharded,  # imports numpy, which takes longer than a small check
+        )
 
         return explore_sharded(search.scale, search.engine, compiled, options, any_messages=search.unbounded_network)
     if search.unbounded_network:

@@ -13,7 +13,7 @@ from ..ir.changes import changed_classes, unchanged_protocols
 from ..ir.roles import ParameterRole
 from ..runtime.deadline import Deadline
 from ..strategies.auto_bounds.required import is_small
-from ..strategies.bounds import Bounds
+from ..strategies.bounds.choices import Bounds
 from ..strategies.recovery.search import RecoveryBudget
 from .budget import share_seconds
 from .plan import Plan, choose_bounds, plan_searches

@@ -12,9 +12,9 @@ from .. import ir
 from ..core import Doubt, Limits, Options, Parameters, Progress, Result, TracePrefix, Verdict, decide
 from ..core.results.warning import WarningKind, drop_warnings
 from ..frontend import compile_model
-from ..strategies.bounds import Bounds
-from ..strategies.idle_faults import warn_about_idle_faults
+from ..strategies.bounds.choices import Bounds
 from ..strategies.problem import build_problem
+from ..strategies.vacuity.idle_faults import warn_about_idle_faults
 from .budget import temporal_budget
 from .caveats import list_caveats, list_literals
 from .commands import follow_up_arguments
@@ -64,8 +64,8 @@ def check_temporal_properties(
 
 def _check(planned: Plan, program: ir.Program, names: Sequence[str], share: float, progress: Progress) -> Result:
     """Check temporal properties in memory, on a bounded network and without symmetry, whatever the plan uses."""
-    from ..strategies.temporal import check_temporal
-    from ..strategies.temporal_bounds import FOLLOWED_STATES, TemporalSearch
+    from ..strategies.temporal.raising import FOLLOWED_STATES, TemporalSearch
+    from ..strategies.temporal.search import check_temporal
 
     request, limits, begin = planned.request, planned.main.limits, TracePrefix.of(planned.request.begin)
     model, keep_going = type(planned.protocol), request.keep_going or bool(request.expected)

@@ -17,8 +17,8 @@ from ..engines.native.running import FALLBACK_CODES, run_natively
 from ..engines.reference import ReferenceExplorer, SubsumptionExplorer
 from ..ir import Program
 from ..runtime.supervisor import WorkerLost
+from .bounds.retransmission_bound import can_flood, explore_with_limit
 from .changes import taken_branches
-from .flooding import can_flood, explore_with_limit
 from .problem import CompiledProblem
 
 Engine = Literal["auto", "native", "reference"]

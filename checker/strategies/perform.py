@@ -27,13 +27,13 @@ from ..engines.native.engine import NativeWalker
 from ..engines.reference import Walker
 from ..runtime.deadline import Deadline
 from ..runtime.meter import measuring
-from .declared_clusters import replay_with_sizes
+from .bounds.unsupported import find_size_assertion, list_remainders
 from .exhaustive import explore, run_on_engine
 from .problem import CompiledProblem
 from .query import InvalidBounds, SearchQuery
 from .scheduler import is_violation
+from .traces.declared_clusters import replay_with_sizes
 from .unbounded_network import SpuriousTrace, UnconfirmedTrace, check_unbounded, with_room
-from .unsupported_bounds import find_size_assertion, list_remainders
 
 SLOW_ANALYSIS = "the analysis of the processes takes too long at higher bounds"
 

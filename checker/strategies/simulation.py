@@ -17,7 +17,7 @@ from ..core.runs import Outcome, Run, Walks
 from ..engines.native.engine import NativeWalker
 from ..engines.reference import Walker
 from ..runtime.deadline import Deadline
-from .bounds import Bounds
+from .bounds.choices import Bounds
 from .exhaustive import Engine, run_on_engine
 from .problem import CompiledProblem
 from .query import SearchQuery

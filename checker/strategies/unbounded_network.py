@@ -46,9 +46,9 @@ from ..reduction.builder import build_reduction
 from ..reduction.crashes import uncounted_faults, with_crashes_of
 from ..reduction.local_state_limit import explain_limit
 from .exhaustive import aborted_run
-from .idle_handlers import count_idle_handlers
 from .problem import CompiledProblem, has_safety_properties
-from .witnesses import confirm_witnesses
+from .vacuity.confirmation import confirm_witnesses
+from .vacuity.idle_handlers import count_idle_handlers
 
 CAPACITY_FACTOR = 3
 """The most by which the search that follows a spurious trace multiplies the capacity that the trace needs."""

@@ -17,7 +17,7 @@ from ..frontend import compile_model
 from ..loading.model import LoadedModel, load, load_recorded, options_for
 from ..loading.parameters import defaults, parse_parameter_values
 from ..loading.trace_matching import trace_matches_model, with_recorded_proofs
-from ..strategies.replay import replay
+from ..strategies.traces.replay import replay
 
 
 class TracePath(NamedTuple):

@@ -8,8 +8,9 @@ from pathlib import Path
 import pytest
 
 from quorate.checker.engines.distributed import manifest
-from quorate.checker.strategies import checkpoint_identity, sharded
-from quorate.checker.strategies.checkpoint_upgrade import MIGRATION_WARNING
+from quorate.checker.strategies.checkpoints import identity as checkpoint_identity
+from quorate.checker.strategies.checkpoints import sharded
+from quorate.checker.strategies.checkpoints.upgrade import MIGRATION_WARNING
 
 from .record import CHECKPOINTS, DEPTH, HERE, run
 

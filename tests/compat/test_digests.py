@@ -6,7 +6,7 @@ import pytest
 
 from quorate.checker.frontend import compile_model
 from quorate.checker.ir.digest import semantic_digest
-from quorate.checker.strategies.checkpoint_equivalents import as_released
+from quorate.checker.strategies.checkpoints.equivalents import as_released
 
 from ..frontend.test_everyday import source_of
 from ..native.lowering import load

@@ -4,7 +4,7 @@ import pytest
 
 from quorate.checker import check
 from quorate.checker.frontend import compile_model
-from quorate.checker.strategies.checkpoint_equivalents import as_released
+from quorate.checker.strategies.checkpoints.equivalents import as_released
 from quorate.models.language import Cluster, Ref, cluster, rank, require
 from quorate.models.zab import Server, Zab
 

@@ -12,7 +12,8 @@ from quorate.checker.core.results.temporal import TemporalCoverage
 from quorate.checker.frontend.caching import translations
 from quorate.checker.pipeline import execute, plan, temporal
 from quorate.checker.reporting.formats import ReportCase
-from quorate.checker.strategies import problem, temporal_bounds
+from quorate.checker.strategies import problem
+from quorate.checker.strategies.temporal import raising as temporal_bounds
 from quorate.models.language import always_eventually, design_rule, invariant, recovery_goal
 from quorate.models.semantics import instance
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from quorate.checker import check, check_for
-from quorate.checker.strategies.assumptions import find_masking
+from quorate.checker.strategies.vacuity.assumptions import find_masking
 from quorate.models.language import (
     Cluster,
     Crash,

@@ -8,8 +8,8 @@ from quorate.checker.loading import bundled
 from quorate.checker.loading.model import load
 from quorate.checker.pipeline.plan import plan_searches
 from quorate.checker.pipeline.request import CheckRequest
-from quorate.checker.strategies import flooding
-from quorate.checker.strategies.replay import replay
+from quorate.checker.strategies.bounds import retransmission_bound as flooding
+from quorate.checker.strategies.traces.replay import replay
 from quorate.models.language import Bag, Fifo, ModelError, Ref
 from quorate.models.paxos.multi_paxos import Commit, MultiPaxos, Replica
 from quorate.models.semantics import System

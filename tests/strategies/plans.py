@@ -9,7 +9,7 @@ from quorate.checker.frontend import compile_model
 from quorate.checker.strategies.auto_bounds import driver, required
 from quorate.checker.strategies.auto_bounds.budget import within
 from quorate.checker.strategies.auto_bounds.long_walks import LongWalks
-from quorate.checker.strategies.bounds import Bounds
+from quorate.checker.strategies.bounds.choices import Bounds
 from quorate.checker.strategies.perform import perform
 from quorate.checker.strategies.query import SearchQuery
 from quorate.checker.strategies.scheduler import Scheduler, Work

@@ -12,7 +12,7 @@ from quorate.checker.core.runs import Outcome, Search, covers
 from quorate.checker.frontend import compile_model
 from quorate.checker.ir.roles import ParameterRole, classify_parameters
 from quorate.checker.strategies.auto_bounds.raising import TINY_SEARCH, raise_bounds
-from quorate.checker.strategies.bounds import Bounds
+from quorate.checker.strategies.bounds.choices import Bounds
 from quorate.models.language import Protocol
 from quorate.models.paxos.flexible_paxos import FlexiblePaxos
 from quorate.models.raft import Raft

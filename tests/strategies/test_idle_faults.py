@@ -8,7 +8,7 @@ from quorate.checker import check
 from quorate.checker.core.results.warning import WarningKind, select_warnings
 from quorate.checker.pipeline.execute import run_check
 from quorate.checker.pipeline.request import CheckRequest
-from quorate.checker.strategies import idle_faults
+from quorate.checker.strategies.vacuity import idle_faults
 from quorate.models.language import (
     Bag,
     Byzantine,

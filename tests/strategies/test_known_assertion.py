@@ -10,9 +10,9 @@ import pytest
 from quorate.checker.core import Options, Result, Scale, StopReason, WalkOptions, assertion_place
 from quorate.checker.engines.native.engine import NativeWalker
 from quorate.checker.engines.reference import Walker
+from quorate.checker.strategies.checkpoints.sharded import explore_sharded
 from quorate.checker.strategies.exhaustive import explore, run_on_engine
 from quorate.checker.strategies.problem import compile_problem
-from quorate.checker.strategies.sharded import explore_sharded
 from quorate.checker.strategies.unbounded_network import check_unbounded
 from quorate.models.language import (
     Bag,

@@ -9,7 +9,7 @@ import pytest
 from quorate.checker import Limits, Violation, shrink, simulate
 from quorate.checker.frontend import compile_model
 from quorate.checker.ir.roles import ParameterRole, classify_parameters
-from quorate.checker.strategies import shortest_trace
+from quorate.checker.strategies.traces import shortest_trace
 from quorate.models.language import Protocol, Range, action, constraint, invariant, require, shared
 from quorate.models.mutants import MUTANTS
 from quorate.models.paxos.flexible_paxos import FlexiblePaxos

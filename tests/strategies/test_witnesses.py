@@ -8,9 +8,10 @@ import pytest
 
 from quorate.checker import Limits, Scale, Verdict, check
 from quorate.checker.core import Options, UnsoundReduction
-from quorate.checker.strategies import probes, witnesses
-from quorate.checker.strategies.probes import Probe
 from quorate.checker.strategies.problem import compile_problem
+from quorate.checker.strategies.vacuity import confirmation as witnesses
+from quorate.checker.strategies.vacuity import probes
+from quorate.checker.strategies.vacuity.probes import Probe
 from quorate.models.language import (
     Bag,
     Cluster,

@@ -3,7 +3,7 @@
 import pytest
 
 from quorate.checker import Verdict, check, check_for
-from quorate.checker.strategies import beyond_bounds
+from quorate.checker.strategies.temporal import beyond_bounds
 
 from . import bounded
 

@@ -15,7 +15,7 @@ from quorate.checker.core import SelfCheckFailed
 from quorate.checker.engines.native import graph_code
 from quorate.checker.engines.native.engine import graph
 from quorate.checker.engines.native.lower.errors import NotNative
-from quorate.checker.strategies import temporal_bounds
+from quorate.checker.strategies.temporal import raising as temporal_bounds
 from quorate.models.language import ModelError
 from quorate.testing import assert_holds
 

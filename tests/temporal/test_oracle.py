@@ -15,7 +15,7 @@ from quorate.checker import check
 from quorate.checker.core import Options, Problem, symmetry_of
 from quorate.checker.frontend import compile_model
 from quorate.checker.strategies.problem import CompiledProblem
-from quorate.checker.strategies.temporal import check_temporal
+from quorate.checker.strategies.temporal.search import check_temporal
 from quorate.models.semantics import PropertyEvaluator, System
 
 from ..examples import examples

@@ -9,11 +9,11 @@ import pytest
 from quorate.checker.core import ANY
 from quorate.checker.core.focus import Focus
 from quorate.checker.core.runs import Outcome, Search
-from quorate.checker.strategies import shrinking
 from quorate.checker.strategies.auto_bounds.budget import within
 from quorate.checker.strategies.auto_bounds.driver import AutomaticCheck
 from quorate.checker.strategies.auto_bounds.long_walks import LONG_STEPS, LONG_WALKS, LongWalks
 from quorate.checker.strategies.scheduler import Scheduler, Work, is_violation
+from quorate.checker.strategies.traces import shrinking
 from quorate.models.mutants.raft_timed_lease import RestartForgetsPromise, ResumesAfterTransfer
 from quorate.models.raft.lease import LeaseRaft
 from quorate.models.raft.timed_lease import TimedLeaseRaft, TimedLeaseServer

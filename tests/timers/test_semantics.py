@@ -7,7 +7,7 @@ import pytest
 from quorate.checker import bmc, check, check_for, prove, replay, simulate
 from quorate.checker.core import ModelFailed
 from quorate.checker.pipeline import real_time
-from quorate.checker.strategies import shrinking
+from quorate.checker.strategies.traces import shrinking
 from quorate.models.language import ModelError
 from quorate.traces import read
 from quorate.traces.partial_replay import PartialReplayer

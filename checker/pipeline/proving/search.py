@@ -29,12 +29,12 @@ from ...engines.reference.sampling import Survey, survey
 from ...ir.roles import ParameterRole
 from ...runtime.deadline import Deadline
 from ...strategies.auto_bounds.driver import AutomaticCheck, count_workers
-from ...strategies.bounds import Bounds
+from ...strategies.bounds.choices import Bounds
 from ...strategies.exhaustive import explore
 from ...strategies.problem import CompiledProblem
 from ...strategies.query import SearchQuery
 from ...strategies.scheduler import Scheduler
-from ...strategies.shrinking import shrink_result
+from ...strategies.traces.shrinking import shrink_result
 from .goal import ProofGoal
 
 WIDENINGS = (1, 2, 4, 8)

@@ -10,7 +10,7 @@ from ....models.language.protocol import explicit_parameters
 from ...core import Parameters
 from ...core.runs import Outcome, Run, Search, is_within
 from ...ir.roles import ParameterRole
-from ..bounds import Bounds
+from ..bounds.choices import Bounds
 from .budget import Plan
 from .series import Known, Point, confirming, least_bounds, on_network_of, search
 

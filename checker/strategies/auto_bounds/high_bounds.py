@@ -16,7 +16,7 @@ from ...engines.native.layout.state import StateLayout
 from ...engines.native.running import SLOTS
 from ...ir import Program
 from ...ir.roles import ParameterRole, history_only_bounds
-from ..bounds import Bounds
+from ..bounds.choices import Bounds
 from .series import least_bounds
 
 ROUNDS = 15

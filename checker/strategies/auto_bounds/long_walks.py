@@ -24,7 +24,7 @@ from ...core import Doubt, Parameters
 from ...core.focus import Focus
 from ...core.runs import Outcome, Walks, covers, reached_by
 from ...ir.roles import ParameterRole, compared_literals
-from ..bounds import Bounds
+from ..bounds.choices import Bounds
 from ..changes import Change
 from ..query import SearchQuery
 from ..unbounded_network import has_messages

@@ -12,7 +12,7 @@ from ...core import Parameters
 from ...core.results.claims import main_search
 from ...core.runs import Outcome, Search, Walks
 from ...ir.roles import ParameterRole
-from ..bounds import Bounds
+from ..bounds.choices import Bounds
 from .budget import Plan
 from .series import GROWTH, Known, on_network_of, search
 

@@ -15,7 +15,7 @@ from ...core.results.claims import LEADER_CHANGE
 from ...core.runs import WALK_STEPS, Outcome, Run, Search, Walks, covers
 from ...ir import Program, walk
 from ...ir.features import heard_classes
-from ..bounds import Bounds
+from ..bounds.choices import Bounds
 from ..query import SearchQuery
 from ..unbounded_network import has_messages
 from .budget import Plan

@@ -13,7 +13,7 @@ from typing import NamedTuple, TypeVar
 from ...core import Parameters
 from ...core.runs import Outcome, Run, Search, Walks, covers, is_within
 from ...ir.roles import ParameterRole
-from ..bounds import Bounds
+from ..bounds.choices import Bounds
 from ..unbounded_network import CAPACITY_FACTOR
 from .budget import Plan
 from .overtime import OVERTIME_SECONDS, persist

@@ -8,7 +8,7 @@ from ....traces.show import format_bounds, pluralise
 from ...core import Coverage, Parameters
 from ...core.runs import Outcome, Search
 from ...ir.roles import ParameterRole
-from ..bounds import Bounds
+from ..bounds.choices import Bounds
 from .budget import SECONDS_PER_STATE, Plan
 from .series import search
 

@@ -19,7 +19,7 @@ from ...runtime.deadline import Deadline
 from ...runtime.resources import available_memory
 from .. import scheduler
 from ..scheduler import Scheduler, Series, Work, alone
-from ..shrinking import shrink_result
+from ..traces.shrinking import shrink_result
 from .bounds import bound_names, raise_bounds
 from .counterexamples import build_finding
 from .jobs import Counterexample, Report, Search, Selection, Status, Walks

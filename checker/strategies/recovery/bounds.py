@@ -6,7 +6,7 @@ from ....models.language import Protocol
 from ....models.semantics.recovery import RecoveryBounds
 from ...ir import Program
 from ...ir.roles import ParameterRole, byzantine_thresholds, counter_bounds, time_constants
-from ..bounds import Bounds
+from ..bounds.choices import Bounds
 
 
 def recovery_bounds(program: Program, protocol: Protocol) -> RecoveryBounds:

@@ -17,7 +17,7 @@ from ....models.semantics.recovery import RecoveryChecker, RecoveryScope, Undeci
 from ....traces import Trace
 from ....traces.partial_replay import PartialReplayer
 from ...core import COMPLETED, Limits, ModelFailed, Statistics, Stop, run_until_stopped
-from ..declared_clusters import replay_with_sizes
+from ..traces.declared_clusters import replay_with_sizes
 from .detector import Effort, StuckDetector
 from .walks import list_initial_moments, take_walk
 

@@ -12,7 +12,7 @@ from ....traces.recovery import list_changed_fields
 from ....traces.show import format_bounds
 from ...frontend import compile_model
 from ...ir.roles import ParameterRole
-from ..bounds import Bounds
+from ..bounds.choices import Bounds
 
 _LEAST = {ParameterRole.CLUSTER: 2, ParameterRole.BOUND: 1, ParameterRole.SYMBOLS: 1}
 """The lowest value to suggest for each role. The budgets of faults and messages do not limit a recovery."""

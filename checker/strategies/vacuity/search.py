@@ -20,7 +20,7 @@ from ....traces.show import format_source_path, show
 from ...core import ModelFailed, Result
 from ...core.results.vacuity import describe_vacuous
 from ...ir import Program
-from ..bounds import Bounds
+from ..bounds.choices import Bounds
 from ..recovery.walks import list_initial_moments, take_walk
 from .derivation import Assignments, DerivedWitness, Slot, derive_witnesses
 from .expressions import never_any

@@ -31,8 +31,8 @@ from ....traces.export.viewer_data import build_viewer_data
 from ....traces.formatting import format_encoded_step
 from ...frontend import compile_model
 from ...ir.roles import ParameterRole, classify_parameters
-from ...strategies.replay import MAX_BOUND_INCREASES
-from ...strategies.replay import replay as replay_with_room
+from ...strategies.traces.replay import MAX_BOUND_INCREASES
+from ...strategies.traces.replay import replay as replay_with_room
 from .disabled import list_disabled_steps
 from .verdicts import PropertyStatus, PropertyVerdict, WalkEvaluator
 from .walks import MAX_LISTED_STEPS, StepIndices, WalkNavigator, format_walk, parse_walk

@@ -17,7 +17,7 @@ from ....models.semantics import Outcome, PropertyFailed, State, Step, System
 from ....traces.formatting import format_whole_step
 from ....traces.steps import encode_step
 from ...ir import Program
-from ...strategies.bounds import Bounds
+from ...strategies.bounds.choices import Bounds
 from ...strategies.recovery.walks import list_initial_moments, take_walk
 
 NEAREST_STATES = 300

@@ -22,10 +22,10 @@ from quorate.checker.pipeline import execute
 from quorate.checker.pipeline.real_time import without_impossible
 from quorate.checker.pipeline.vacuity import warn_about_vacuity
 from quorate.checker.runtime.meter import STEP_SECONDS
-from quorate.checker.strategies import shrinking
 from quorate.checker.strategies.auto_bounds import driver, overtime
 from quorate.checker.strategies.exhaustive import explore, run_on_engine
 from quorate.checker.strategies.problem import build_problem
+from quorate.checker.strategies.traces import shrinking
 from quorate.checker.strategies.unbounded_network import check_unbounded
 from quorate.models.semantics import Outcome, System
 from quorate.models.semantics.traversal import BreadthFirst

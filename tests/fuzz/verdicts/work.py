@@ -12,8 +12,9 @@ from quorate.checker.core.runs import WALK_STEPS, Walks
 from quorate.checker.pipeline import execute
 from quorate.checker.pipeline.proving import goal as proof_goal
 from quorate.checker.pipeline.proving import search as proof_search
-from quorate.checker.strategies import exhaustive, perform, probes, problem
+from quorate.checker.strategies import exhaustive, perform, problem
 from quorate.checker.strategies.auto_bounds import driver
+from quorate.checker.strategies.vacuity import probes
 
 from ...programs import compile_once
 

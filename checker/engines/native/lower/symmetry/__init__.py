@@ -1,6 +1,6 @@
 """Symmetry reduction: the `canon` kernel replaces a state with its canonical representative.
 
-The result matches the reference engine (`checker.core.symmetry.canonical`) cell for cell. Each orbit's members are sorted by
+The result matches the reference engine (`checker.core.symmetry`) cell for cell. Each orbit's members are sorted by
 signature. If the signatures are distinct or the orbit is exact, this gives a single image; otherwise every order of the
 tied members is tried. The smallest image is the representative.
 """

@@ -1,4 +1,4 @@
-"""Kernel that compares two images of a state, in the order defined by `checker.core.images`."""
+"""Kernel that compares two images of a state, in the order defined by `checker.core.symmetry.permutations`."""
 
 from __future__ import annotations
 

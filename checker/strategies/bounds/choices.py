@@ -7,18 +7,18 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property, reduce
 from random import Random
 
-from ...models.language import ModelError, Protocol
-from ...models.language.arithmetic import names_in
-from ...models.language.memo import once_per_check
-from ...models.language.parameters import dependent_parameters, source_parameters, without_derived
-from ...models.language.protocol import explicit_parameters, try_parameters
-from .. import ir
-from ..core import ANY, Parameters, Result
-from ..core.runs import Frontier, Scope
-from ..ir.literal_bounds import LiteralBound, literal_bounds
-from ..ir.parameter_uses import IN_STEPS, SILENT, ParameterUses, Use
-from ..ir.quorums import majority_groups
-from ..ir.roles import (
+from ....models.language import ModelError, Protocol
+from ....models.language.arithmetic import names_in
+from ....models.language.memo import once_per_check
+from ....models.language.parameters import dependent_parameters, source_parameters, without_derived
+from ....models.language.protocol import explicit_parameters, try_parameters
+from ... import ir
+from ...core import ANY, Parameters, Result
+from ...core.runs import Frontier, Scope
+from ...ir.literal_bounds import LiteralBound, literal_bounds
+from ...ir.parameter_uses import IN_STEPS, SILENT, ParameterUses, Use
+from ...ir.quorums import majority_groups
+from ...ir.roles import (
     ParameterRole,
     classify_parameters,
     counted_groups,
@@ -31,7 +31,7 @@ from ..ir.roles import (
     round_bound,
     time_constants,
 )
-from .resilience import Resilience, find_resilience
+from .byzantine_sizes import Resilience, find_resilience
 
 
 @dataclass(frozen=True)

@@ -8,10 +8,10 @@ from functools import cache
 from itertools import chain
 from typing import Any
 
-from ...models.language import Bag, Fifo
-from ...models.semantics import Envelope, State
-from ...models.semantics import domains as d
-from ...models.semantics.shape import Shape
+from ....models.language import Bag, Fifo
+from ....models.semantics import Envelope, State
+from ....models.semantics import domains as d
+from ....models.semantics.shape import Shape
 
 _Eraser = Callable[[Any], Hashable]
 

@@ -11,16 +11,16 @@ from contextlib import suppress
 from random import Random
 from typing import NamedTuple
 
-from ...models.language import ModelError, Protocol
-from ...models.language.decorators import MethodRole
-from ...models.language.errors import place_of
-from ...models.semantics import Outcome, State, Step, System
-from ...models.semantics.shape import methods_with_role
-from ...models.semantics.walks import advance, candidate_steps
-from ...traces import Moment
-from ...traces.show import format_source_path
-from ..ir.changes import unchanged_protocols
-from .recovery.walks import take_walk
+from ....models.language import ModelError, Protocol
+from ....models.language.decorators import MethodRole
+from ....models.language.errors import place_of
+from ....models.semantics import Outcome, State, Step, System
+from ....models.semantics.shape import methods_with_role
+from ....models.semantics.walks import advance, candidate_steps
+from ....traces import Moment
+from ....traces.show import format_source_path
+from ...ir.changes import unchanged_protocols
+from ..recovery.walks import take_walk
 
 WALKS = 60
 """The number of walks in the changed protocol. The unchanged one gets more, since a miss there is a false alarm."""

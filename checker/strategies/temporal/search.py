@@ -7,13 +7,13 @@ from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 
-from ...models.language import ModelError
-from ...models.language.temporal import Operator
-from ...models.semantics import PropertyFailed
-from ...models.semantics.temporal import Atom, Formula, TemporalSpecification
-from ...traces import Trace
-from ...traces.moments import Kind
-from ..core import (
+from ....models.language import ModelError
+from ....models.language.temporal import Operator
+from ....models.semantics import PropertyFailed
+from ....models.semantics.temporal import Atom, Formula, TemporalSpecification
+from ....traces import Trace
+from ....traces.moments import Kind
+from ...core import (
     Doubt,
     Finding,
     Findings,
@@ -31,24 +31,24 @@ from ..core import (
     run_until_stopped,
     verify_and_explain,
 )
-from ..core.labelled_graph import GOAL, PREMISE, LabelledGraph, PredicateFailed
-from ..core.results.temporal import VACUOUS, TemporalCoverage
-from ..engines.native.contract import FallbackRequired
-from ..engines.native.engine.cycles import Pattern
-from ..engines.native.engine.graph import NativeGraph
-from ..engines.native.engine.memory import RegionAllocator
-from ..engines.native.engine.program import Kernel
-from ..engines.native.engine.watch import run_cancellable
-from ..engines.native.fallbacks import FALLBACK_CODES, Attempt, FallbackLog, with_enough_room
-from ..engines.native.graph_code import compile_graph_kernels
-from ..engines.native.lower.errors import NotNative
-from ..engines.native.lower.kernel.sites import SITE
-from ..engines.reference.graph import ReferenceGraph
-from ..runtime.resources import available_memory, memory_used
-from .exhaustive import Engine, aborted_run, describe_engine_fallback
-from .flooding import can_flood, limit_network
+from ...core.labelled_graph import GOAL, PREMISE, LabelledGraph, PredicateFailed
+from ...core.results.temporal import VACUOUS, TemporalCoverage
+from ...engines.native.contract import FallbackRequired
+from ...engines.native.engine.cycles import Pattern
+from ...engines.native.engine.graph import NativeGraph
+from ...engines.native.engine.memory import RegionAllocator
+from ...engines.native.engine.program import Kernel
+from ...engines.native.engine.watch import run_cancellable
+from ...engines.native.fallbacks import FALLBACK_CODES, Attempt, FallbackLog, with_enough_room
+from ...engines.native.graph_code import compile_graph_kernels
+from ...engines.native.lower.errors import NotNative
+from ...engines.native.lower.kernel.sites import SITE
+from ...engines.reference.graph import ReferenceGraph
+from ...runtime.resources import available_memory, memory_used
+from ..bounds.retransmission_bound import can_flood, limit_network
+from ..exhaustive import Engine, aborted_run, describe_engine_fallback
+from ..problem import CompiledProblem
 from .formulas import FormulaChecker, FormulaVerdict
-from .problem import CompiledProblem
 
 
 def check_temporal(

@@ -6,14 +6,14 @@ import hashlib
 import sys
 from typing import Any
 
-from ...models.language import Byzantine, LostDisk, Process, RestoredDisk
-from ..core import Options, Problem
-from ..engines.native.engine import NativeModel
-from ..ir import Program, RefT, Type, parts
-from ..ir.digest import semantic_digest, value_digest
-from ..ir.features import heard_classes, syncing_functions
-from ..runtime.cache import source_digest
-from .checkpoint_equivalents import as_released
+from ....models.language import Byzantine, LostDisk, Process, RestoredDisk
+from ...core import Options, Problem
+from ...engines.native.engine import NativeModel
+from ...ir import Program, RefT, Type, parts
+from ...ir.digest import semantic_digest, value_digest
+from ...ir.features import heard_classes, syncing_functions
+from ...runtime.cache import source_digest
+from .equivalents import as_released
 
 ENCODING_VERSION = 1
 """Version of how values become cells and of the choice of symmetry representatives. A change needs a migration."""

@@ -7,15 +7,15 @@ import os
 from collections.abc import Mapping
 from pathlib import Path
 
-from ...models.language import LostDisk, RestoredDisk
-from ...models.language.protocol import is_reassigned
-from ...models.semantics.retransmissions import declared_retransmissions
-from ..core.source_files import PACKAGE_ROOT
-from ..engines.distributed.checkpoints import StoredSearch
-from ..engines.distributed.manifest import SCHEMA_1, Manifest
-from ..ir import Program
-from ..ir.printer import show
-from .checkpoint_identity import ENCODING_VERSION, MEANING, has_revised_semantics, installed_release
+from ....models.language import LostDisk, RestoredDisk
+from ....models.language.protocol import is_reassigned
+from ....models.semantics.retransmissions import declared_retransmissions
+from ...core.source_files import PACKAGE_ROOT
+from ...engines.distributed.checkpoints import StoredSearch
+from ...engines.distributed.manifest import SCHEMA_1, Manifest
+from ...ir import Program
+from ...ir.printer import show
+from .identity import ENCODING_VERSION, MEANING, has_revised_semantics, installed_release
 
 TRUST_VARIABLE = "QUORATE_TRUST_CHECKPOINT"
 MIGRATION_WARNING = (

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from ...models.language.protocol import try_parameters
-from ...models.semantics import System
-from ...traces import Trace
-from ...traces.network_usage import peak_in_flight
-from ...traces.partial_replay import PartialReplayer
-from ..core import Parameters
-from ..reduction.abstraction import with_capacity
+from ....models.language.protocol import try_parameters
+from ....models.semantics import System
+from ....traces import Trace
+from ....traces.network_usage import peak_in_flight
+from ....traces.partial_replay import PartialReplayer
+from ...core import Parameters
+from ...reduction.abstraction import with_capacity
 
 Follow = Callable[[PartialReplayer, Trace], Trace | None]
 

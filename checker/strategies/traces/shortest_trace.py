@@ -5,13 +5,13 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import NamedTuple
 
-from ...models.language import ModelError
-from ...models.semantics import PropertyEvaluator, System
-from ...traces import Header, Trace
-from ..core import FinishedRun, Limits, Options, Problem, Result, TracePrefix, symmetry_of
-from ..engines.reference import ReferenceExplorer
-from .exhaustive import explore
-from .problem import compile_problem
+from ....models.language import ModelError
+from ....models.semantics import PropertyEvaluator, System
+from ....traces import Header, Trace
+from ...core import FinishedRun, Limits, Options, Problem, Result, TracePrefix, symmetry_of
+from ...engines.reference import ReferenceExplorer
+from ..exhaustive import explore
+from ..problem import compile_problem
 
 MAX_REFERENCE_STATES = 2_000
 """State limit of the reference search, which avoids the cost of compilation."""

@@ -10,17 +10,17 @@ from contextlib import suppress
 from dataclasses import replace
 from itertools import islice
 
-from ...models.language import Byzantine, ModelError, Protocol, RestoredDisk
-from ...models.language.arithmetic import names_in
-from ...models.language.faults import Fault, byzantine_parameters
-from ...models.language.protocol import explicit_parameters
-from ...models.semantics import Kind, Outcome, PropertyFailed, State, Step, System
-from ..core import Result, Verdict
-from ..core.results.fault_model import is_allowed
-from ..core.results.vacuity import describe_idle
-from ..core.results.warning import WarningKind, select_warnings
-from ..ir import Program
-from .bounds import Bounds
+from ....models.language import Byzantine, ModelError, Protocol, RestoredDisk
+from ....models.language.arithmetic import names_in
+from ....models.language.faults import Fault, byzantine_parameters
+from ....models.language.protocol import explicit_parameters
+from ....models.semantics import Kind, Outcome, PropertyFailed, State, Step, System
+from ...core import Result, Verdict
+from ...core.results.fault_model import is_allowed
+from ...core.results.vacuity import describe_idle
+from ...core.results.warning import WarningKind, select_warnings
+from ...ir import Program
+from ..bounds.choices import Bounds
 from .pruned_steps import attempts_on_walks
 
 MAX_ATTEMPTS = 20_000

@@ -8,13 +8,13 @@ from functools import reduce
 from itertools import islice
 from operator import or_
 
-from ...models.semantics import Step, System
-from ...models.semantics.state import Locals
-from ..core import Options, Reduction, Result, StopReason, Verdict
-from ..core.results.vacuity import describe_idle
-from ..core.results.warning import WarningKind, drop_warnings
+from ....models.semantics import Step, System
+from ....models.semantics.state import Locals
+from ...core import Options, Reduction, Result, StopReason, Verdict
+from ...core.results.vacuity import describe_idle
+from ...core.results.warning import WarningKind, drop_warnings
+from ..problem import CompiledProblem
 from .probes import Targets, exhaustive_probes, pursue
-from .problem import CompiledProblem
 
 MAX_DELIVERIES = 20_000
 """The number of dead messages to try on a handler before assuming that it may accept one."""

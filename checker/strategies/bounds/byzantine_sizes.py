@@ -9,15 +9,15 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import NamedTuple
 
-from ...models.language import Byzantine, ModelError, Protocol
-from ...models.language.arithmetic import evaluate_bound, names_in
-from ...models.language.parameters import dependent_parameters, source_parameters, without_derived
-from ...models.language.protocol import explicit_parameters
-from .. import ir
-from ..core import Parameters
-from ..ir.callgraph import walk_reachable
-from ..ir.quorums import majority_groups
-from ..ir.roles import ParameterRole
+from ....models.language import Byzantine, ModelError, Protocol
+from ....models.language.arithmetic import evaluate_bound, names_in
+from ....models.language.parameters import dependent_parameters, source_parameters, without_derived
+from ....models.language.protocol import explicit_parameters
+from ... import ir
+from ...core import Parameters
+from ...ir.callgraph import walk_reachable
+from ...ir.quorums import majority_groups
+from ...ir.roles import ParameterRole
 
 MAX_GROWTH = 8
 """The most processes that one more faulty process may need."""

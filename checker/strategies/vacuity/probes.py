@@ -9,9 +9,9 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import NamedTuple
 
-from ...models.semantics import PropertyEvaluator, State
-from ...models.semantics.steps import DUPLICATE
-from ..core import (
+from ....models.semantics import PropertyEvaluator, State
+from ....models.semantics.steps import DUPLICATE
+from ...core import (
     COMPLETED,
     FinishedRun,
     LimitExceeded,
@@ -22,11 +22,11 @@ from ..core import (
     UnsoundReduction,
     WalkOptions,
 )
-from ..engines.native.engine import NativeExplorer, NativeWalker
-from ..engines.reference import Walker
-from ..runtime.meter import work_done
-from .exhaustive import Engine, make_reference_explorer, run_on_engine
-from .problem import CompiledProblem
+from ...engines.native.engine import NativeExplorer, NativeWalker
+from ...engines.reference import Walker
+from ...runtime.meter import work_done
+from ..exhaustive import Engine, make_reference_explorer, run_on_engine
+from ..problem import CompiledProblem
 
 WALKS = WalkOptions(walks=10**9, steps=200)
 """The random walks of a probe, which only its effort limit ends."""

@@ -9,12 +9,12 @@ from dataclasses import dataclass, field, replace
 from difflib import SequenceMatcher
 from typing import Any
 
-from ...models.language import ModelError, Protocol
-from ...models.language.parameters import without_derived
-from ...models.semantics import System
-from ...models.semantics.properties import properties
-from ...traces import Recording, Replay, Replayed, Source, Trace, open_recording, recorded_parameters, retrace, write
-from ..core import Limits, Options, verify_and_explain
+from ....models.language import ModelError, Protocol
+from ....models.language.parameters import without_derived
+from ....models.semantics import System
+from ....models.semantics.properties import properties
+from ....traces import Recording, Replay, Replayed, Source, Trace, open_recording, recorded_parameters, retrace, write
+from ...core import Limits, Options, verify_and_explain
 from .replay import NO_PARAMETERS, replay
 from .shortest_trace import find_shortest_native, find_shortest_reference
 

@@ -11,12 +11,12 @@ from dataclasses import replace
 from functools import partial
 from itertools import combinations
 
-from ...models.language import Bag, MessageSet, Protocol
-from ...models.language.protocol import try_parameters
-from ...models.language.recovery import RecoveryGoal
-from ...models.semantics import PropertyEvaluator, State, System
-from ...models.semantics.recovery.predicates import GoalPredicates
-from ..core import (
+from ....models.language import Bag, MessageSet, Protocol
+from ....models.language.protocol import try_parameters
+from ....models.language.recovery import RecoveryGoal
+from ....models.semantics import PropertyEvaluator, State, System
+from ....models.semantics.recovery.predicates import GoalPredicates
+from ...core import (
     Doubt,
     Options,
     Problem,
@@ -28,11 +28,11 @@ from ..core import (
     explain_no_transitions,
     symmetry_of,
 )
-from ..core.results.fault_model import fault_titles
-from ..core.results.vacuity import ALL_VACUOUS, MAX_INCREASE, describe_idle, describe_vacuous
-from ..ir.roles import message_only_bounds
+from ...core.results.fault_model import fault_titles
+from ...core.results.vacuity import ALL_VACUOUS, MAX_INCREASE, describe_idle, describe_vacuous
+from ...ir.roles import message_only_bounds
+from ..problem import CompiledProblem
 from .probes import Probe, Targets, exhaustive_probes, pursue
-from .problem import CompiledProblem
 
 SHORT_WALKS, LONG_WALKS = Probe("reference", 500, walks=True), Probe("reference", 20_000, walks=True)
 

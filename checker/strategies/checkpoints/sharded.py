@@ -8,18 +8,18 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from ...models.language import ModelError
-from ..core import Options, Result, Scale
-from ..engines.distributed import Checkpoints, LocalShardGroup, ShardedExplorer, ShardGroupFactory
-from ..engines.distributed.checkpoints import unusable_folder_error
-from ..engines.distributed.cluster.connection import Placement, require_reachable
-from ..engines.distributed.cluster.proxy import RayProxy
-from ..engines.native.engine import NativeModel
-from .checkpoint_identity import installed_release, layout_identity, search_identity
-from .checkpoint_upgrade import MIGRATION_WARNING, UPGRADE_WARNING, judge_stored
-from .exhaustive import Engine, make_reference_explorer, run_on_engine
-from .problem import CompiledProblem
-from .unbounded_network import check_unbounded_with_fallback, has_messages
+from ....models.language import ModelError
+from ...core import Options, Result, Scale
+from ...engines.distributed import Checkpoints, LocalShardGroup, ShardedExplorer, ShardGroupFactory
+from ...engines.distributed.checkpoints import unusable_folder_error
+from ...engines.distributed.cluster.connection import Placement, require_reachable
+from ...engines.distributed.cluster.proxy import RayProxy
+from ...engines.native.engine import NativeModel
+from ..exhaustive import Engine, make_reference_explorer, run_on_engine
+from ..problem import CompiledProblem
+from ..unbounded_network import check_unbounded_with_fallback, has_messages
+from .identity import installed_release, layout_identity, search_identity
+from .upgrade import MIGRATION_WARNING, UPGRADE_WARNING, judge_stored
 
 
 def explore_sharded(

@@ -6,13 +6,13 @@ import math
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import replace
 
-from ..core import Limits, Parameters, Result, Stop, StopReason, Verdict, decide
-from ..core.runs import Outcome, Run, Search
-from ..ir.roles import ParameterRole
-from ..runtime.deadline import Deadline
-from .bounds import Bounds
-from .query import evaluate_at
-from .scheduler import Scheduler, Series, Work
+from ...core import Limits, Parameters, Result, Stop, StopReason, Verdict, decide
+from ...core.runs import Outcome, Run, Search
+from ...ir.roles import ParameterRole
+from ...runtime.deadline import Deadline
+from ..bounds.choices import Bounds
+from ..query import evaluate_at
+from ..scheduler import Scheduler, Series, Work
 
 FIRST_ROUND_STATES = 500_000
 """State limit while each bound is raised for the first time. It keeps the default check counted in work."""

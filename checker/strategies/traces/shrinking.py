@@ -8,12 +8,12 @@ from contextlib import suppress
 from dataclasses import replace
 from functools import cached_property, partial
 
-from ...models.language import Crash, ModelError
-from ...models.language.external import is_external
-from ...models.semantics import Kind, Step, System
-from ...traces import Source, Trace
-from ...traces.partial_replay import PartialReplayer
-from ..core import (
+from ....models.language import Crash, ModelError
+from ....models.language.external import is_external
+from ....models.semantics import Kind, Step, System
+from ....traces import Source, Trace
+from ....traces.partial_replay import PartialReplayer
+from ...core import (
     LimitExceeded,
     Limits,
     Options,
@@ -27,11 +27,11 @@ from ..core import (
     state_graph,
     verify_and_explain,
 )
-from ..frontend import compile_model
-from ..ir.roles import ParameterRole
-from ..nodes.lifetime import asking_until, closing_nodes
-from ..runtime.cache import caching_on_disk
-from .bounds import Bounds
+from ...frontend import compile_model
+from ...ir.roles import ParameterRole
+from ...nodes.lifetime import asking_until, closing_nodes
+from ...runtime.cache import caching_on_disk
+from ..bounds.choices import Bounds
 from .shortest_trace import find_shortest_native, find_shortest_reference
 
 SHRINKABLE_KINDS = ("invariant", "step invariant", "assertion", "stuck")
@@ -231,7 +231,7 @@ class _Shrinker:
         if not raised:
             return ()
         if is_external(given):
-            from .external.bounds import bound_names
+            from ..external.bounds import bound_names
 
             return tuple(name for name in bound_names(given) if name in raised)
         bounds = Bounds.of(compile_model(given), given)

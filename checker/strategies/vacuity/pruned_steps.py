@@ -7,11 +7,11 @@ from dataclasses import replace
 from itertools import islice
 from random import Random
 
-from ...models.semantics import Cut, Outcome, State, Step, System
-from ..core import ANY, Result
-from ..core.results.vacuity import describe_idle
-from ..core.results.warning import WarningKind, select_warnings
-from .problem import CompiledProblem
+from ....models.semantics import Cut, Outcome, State, Step, System
+from ...core import ANY, Result
+from ...core.results.vacuity import describe_idle
+from ...core.results.warning import WarningKind, select_warnings
+from ..problem import CompiledProblem
 
 MAX_ATTEMPTS = 4_000
 """The number of steps to try in search of the pruned ones."""

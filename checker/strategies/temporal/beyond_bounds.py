@@ -13,15 +13,15 @@ from functools import cached_property
 from itertools import product
 from typing import NamedTuple
 
-from ...models.language import Bag, Fifo, ModelError, Protocol
-from ...models.language.parameters import without_derived
-from ...models.language.protocol import as_instance_of
-from ...models.semantics import Cut, Outcome, PropertyFailed, State, Step, System
-from ...models.semantics.state import pad_maps
-from ...models.semantics.temporal import Atom, TemporalSpecification
-from ..core.labelled_graph import GOAL, OUTSIDE, PRUNED, LabelledGraph
-from ..ir import Program
-from ..ir.callgraph import fields_read
+from ....models.language import Bag, Fifo, ModelError, Protocol
+from ....models.language.parameters import without_derived
+from ....models.language.protocol import as_instance_of
+from ....models.semantics import Cut, Outcome, PropertyFailed, State, Step, System
+from ....models.semantics.state import pad_maps
+from ....models.semantics.temporal import Atom, TemporalSpecification
+from ...core.labelled_graph import GOAL, OUTSIDE, PRUNED, LabelledGraph
+from ...ir import Program
+from ...ir.callgraph import fields_read
 from .outlines import Outlines
 
 MAX_NEW_STATES = 5_000

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from importlib import import_module
 
-from ..frontend import compile_model
-from ..ir import Program
+from ...frontend import compile_model
+from ...ir import Program
 
 _RELEASED = {
     "quorate.models.zab.zab": "quorate.models.zab._deprecated",

@@ -6,13 +6,13 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import NamedTuple
 
-from ...models.semantics.properties import properties
-from ...traces import Trace
-from ..core import Result, assertion_place
-from ..core.runs import Run, Walks
-from ..ir.size_assertions import is_size_assertion
-from .bounds import Bounds
-from .query import InvalidBounds, SearchQuery
+from ....models.semantics.properties import properties
+from ....traces import Trace
+from ...core import Result, assertion_place
+from ...core.runs import Run, Walks
+from ...ir.size_assertions import is_size_assertion
+from ..query import InvalidBounds, SearchQuery
+from .choices import Bounds
 
 WALKS_PER_SEARCH = 8192
 """The walks that stand in for a search in which a step fails."""

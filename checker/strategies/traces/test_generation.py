@@ -8,14 +8,14 @@ from dataclasses import dataclass, replace
 from itertools import islice
 from random import Random
 
-from ...models.language import ModelError, Protocol
-from ...traces import Source, Trace
-from ..core import Limits, Options, Parameters, Problem, TracePrefix, run_until_stopped, verify_and_explain
-from ..engines.reference import CoverageTarget, TourGenerator
-from .bounds import Bounds
-from .problem import add_never_property, compile_problem
-from .query import SearchQuery
-from .simulation import WIDER_BOUNDS_COUNT
+from ....models.language import ModelError, Protocol
+from ....traces import Source, Trace
+from ...core import Limits, Options, Parameters, Problem, TracePrefix, run_until_stopped, verify_and_explain
+from ...engines.reference import CoverageTarget, TourGenerator
+from ..bounds.choices import Bounds
+from ..problem import add_never_property, compile_problem
+from ..query import SearchQuery
+from ..simulation import WIDER_BOUNDS_COUNT
 
 
 @dataclass(frozen=True)

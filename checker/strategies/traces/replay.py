@@ -6,22 +6,22 @@ from collections.abc import Callable, Container, Mapping
 from dataclasses import replace
 from types import MappingProxyType
 
-from ...models.language import Bag, ModelError, Protocol
-from ...models.language.arithmetic import names_in
-from ...models.language.external import is_external
-from ...models.language.memo import unchanging_models
-from ...models.language.parameters import without_derived
-from ...models.language.protocol import try_parameters
-from ...models.semantics import System
-from ...traces import Recording, Replay, Replayed, Source, open_recording, recorded_parameters, stale
-from ...traces import replay as follow
-from ...traces.similarity import describe_missing_name
-from ..frontend import compile_model
-from ..ir.roles import ParameterRole, classify_parameters
-from ..loading.trace_matching import with_recorded_proofs
-from ..nodes.lifetime import closing_nodes
-from ..reduction.abstraction import with_capacity
-from .recovery.bounds import recovery_bounds
+from ....models.language import Bag, ModelError, Protocol
+from ....models.language.arithmetic import names_in
+from ....models.language.external import is_external
+from ....models.language.memo import unchanging_models
+from ....models.language.parameters import without_derived
+from ....models.language.protocol import try_parameters
+from ....models.semantics import System
+from ....traces import Recording, Replay, Replayed, Source, open_recording, recorded_parameters, stale
+from ....traces import replay as follow
+from ....traces.similarity import describe_missing_name
+from ...frontend import compile_model
+from ...ir.roles import ParameterRole, classify_parameters
+from ...loading.trace_matching import with_recorded_proofs
+from ...nodes.lifetime import closing_nodes
+from ...reduction.abstraction import with_capacity
+from ..recovery.bounds import recovery_bounds
 
 NO_PARAMETERS: Mapping[str, object] = MappingProxyType({})
 
@@ -60,8 +60,8 @@ def replay(trace: Source, model: type[Protocol], parameters: Mapping[str, object
 @unchanging_models()
 def _replay_on(recording: Recording, protocol: Protocol, given: Container[str]) -> Replayed:
     if is_external(protocol):
-        from .external.bounds import bound_names  # other models start sooner without these
-        from .external.replay import replay_on_nodes
+        from ..external.bounds import bound_names  # other models start sooner without these
+        from ..external.replay import replay_on_nodes
 
         with closing_nodes():
             raisable = [name for name in bound_names(protocol) if name not in given]

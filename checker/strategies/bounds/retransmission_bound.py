@@ -8,13 +8,13 @@ from contextlib import suppress
 from dataclasses import replace
 from itertools import islice
 
-from ...models.language import Bag, Fifo
-from ...models.language.protocol import as_instance_of
-from ...models.semantics import Outcome, PropertyEvaluator, PropertyFailed, State, System
-from ...models.semantics.retransmissions import declared_retransmissions, takes_retransmissions
-from ..core import FinishedRun, Options
-from ..ir import UnderWay, walk
-from .problem import CompiledProblem
+from ....models.language import Bag, Fifo
+from ....models.language.protocol import as_instance_of
+from ....models.semantics import Outcome, PropertyEvaluator, PropertyFailed, State, System
+from ....models.semantics.retransmissions import declared_retransmissions, takes_retransmissions
+from ...core import FinishedRun, Options
+from ...ir import UnderWay, walk
+from ..problem import CompiledProblem
 
 SAMPLE_STATES = 2_000
 """The size of the searches that choose the bound."""

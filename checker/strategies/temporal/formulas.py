@@ -7,18 +7,18 @@ from contextlib import closing
 from functools import cached_property
 from typing import NamedTuple
 
-from ...models.semantics import Step
-from ...models.semantics.temporal import Atom
-from ..core.labelled_graph import PRUNED, LabelledGraph
-from ..engines.native.engine.cycles import CycleSearch, LassoPath, Pattern
-from ..engines.native.engine.extended_graph import ExtendedGraph
-from ..engines.native.engine.memory import RegionAllocator
-from ..engines.native.engine.program import Kernel
-from ..ir import Program
-from ..ir.parameter_uses import Use
-from ..ir.roles import ParameterRole, byzantine_thresholds, time_constants
+from ....models.semantics import Step
+from ....models.semantics.temporal import Atom
+from ...core.labelled_graph import PRUNED, LabelledGraph
+from ...engines.native.engine.cycles import CycleSearch, LassoPath, Pattern
+from ...engines.native.engine.extended_graph import ExtendedGraph
+from ...engines.native.engine.memory import RegionAllocator
+from ...engines.native.engine.program import Kernel
+from ...ir import Program
+from ...ir.parameter_uses import Use
+from ...ir.roles import ParameterRole, byzantine_thresholds, time_constants
+from ..bounds.choices import Bounds
 from .beyond_bounds import BeyondBounds, Continuation
-from .bounds import Bounds
 
 
 class FormulaVerdict(NamedTuple):

@@ -1,0 +1,1 @@
+"""Sharded searches, and the identity and upgrade of their checkpoints."""
