@@ -59,7 +59,9 @@ def _what(cause: Exception | None, name: str) -> str:
     if isinstance(cause, OutOfDomainError):
         return f"{cause.where} becomes {cause.value!r}, which is not {cause.domain}"
     kind = type(cause).__name__
-    return f"{name} raised {kind}" + (f": {cause}" if str(cause) else "")
+    if str(cause):
+        return f"{name} raised {kind}: {cause}"
+    return f"{name} raised {kind}"
 
 
 def _because(cause: Exception | None) -> str:

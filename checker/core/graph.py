@@ -60,9 +60,13 @@ def _too_many_states(system: System, limit: int) -> ModelError:
 
 def _step_label(step: Step, is_forged: bool = False) -> str:
     """Format a step as `servers[0].timeout` or `claim(1)`, and say if it is forged or interrupted."""
-    owner = f"{step.process!r}." if step.process else ""
-    label = f"{owner}{step.name}" + (f"({', '.join(map(show, step.arguments))})" if step.arguments else "")
-    label += " (forged)" * is_forged
+    label = step.name
+    if step.process:
+        label = f"{step.process!r}.{label}"
+    if step.arguments:
+        label += f"({', '.join(map(show, step.arguments))})"
+    if is_forged:
+        label += " (forged)"
     if step.crash:
         unsent = f", without message {', '.join(map(str, step.crash.unsent))}" if step.crash.unsent else ""
         label += f" (interrupted at sync {step.crash.sync}{unsent})"

@@ -158,11 +158,13 @@ class LabelledGraph(Edges):
 
     def _successors(self, node: int) -> list[tuple[Step, int]]:
         """Expand a node, or -1 for the initial states, on the reference engine. Return its steps and their targets."""
-        before, successors = None if node < 0 else self.state(node), []
+        before = None if node < 0 else self.state(node)
+        successors = []
         for step, tried in self.specification.attempts(before):
             if isinstance(tried, Outcome):
                 self.statistics.generated += 1
-                self.statistics.actions.update([step.title] if before else ())
+                if before:  # an initial step is no action
+                    self.statistics.actions[step.title] += 1
                 if tried.state != before:
                     successors.append((step, self._add_node(tried.state, node)))
                 continue

@@ -34,8 +34,9 @@ def is_user_module(module: ModuleType) -> bool:
 
 def raising_line(failure: BaseException | None) -> Place | None:
     """Return the line of `locate_exception`, without reading the source, so that a search can ask for every failure."""
-    frames = list(traceback.walk_tb(failure.__traceback__)) if failure else []
-    for frame, line in reversed(frames):
+    if failure is None:
+        return None
+    for frame, line in reversed(list(traceback.walk_tb(failure.__traceback__))):
         if is_model_file(frame.f_code.co_filename):
             return Place(frame.f_code.co_filename, line)
     return None
@@ -43,7 +44,9 @@ def raising_line(failure: BaseException | None) -> Place | None:
 
 def locate_exception(failure: BaseException | None) -> Place | None:
     """Return the innermost model source location in an exception's traceback."""
-    frames = traceback.extract_tb(failure.__traceback__) if failure else []
+    if failure is None:
+        return None
+    frames = traceback.extract_tb(failure.__traceback__)
     model_frames = [frame for frame in frames if is_model_file(frame.filename)]
     if not model_frames:
         return None

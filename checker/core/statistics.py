@@ -70,7 +70,8 @@ class Statistics:
 
     def start_level(self, frontier: int, distinct: int, elapsed: float | None = None) -> None:
         """Start the next level, given its size and the number of distinct states at time `elapsed` (default: now)."""
-        elapsed = self.elapsed if elapsed is None else elapsed
+        if elapsed is None:
+            elapsed = self.elapsed
         if self.depth:
             self.levels.append(self._level(distinct, elapsed))
         self.depth += 1
@@ -85,7 +86,9 @@ class Statistics:
     @property
     def course(self) -> tuple[Level, ...]:
         """All levels, including the current one. Empty unless the search is breadth-first."""
-        return (*self.levels, self._level(self.distinct, self.elapsed))[: self.depth] if self._entered.frontier else ()
+        if not self._entered.frontier:
+            return ()
+        return (*self.levels, self._level(self.distinct, self.elapsed))[: self.depth]
 
     def enter(self, left_out: str | None) -> None:
         """Count a new state, as pruned if `left_out` names a constraint."""

@@ -31,10 +31,13 @@ def peak(frontiers: Sequence[int]) -> int:
 def describe_trend(frontiers: Sequence[int]) -> str:
     """Describe the trend as `growing 1.4x per level` or `shrinking since depth 12`; empty if it is unclear."""
     factor, since = growth(frontiers), peak(frontiers)
-    if since < len(frontiers):
-        return f"shrinking since depth {since}" if factor < 1 else ""
+    is_past_peak = since < len(frontiers)
+    if is_past_peak and factor < 1:
+        return f"shrinking since depth {since}"
+    if is_past_peak or factor <= 1:
+        return ""
     if factor < 1.05:
-        return "levelling off" if factor > 1 else ""
+        return "levelling off"
     return f"growing {factor:.2g}x per level"
 
 

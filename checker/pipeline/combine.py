@@ -50,15 +50,18 @@ class Ranking:
     def _worst_search(self, phases: Sequence[PhaseResult]) -> PhaseResult:
         """Return the search for safety violations that speaks for these phases, or the first phase if none is one."""
         searches = [each for each in phases if each.phase.kind in _SAFETY]
+        if not searches:
+            return phases[0]
+        if failed := [each for each in searches if self.has_failed(each)]:
+            return failed[0]
         undecided = [each for each in searches if self.is_open(each)]
-        return [
-            *filter(self.has_failed, searches),
-            *(each for each in reversed(undecided) if _was_aborted(each.result)),
-            *undecided,
-            *(each for each in searches if each.result.violations),
-            *reversed(searches),
-            phases[0],
-        ][0]
+        if aborted := [each for each in undecided if _was_aborted(each.result)]:
+            return aborted[-1]  # it explains why the check ended
+        if undecided:
+            return undecided[0]
+        if expected := [each for each in searches if each.result.violations]:
+            return expected[0]
+        return searches[-1]
 
     @cached_property
     def main(self) -> PhaseResult:
@@ -73,15 +76,21 @@ class Ranking:
     @cached_property
     def lead(self) -> PhaseResult:
         """The phase that gives the result its parameters, its statistics and its first violation."""
-        failed = list(filter(self.has_failed, self._contenders))
-        return [
-            *filter(self.has_failed, self.of_kind(PhaseKind.GUARANTEES)),
-            *(each for each in failed if each.phase.kind is PhaseKind.RECOVERY),  # worse than a broken design rule
-            *failed,
-            *filter(self.is_open, [self.main]),
-            *(each for each in self._contenders if each.result.violations),
-            self.main,
-        ][0]
+        # A broken guarantee and a stuck cluster are both worse than the broken design rule that preceded them.
+        for each in self.of_kind(PhaseKind.GUARANTEES):
+            if self.has_failed(each):
+                return each
+        failed = [each for each in self._contenders if self.has_failed(each)]
+        for each in failed:
+            if each.phase.kind is PhaseKind.RECOVERY:
+                return each
+        if failed:
+            return failed[0]
+        if self.is_open(self.main):  # the expected violation must not hide an undecided search
+            return self.main
+        if expected := [each for each in self._contenders if each.result.violations]:
+            return expected[0]
+        return self.main
 
     @cached_property
     def reported(self) -> list[PhaseResult]:
@@ -103,7 +112,8 @@ def combine(ranking: Ranking, goals: Sequence[str]) -> Result:
     recovery = tuple(report for each in ran for report in each.result.recovery)
     guarantees = next((each.result for each in ranking.of_kind(PhaseKind.GUARANTEES)), None)
     warnings = [text for each in ranking.reported for text in each.result.warnings]
-    warnings += guarantees.warnings if guarantees is not None else ()
+    if guarantees is not None:
+        warnings += guarantees.warnings
     result = replace(
         lead.result,
         violations=violations,
@@ -119,7 +129,9 @@ def combine(ranking: Ranking, goals: Sequence[str]) -> Result:
         unchecked_goals=tuple(goal for goal in goals if all(goal != report.goal for report in recovery)),
         temporal=next((each.result.temporal for each in ranking.of_kind(PhaseKind.TEMPORAL)), None),
     )
-    return _as_failure(result, ranking) if ranking.has_failed(lead) else _require_decided(result, ranking)
+    if ranking.has_failed(lead):
+        return _as_failure(result, ranking)
+    return _require_decided(result, ranking)
 
 
 def _as_failure(result: Result, ranking: Ranking) -> Result:
@@ -140,9 +152,13 @@ def _as_failure(result: Result, ranking: Ranking) -> Result:
 
 def _require_decided(result: Result, ranking: Ranking) -> Result:
     """Make a result without an unexpected violation inconclusive, unless every phase was decided."""
-    goals = reversed(ranking.of_kind(PhaseKind.RECOVERY))  # an interrupt can only have ended the last one
-    main = [ranking.main] if ranking.main.phase.kind in _SAFETY else []
-    undecided = list(filter(ranking.is_open, (*main, *goals, *ranking.ran)))
+    # The first undecided phase in this order gives the reason.
+    phases = []
+    if ranking.main.phase.kind in _SAFETY:
+        phases.append(ranking.main)
+    phases += reversed(ranking.of_kind(PhaseKind.RECOVERY))  # an interrupt can only have ended the last one
+    phases += ranking.ran
+    undecided = [each for each in phases if ranking.is_open(each)]
     if not (undecided or ranking.skipped):
         return result
     if undecided:

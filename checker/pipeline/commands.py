@@ -70,7 +70,9 @@ def to_arguments(request: CheckRequest, parameters: Mapping[str, object]) -> Ite
         yield from ("-p", f"{name}={format_parameter_value(value)}")
     for field, option in OPTIONS.items():
         for text in option_values(request, field):
-            yield from (option,) if getattr(request, field) is True else (option, text)
+            yield option
+            if getattr(request, field) is not True:  # a flag has no value
+                yield text
 
 
 def follow_up_arguments(plan: Plan, result: Result) -> tuple[str, ...]:

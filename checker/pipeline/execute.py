@@ -100,9 +100,13 @@ def _run_phases(protocol: Protocol, request: CheckRequest, progress: Progress, s
     for planned in later:
         so_far = combine(Ranking(ran, skipped, request.expected), goals)
         phase = narrow(protocol, planned, ran, so_far)
-        if phase is not None and (planned is failing if failing else is_due(phase, so_far)):
+        if phase is None:
+            continue
+        # After a failed preview, only its own phase can still matter.
+        is_wanted = planned is failing if failing else is_due(phase, so_far)
+        if is_wanted:
             ran.append(run(phase, ran))
-        elif phase is not None:
+        else:
             skipped.append(phase)
     ranking = Ranking(ran, skipped, request.expected)
     result = with_fallbacks(combine(ranking, goals), ran)
@@ -298,7 +302,9 @@ def _search(
         query = replace(query, ignored=plan.ignored)
         if request.state_limit:  # `perform` applies it, to the searches alone
             query = replace(query, options=replace(options, limits=replace(options.limits, states=None)))
-        lead = next((each.found for each in broken.violations), None) if broken is not None else None
+        lead = None
+        if broken is not None and broken.violations:
+            lead = broken.violations[0].found
         return _search_automatically(scheduler, plan, search, compiled, query, lead)
     return _explore(_resume_if_started(search, request), compiled, options)
 
@@ -333,9 +339,10 @@ def _search_automatically(
     try:
         return search_with_automatic_bounds(scheduler, compiled, query, budget, seed, lead=lead, walks_far=walks_far)
     except ModelFailed as error:
-        lead = find_earlier_violation(error) if walks_far else None
+        if not walks_far or not (lead := find_earlier_violation(error)):
+            raise
         bounds = Bounds.of(compiled.program, plan.protocol)
-        found = AutomaticCheck(query, bounds, seed, budget, lead=lead).find_despite_errors(scheduler) if lead else None
+        found = AutomaticCheck(query, bounds, seed, budget, lead=lead).find_despite_errors(scheduler)
         if found is None:
             raise
         return replace(found, warnings=(*found.warnings, describe_later_error(error)))

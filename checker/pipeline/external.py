@@ -49,8 +49,10 @@ def check_external(plan: Plan, search: SearchPlan, options: Options) -> Result:
 def _validate(plan: Plan) -> None:
     request = plan.request
     used = [OPTIONS[name] for name in UNSUPPORTED if getattr(request, name) != getattr(CheckRequest, name)]
-    for option in (*used, *["--from"] * (request.begin is not None)):
-        what = f"{option} does not apply to {type(plan.protocol).__name__}, which runs real code"
+    if request.begin is not None:
+        used.append("--from")
+    if used:
+        what = f"{used[0]} does not apply to {type(plan.protocol).__name__}, which runs real code"
         raise ModelError("external-unsupported", what, instead="remove it")
     system = disable_steps(System(plan.protocol), request.without, deadlock=False)
     validate_names(system, list(plan.properties or ()))

@@ -78,9 +78,12 @@ def plan(protocol: Protocol, request: CheckRequest) -> list[Phase]:
     goals = select_goals(protocol, states)
     safety = _without(states, [goal.name for goal in goals])
     names_only_goals = bool(goals) and safety.properties == () and not (safety.never or safety.deadlock)
-    recovery_share = 1.0 if names_only_goals else RECOVERY_SHARE if goals else 0.0
-    share = 1 - recovery_share
-    searches = None if names_only_goals else plan_searches(protocol, safety, share)
+    if names_only_goals:
+        recovery_share, share, searches = 1.0, 0.0, None
+    else:
+        recovery_share = RECOVERY_SHARE if goals else 0.0
+        share = 1 - recovery_share
+        searches = plan_searches(protocol, safety, share)
 
     if searches and request.waive and not (goals or temporal or obstacle or has_safety_search(searches)):
         what = f"{type(protocol).__name__} has no property to check once its design rules are waived"
@@ -103,7 +106,9 @@ def plan(protocol: Protocol, request: CheckRequest) -> list[Phase]:
 
     if obstacle and not phases:
         raise obstacle
-    return [replace(phases[0], warnings=(obstacle.what,) if obstacle else ()), *phases[1:]]
+    if obstacle:
+        phases[0] = replace(phases[0], warnings=(obstacle.what,))
+    return phases
 
 
 def _without(request: CheckRequest, names: Sequence[str]) -> CheckRequest:
@@ -120,7 +125,8 @@ def narrow(protocol: Protocol, phase: Phase, earlier: Sequence[PhaseResult], so_
             # After a violation the check has failed, or else the remainder includes the deadlocks.
             if searches is None or (previous.result.violations and not searches.request.keep_going):
                 return None
-            searches = None if previous.phase.search is searches.main else searches
+            if previous.phase.search is searches.main:  # that search covered the deadlocks too
+                return None
         case PhaseKind.REMAINDER:
             found = [violation for each in earlier for violation in each.result.violations]
             if {violation.name for violation in found} != {request.expected}:
@@ -128,10 +134,14 @@ def narrow(protocol: Protocol, phase: Phase, earlier: Sequence[PhaseResult], so_
             searches = plan_remainder(protocol, request, previous.result.properties, found[0], phase.share)
         case PhaseKind.GUARANTEES:
             rest = request_guarantees(request, so_far)
-            searches = None if rest is None else plan_searches(protocol, rest)
+            if rest is None:
+                return None
+            searches = plan_searches(protocol, rest)
         case _:
             return phase
-    return None if searches is None else replace(phase, searches=searches)
+    if searches is None:
+        return None
+    return replace(phase, searches=searches)
 
 
 def is_due(phase: Phase, so_far: Result) -> bool:

@@ -39,7 +39,9 @@ def _is_outdated(goal: RecoveryGoal, protocol: Protocol) -> bool:
 
     It may exempt a process from catching up, which the idle goal would then report as stuck.
     """
-    own = {name for cls in changed_classes(type(protocol)) for name in vars(cls)} if goal.idle else set()
+    if not goal.idle:
+        return False
+    own = {name for cls in changed_classes(type(protocol)) for name in vars(cls)}
     if not own or goal.name in own:
         return False
     return any(
@@ -95,7 +97,10 @@ def _widen(protocol: Protocol, program: Program, *, is_long: bool) -> Iterator[P
     """Yield wider bounds, each also with two voters, whose states are far cheaper to check."""
     bounds = Bounds.of(program, protocol)
     symbols = {name: bounds.given[name] for name, role in bounds.roles.items() if role is ParameterRole.SYMBOLS}
-    for by in (1, 2) if is_long else (1,):
+    increases = [1]
+    if is_long:
+        increases.append(2)
+    for by in increases:
         wide = bounds.update(bounds.widen(by), symbols)
         yield from (bounds.resize(wide, bounds.resizable, 2), wide)
     if is_small(program):  # its safety search gets far above the initial bounds

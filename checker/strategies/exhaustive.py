@@ -27,7 +27,9 @@ Engine = Literal["auto", "native", "reference"]
 
 def describe_engine_fallback(error: ModelError) -> str:
     """Return the warning that the native engine could not run a model."""
-    text = f"fell back to the slower reference engine: {error.what}" + (f", at {error.place}" if error.place else "")
+    text = f"fell back to the slower reference engine: {error.what}"
+    if error.place:
+        text += f", at {error.place}"
     return TaggedWarning(text, WarningKind.ENGINE_FALLBACK, error.what, error.place)
 
 

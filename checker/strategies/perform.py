@@ -6,6 +6,7 @@ import math
 from dataclasses import replace
 from functools import partial
 
+from ...models.language import ModelError
 from ...traces import Trace
 from ..core import (
     Doubt,
@@ -30,7 +31,7 @@ from ..runtime.meter import measuring
 from .bounds.unsupported import find_size_assertion, list_remainders
 from .exhaustive import explore, run_on_engine
 from .problem import CompiledProblem
-from .query import InvalidBounds, SearchQuery
+from .query import InvalidBounds, SearchQuery, blame_bounds
 from .scheduler import is_violation
 from .traces.declared_clusters import replay_with_sizes
 from .unbounded_network import SpuriousTrace, UnconfirmedTrace, check_unbounded, with_room
@@ -46,21 +47,22 @@ class _NeedsReference(Exception):
 
 
 def perform(query: SearchQuery, run: Run, end: float) -> Outcome:
-    """Do a run by the `time.monotonic` value `end`. Raises: as `SearchQuery.evaluate`."""
+    """Do a run by the `time.monotonic` value `end`. Raises: as `blame_bounds`."""
     if run.allowance <= 0:
         return Outcome(run, share=0.0, is_skipped=True)
     is_metered = math.isfinite(run.allowance)
     limits = replace(query.options.limits, work=run.allowance if is_metered else None)
     query = replace(query, options=replace(query.options, limits=limits, is_metered=is_metered))
+    state_limit = query.options.state_limit
     with measuring() as cost:
-        outcome = _perform_within_state_limit(query, run, end)
+        if state_limit is not None and isinstance(run, Search) and not run.needs_trace:
+            outcome = _search_within_state_limit(query, run, end, state_limit)
+        else:
+            outcome = _check_what_is_supported(query, run, end)
     return replace(outcome, cost=cost)
 
 
-def _perform_within_state_limit(query: SearchQuery, run: Run, end: float) -> Outcome:
-    limit = query.options.state_limit
-    if limit is None or not isinstance(run, Search) or run.needs_trace:
-        return _perform(query, run, end)
+def _search_within_state_limit(query: SearchQuery, run: Search, end: float, limit: int) -> Outcome:
     stop, is_stopped = Stop.at_states(limit), False
 
     # `Limits.states` would change the order of the search, and so the bounds that it covers within its own limit.
@@ -71,7 +73,7 @@ def _perform_within_state_limit(query: SearchQuery, run: Run, end: float) -> Out
             is_stopped = True
             raise LimitExceeded(stop)
 
-    outcome = _perform(replace(query, options=replace(query.options, progress=poll)), run, end)
+    outcome = _check_what_is_supported(replace(query, options=replace(query.options, progress=poll)), run, end)
     result = outcome.result
     if result is None:
         return replace(outcome, capped=stop) if is_stopped else outcome
@@ -81,17 +83,17 @@ def _perform_within_state_limit(query: SearchQuery, run: Run, end: float) -> Out
     return replace(outcome, result=decide(result, [Doubt(stop, stop.reason)]), capped=stop)
 
 
-def _perform(query: SearchQuery, run: Run, end: float) -> Outcome:
+def _check_what_is_supported(query: SearchQuery, run: Run, end: float) -> Outcome:
     """Do a run. If the model does not support its bounds, check what can be checked there."""
     outcome = _attempt(query, run, end)
     if isinstance(outcome, Outcome):
         return outcome
     has_checked_rest = False
     for rest in list_remainders(query, run, outcome):
-        other = _perform(rest.query, rest.run, end)
+        other = _check_what_is_supported(rest.query, rest.run, end)
         if other.bounded and isinstance(rest.run, Search):
             bounded = replace(rest.run, any_messages=False, limit=rest.run.bounded_limit, capacity=other.needs)
-            other = _perform(rest.query, bounded, end)
+            other = _check_what_is_supported(rest.query, bounded, end)
         if is_violation(other, query.ignored) or other.unfinished or other.is_untraced:
             return replace(other, run=run)
         has_checked_rest = other.is_exhaustive and rest.query.without == query.without
@@ -99,20 +101,14 @@ def _perform(query: SearchQuery, run: Run, end: float) -> Outcome:
 
 
 def _attempt(query: SearchQuery, run: Run, end: float) -> Outcome | InvalidBounds:
-    share = 1.0
-
-    def check(problem: CompiledProblem) -> Result:
-        nonlocal share
-        left = Deadline.until(end)
+    try:
+        problem, left = query.problem_at(run.parameters), Deadline.until(end)
         limits = replace(query.options.limits, seconds=left.seconds, since=left.since)
         options = replace(query.options, limits=limits, brief=_is_brief(run))
         if isinstance(run, Search):
-            return _search(run, problem, options)
-        result, share = _walk(run, problem, options)
-        return result
-
-    try:
-        result = query.evaluate(run.parameters, check)
+            result, share = _search(run, problem, options), 1.0
+        else:
+            result, share = _walk(run, problem, options)
     except SpuriousTrace as spurious:
         return spurious.outcome(run)
     except UnconfirmedTrace as stopped:
@@ -121,12 +117,10 @@ def _attempt(query: SearchQuery, run: Run, end: float) -> Outcome | InvalidBound
         return Outcome(run, bounded=str(reason))
     except _NeedsReference:
         return Outcome(run, lacks_native=True)
-    except ModelFailed as error:
-        if not run.is_trial or (error.found and _replay_on_declared_clusters(run, error.found)):
-            raise
-        return InvalidBounds.after(error)
-    if isinstance(result, InvalidBounds):
-        return result
+    except ModelError as error:
+        return _blame_bounds_or_trial(query, run, error)
+    if invalid := query.find_invalid_start(run.parameters, result):
+        return invalid
     if _is_stopped_in_analysis(query, run, result):
         return Outcome(run, bounded=SLOW_ANALYSIS)
     if unsupported := find_size_assertion(query, run, result):
@@ -134,6 +128,16 @@ def _attempt(query: SearchQuery, run: Run, end: float) -> Outcome | InvalidBound
     if isinstance(run, Search) and run.stands_for is not None and result.violations:
         return _confirm_on_declared_clusters(query, run, result)
     return Outcome(run, result, is_untraced=not all(each.found for each in result.violations), share=share)
+
+
+def _blame_bounds_or_trial(query: SearchQuery, run: Run, error: ModelError) -> InvalidBounds:
+    """As `blame_bounds`. A trial of other clusters also excuses an error that the declared ones do not have."""
+    try:
+        return blame_bounds(error, query.protocol, run.parameters)
+    except ModelFailed as failed:
+        if not run.is_trial or (failed.found and _replay_on_declared_clusters(run, failed.found)):
+            raise
+        return InvalidBounds.after(failed)
 
 
 def _is_stopped_in_analysis(query: SearchQuery, run: Run, result: Result) -> bool:

@@ -45,7 +45,9 @@ def compile_problem(
     compiled = build_problem(
         program, protocol, names, deadlock=deadlock, symmetry=symmetry, without=without, begin=begin
     )
-    notices = _symmetry_warnings(compiled.program, compiled.problem.symmetry) if symmetry else ()
+    if not symmetry:
+        return compiled
+    notices = _symmetry_warnings(compiled.program, compiled.problem.symmetry)
     return compiled._replace(warnings=(*compiled.warnings, *notices))
 
 
@@ -84,17 +86,19 @@ def build_problem(
     Raises: `ModelError` if a name is unknown; if there is no property, assertion or deadlock to check; if `deadlock` is
     combined with `without`; or if the protocol cannot replay `begin`.
     """
-    warnings = model_caveats(program)
-    beginning = begin.on(protocol) if begin else None
-    system = disable_steps(
-        System(protocol, first=beginning.state if beginning else None), tuple(dict.fromkeys(without)), deadlock
-    )
+    warnings = tuple(model_caveats(program))
+    beginning, first = None, None
+    if begin:
+        beginning = begin.on(protocol)
+        first = beginning.state
+    system = disable_steps(System(protocol, first=first), tuple(dict.fromkeys(without)), deadlock)
     evaluator = PropertyEvaluator(system, None if names is None else validate_names(system, list(names)))
     if not (evaluator.properties or deadlock or temporal or has_safety_properties(program, ())):
         raise _no_property_error(program)
     group = symmetry_of(system, program.asymmetric, symmetry)
-    changed = (beginning.warning,) if beginning and beginning.warning else ()
-    return CompiledProblem(program, Problem(system, evaluator, group, beginning=beginning), (*changed, *warnings))
+    if beginning and beginning.warning:
+        warnings = (beginning.warning, *warnings)
+    return CompiledProblem(program, Problem(system, evaluator, group, beginning=beginning), warnings)
 
 
 def has_safety_properties(program: Program, names: tuple[str, ...] | None) -> bool:

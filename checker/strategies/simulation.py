@@ -11,6 +11,7 @@ from functools import partial
 from itertools import islice
 from random import Random
 
+from ...models.language import ModelError
 from ..core import Doubt, Result, Stop, StopReason, WalkOptions, decide, explain_no_transitions
 from ..core.results.verdict import restate
 from ..core.runs import Outcome, Run, Walks
@@ -20,7 +21,7 @@ from ..runtime.deadline import Deadline
 from .bounds.choices import Bounds
 from .exhaustive import Engine, run_on_engine
 from .problem import CompiledProblem
-from .query import SearchQuery
+from .query import SearchQuery, blame_bounds
 from .scheduler import Scheduler, Series, Work
 
 WIDER_BOUNDS_COUNT = 3
@@ -33,8 +34,15 @@ def run_simulation(query: SearchQuery, engine: Engine, walks: WalkOptions, *, wi
 
     def perform(run: Run, end: float) -> Iterator[Outcome]:
         assert isinstance(run, Walks)
-        result = query.evaluate(run.parameters, partial(_walk, query, engine, replace(walks, walks=run.count)))
-        yield Outcome(run, result) if isinstance(result, Result) else Outcome(run, invalid=result.warning)
+        try:
+            result = _walk(query, engine, replace(walks, walks=run.count), query.problem_at(run.parameters))
+        except ModelError as error:
+            yield Outcome(run, invalid=blame_bounds(error, query.protocol, run.parameters).warning)
+            return
+        if invalid := query.find_invalid_start(run.parameters, result):
+            yield Outcome(run, invalid=invalid.warning)
+        else:
+            yield Outcome(run, result)
 
     if not wider:
         return _walk(query, engine, walks, query.problem_at(bounds.given))

@@ -92,8 +92,9 @@ class _TraceReconstructor:
 
     def _sending(self, moments: list[Moment]) -> list[Moment]:
         """Return the send-only steps that saturate the network, if the search used subsumption."""
-        before = moments[-1].state if moments else None
-        return saturating_steps(self._system, before) if self._is_reduced and before else []
+        if not self._is_reduced or not moments or not moments[-1].state:
+            return []
+        return saturating_steps(self._system, moments[-1].state)
 
     def _attempts(self, moments: list[Moment]) -> Iterable[tuple[Step, Tried | StepFailed]]:
         return self._system.attempts(moments[-1].state if moments else None)

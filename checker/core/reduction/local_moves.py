@@ -52,8 +52,8 @@ def forgeable_messages(system: System, liars: Senders) -> Iterator[Envelope]:
     """Yield the messages that some Byzantine processes can make a handler of another process receive."""
     for source in sorted(liars, key=system.number):
         for number, target in enumerate(system.refs):
-            steps = system.forgeries.steps(source, number) if target != source else ()
-            yield from (step.envelope for step in steps if step.envelope)
+            if target != source:
+                yield from (step.envelope for step in system.forgeries.steps(source, number) if step.envelope)
 
 
 class Everyone(Inbox):
@@ -73,15 +73,20 @@ class Everyone(Inbox):
         return partial(self._answer, shape)
 
     def _answer(self, shape: Shape, kind: type, message: Any, where: Where | None) -> Senders:
-        return frozenset() if Question(shape, kind, message).is_forgeable is False else self.possible(kind)
+        if Question(shape, kind, message).is_forgeable is False:
+            return frozenset()
+        return self.possible(kind)
 
 
 def fullest_inboxes(system: System, routes: Iterable[tuple[Ref[Any], Ref[Any], type]]) -> list[Everyone]:
     """Return `Everyone` for each process, given the sender, receiver and class of all that can be sent."""
     senders: defaultdict[Ref[Any], dict[type, Senders]] = defaultdict(dict)
-    for source, target, kind in routes if system.shape.hears else ():
-        for listener in system.refs if is_signed(kind) else (target,):
-            senders[listener][kind] = senders[listener].get(kind, frozenset()) | {source}
+    if system.shape.hears:
+        for source, target, kind in routes:
+            # A signed message can be passed on, so every process can hear it.
+            listeners = system.refs if is_signed(kind) else (target,)
+            for listener in listeners:
+                senders[listener][kind] = senders[listener].get(kind, frozenset()) | {source}
     return [Everyone(senders[ref], possible_liars(system)) for ref in system.refs]
 
 
@@ -120,8 +125,10 @@ class IsolatedProcess:
         whole, alone = self.run(step, fields), self.crash(crash, fields)
         if not isinstance(cut, Effect) or not isinstance(alone, Effect):
             return False
-        replies = whole.sent if isinstance(whole, Effect) and whole.fields == fields else ()
-        return cut.fields == alone.fields and set(cut.sent) <= {*alone.sent, *replies}
+        sent_anyway = set(alone.sent)
+        if isinstance(whole, Effect) and whole.fields == fields:
+            sent_anyway.update(whole.sent)
+        return cut.fields == alone.fields and set(cut.sent) <= sent_anyway
 
     def new_cuts(self, step: Step, fields: Locals) -> Iterator[Done]:
         """Yield the results of interrupting an enabled step that are not covered."""

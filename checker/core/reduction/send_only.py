@@ -73,8 +73,10 @@ def _with_senders(trace: Trace, numbers: Collection[int]) -> set[int]:
         # A guard should make do with what the steps that stay anyway have sent.
         kept = {envelope for n in needed if n < number for envelope in moments[n].sent}
         fewer = before._replace(network=tuple(each for each in before.network if each in kept))
-        heard = () if _passes_guards(trace.system, fewer, step) else trace.system.heard_by(before, step)
-        for envelope in (step.envelope, *heard):
+        used = [step.envelope]
+        if not _passes_guards(trace.system, fewer, step):
+            used += trace.system.heard_by(before, step)
+        for envelope in used:
             senders = [n for n, moment in enumerate(moments[:number]) if envelope in moment.sent]
             if senders and needed.isdisjoint(senders):  # A forged message has none.
                 needed.add(senders[0])

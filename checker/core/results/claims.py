@@ -25,19 +25,22 @@ def main_search(outcomes: Iterable[Outcome]) -> Result | None:
         if result is None or not isinstance(run, Search):
             continue
         if best is None or not best.exhaustive:
-            best = result if run.is_initial else best
+            if run.is_initial:
+                best = result
         elif run.leads and result.exhaustive and result.verdict is not Verdict.INCONCLUSIVE:
             is_preferred = run.purpose == LEADER_CHANGE and result.any_messages == best.any_messages
-            best = result if is_preferred or is_within(best.parameters, result.parameters) else best
+            if is_preferred or is_within(best.parameters, result.parameters):
+                best = result
     return best
 
 
 def build_coverage(log: Log, scope: Scope) -> Coverage:
     """Return the coverage of the runs."""
     main = main_search(log.outcomes)
-    main = main if main is not None and main.exhaustive else None
-    base = scope.given if main is None else main.parameters
-    frontier = Frontier({}, ()) if main is None else _frontier(main, log, scope)
+    if main is not None and main.exhaustive:
+        base, frontier = main.parameters, _frontier(main, log, scope)
+    else:  # an unfinished search covers nothing
+        main, base, frontier = None, scope.given, Frontier({}, ())
     ran = [(each.run, each.result) for each in log.outcomes if each.result is not None]
     searches = [result for run, result in ran if isinstance(run, Search)]
     walks = [(run, result) for run, result in ran if isinstance(run, Walks) and result.distinct_states]
@@ -136,8 +139,10 @@ def _frontier(main: Result, log: Log, scope: Scope) -> Frontier:
     wanted, rejected = scope.frontier(main, ()).next, []
     for outcome in log.outcomes:
         run = outcome.run
-        if outcome.invalid and isinstance(run, Search) and run.raises in wanted:
-            rejected += [run.raises] if run.parameters[run.raises] == wanted[run.raises] else []
+        if not (outcome.invalid and isinstance(run, Search) and run.raises in wanted):
+            continue
+        if run.parameters[run.raises] == wanted[run.raises]:
+            rejected.append(run.raises)
     return scope.frontier(main, rejected)
 
 

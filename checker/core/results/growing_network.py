@@ -28,7 +28,10 @@ def _repeats(system: System, step: Step, state: State) -> bool:
 
     One repetition proves it, unless there are constraints or assumptions, which may read the network.
     """
-    for _ in range(REPETITIONS if system.shape.constraints or system.shape.assumptions else 1):
+    repetitions = 1
+    if system.shape.constraints or system.shape.assumptions:
+        repetitions = REPETITIONS
+    for _ in range(repetitions):
         tried = system.take(state, step)
         if not isinstance(tried, Outcome) or not system.within(tried.state):
             return False

@@ -32,10 +32,15 @@ class RecoveryResult:
     """The processes that stay down in the counterexample."""
 
     def __str__(self) -> str:
+        if self.certain:
+            return f"{self.goal}: stuck (certain)"
         if self.certain is not None:
-            return f"{self.goal}: stuck ({'certain' if self.certain else f'suspected, headroom {self.headroom}'})"
+            return f"{self.goal}: stuck (suspected, headroom {self.headroom})"
         bounds = format_bounds({name: value for name, value in self.parameters.items() if value is not ANY}, str)
         scope = f"all {self.states:,} start states" if self.exhaustive else f"the first {self.states:,} start states"
-        sampled = f", and {self.sampled:,} sampled at wider bounds" if self.sampled else ""
+        if bounds:
+            scope += f" ({bounds})"
+        if self.sampled:
+            scope += f", and {self.sampled:,} sampled at wider bounds"
         outcome = f"undecided in {self.undecided:,} of" if self.undecided else "reachable from"
-        return f"{self.goal}: {outcome} {scope}{f' ({bounds})' if bounds else ''}{sampled}"
+        return f"{self.goal}: {outcome} {scope}"

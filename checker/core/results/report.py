@@ -83,6 +83,10 @@ class FinishedRun:
         violations = tuple(self._violation(finding) for finding in self.findings)
         doubts, protocol = list(self._doubts()), self.problem.system.protocol
         levels = self.statistics.course  # read first, so that their times fit within the elapsed time
+        warnings = list(self.warnings)
+        if not (violations or doubts):  # only a pass has to say what it did not exercise
+            warnings += self._coverage_warnings()
+        warnings += _disk_loss_warnings(self.problem.system, violations)
         result = Result(
             model=type(protocol).__name__,
             parameters=self._parameters(),
@@ -98,11 +102,7 @@ class FinishedRun:
             design_rules=tuple(p.name for p in self.problem.evaluator.properties if p.is_rule),
             violations=violations,
             actions=self._actions(),
-            warnings=(
-                *self.warnings,
-                *(() if violations or doubts else self._coverage_warnings()),
-                *_disk_loss_warnings(self.problem.system, violations),
-            ),
+            warnings=tuple(warnings),
             symmetry=self.problem.symmetry.names,
             constraints=self._constraints(),
             assumptions=self._assumptions(),
@@ -124,7 +124,9 @@ class FinishedRun:
     def _parameters(self) -> dict[str, Any]:
         """Return the parameters, with `ANY` for the crashes that the search did not count."""
         protocol, reduction = self.problem.system.protocol, self.problem.reduction
-        faults = [self.problem.system.faults[number] for number in reduction.uncounted] if reduction else []
+        if reduction is None:
+            return dict(protocol.parameters)
+        faults = [self.problem.system.faults[number] for number in reduction.uncounted]
         return {**protocol.parameters, **{str(each.times): ANY for each in faults if isinstance(each, Crash)}}
 
     def _violation(self, finding: Finding) -> Violation:
@@ -139,8 +141,9 @@ class FinishedRun:
         """Reconstruct a finding's trace. Return None if a limit or an interrupt prevents it."""
         if finding.trace is not None or finding.path is None:
             return finding.trace
+        attempts = 1 if self.ended else 2  # If a limit is first reached here, retry in its grace period.
         with suppress(KeyboardInterrupt):
-            for _ in range(1 if self.ended else 2):  # If a limit is first reached here, retry in its grace period.
+            for _ in range(attempts):
                 with suppress(LimitExceeded):
                     return reconstruct_trace(finding, self.problem)
         return None
@@ -163,8 +166,11 @@ class FinishedRun:
         """The reason that an exhaustive search was vacuous, or an empty string."""
         if not self._is_exhaustive():
             return ""
-        stuck = explain_no_transitions(self.problem.system, self.statistics.depth)
-        return stuck or ("" if self.deadlock else explain_vacuity(self.problem, self.statistics))
+        if stuck := explain_no_transitions(self.problem.system, self.statistics.depth):
+            return stuck
+        if self.deadlock:  # the search has then checked something besides the properties
+            return ""
+        return explain_vacuity(self.problem, self.statistics)
 
     def _reason(self, violations: Sequence[Violation]) -> str:
         if not violations:
@@ -177,8 +183,9 @@ class FinishedRun:
     def _start_state_advice(self, violations: Sequence[Violation]) -> str:
         """Return advice if the start state itself violates the property."""
         start, trace = self.problem.beginning, violations[0].found
-        is_first = start and trace and trace.length == start.run.length
-        return f" at {start} already; start from an earlier step" if is_first else ""
+        if start and trace and trace.length == start.run.length:
+            return f" at {start} already; start from an earlier step"
+        return ""
 
     def _describe_coverage(self) -> str:
         seen = describe_state_space(self._constraints(), self.problem.reduction is not None)
@@ -224,7 +231,9 @@ def _disk_loss_warnings(system: System, violations: Sequence[Violation]) -> Iter
     faults = [f for f in system.faults if isinstance(f, LostDisk | RestoredDisk) and not f.promised]
     hit = {(fault.title, ref) for fault in faults for ref in system.shape.members(fault.of)}
     for violation in violations:
-        steps = [moment.step for moment in violation.found.moments] if violation.found else []
+        if not violation.found:
+            continue
+        steps = [moment.step for moment in violation.found.moments]
         if step := next((step for step in steps if step.is_disk_fault and (step.name, step.process) in hit), None):
             name, cause = type(system.protocol).__name__, step.name.replace("_", " ")
             yield f"a {cause} leads to the violation of {violation.name}: {name} does not claim to survive that"

@@ -228,7 +228,8 @@ class Result:
         limits = "\n".join(f"{label}: {text}" for label, text in self.limit_rows)
         parts = self._headline, counted, faults, limits, recovery, lost, str(self.diagnosis or ""), warnings
         head = "\n".join(filter(None, parts))
-        head += f"\ntemporal properties: {self.temporal}" if self.temporal else ""
+        if self.temporal:
+            head += f"\ntemporal properties: {self.temporal}"
         traces = (*(violation.found for violation in self.violations), self.unconfirmed)
         return "\n\n".join([head, *map(str, filter(None, traces))])
 

@@ -38,4 +38,6 @@ class TemporalCoverage:
         bounds = format_bounds(self.parameters, show)
         states = pluralise(self.distinct_states, "state")
         scope = f"the fair behaviours of {states}" if self.finished else f"unfinished after {states}"
-        return scope + (f" at {bounds}" if bounds else "")
+        if bounds:
+            scope += f" at {bounds}"
+        return scope

@@ -43,8 +43,9 @@ def explain_no_transitions(system: System, depth: int) -> str:
     if blockers is None:
         return ""
     if system.first is not None:
-        # An execution may legitimately end at a start state, unless a bound blocks it.
-        return f"no transition leaves the start state within {_describe_all(system, blockers)}" if blockers else ""
+        if not blockers:  # An execution may legitimately end at a start state.
+            return ""
+        return f"no transition leaves the start state within {_describe_all(system, blockers)}"
     if not blockers:
         return "no transition leaves the initial states; look for a guard that is never true, or a missing @action"
     advice = next((f"; try -p {name}={value}" for name in blockers for value in _sufficient_value(system, name)), "")
@@ -68,7 +69,9 @@ def explain_vacuity(problem: Problem, statistics: Statistics) -> str:
         return ""
     known = _raisable(problem.system)
     larger = " or ".join(f"-p {name}={known[name] + 1}" for name, _ in statistics.cut.most_common() if name in known)
-    return ALL_VACUOUS + (f"; try {larger}" if larger else "")
+    if larger:
+        return f"{ALL_VACUOUS}; try {larger}"
+    return ALL_VACUOUS
 
 
 def _raisable(system: System) -> dict[str, int]:
@@ -113,7 +116,9 @@ def _describe(system: System, blocker: str) -> str:
 def _sufficient_value(system: System, bound: str) -> Iterator[int]:
     """Yield the smallest nearby value of a parameter that enables a first step, if there is one."""
     known = _raisable(system)
-    for value in range(known[bound] + 1, known[bound] + MAX_INCREASE + 1) if bound in known else ():
+    if bound not in known:
+        return
+    for value in range(known[bound] + 1, known[bound] + MAX_INCREASE + 1):
         with suppress(ModelError):  # the parameter may have a range of its own
             if _blockers(System(system.protocol.with_parameters(**{bound: value}), system.without)) is None:
                 yield value

@@ -113,12 +113,15 @@ def _doubts_about(log: Log, expected: str) -> Iterator[Doubt]:
             yield doubt_unconfirmed(outcome)
         if outcome.is_untraced and outcome.result is not None:
             yield from outcome.result.doubts
+    # One reason for an early end is enough. A lost worker comes first, because it can cause the others.
     lost = (each.stop for each in log.outcomes if each.stop.reason is StopReason.WORKER_LOST)
     if stop := next(lost, COMPLETED):
         yield Doubt(stop, stop.reason)
     elif capped := [each for each in log.outcomes if each.capped and each.run.is_required]:
-        bounds = format_bounds(capped[0].run.parameters)
-        yield Doubt(f"{capped[0].capped} in a required search{f', with {bounds}' * bool(bounds)}", StopReason.STATES)
+        reason = f"{capped[0].capped} in a required search"
+        if bounds := format_bounds(capped[0].run.parameters):
+            reason += f", with {bounds}"
+        yield Doubt(reason, StopReason.STATES)
     elif log.stop.reason is StopReason.VIOLATION:  # that of another phase, which has yet to confirm it
         yield Doubt(log.stop, log.stop.reason)
     elif (stop := log.shortfall) and not log.is_timed:

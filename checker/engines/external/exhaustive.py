@@ -29,6 +29,8 @@ _CONTROLS = 2**32 - 5
 
 def explore(tables: Tables, statistics: Statistics) -> Iterator[Found | None]:
     """Search breadth first. Yield each violation, and None for a pause, which also comes before each level."""
+    if not tables.can_leave_start:
+        return
     assert tables.first is not None
     taken: Counter[int] = Counter()
     search = _SetSearch(tables, statistics, taken).run if tables.is_set else _PlainSearch(tables, statistics, taken).run

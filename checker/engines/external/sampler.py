@@ -36,6 +36,8 @@ class Sampler(ABC):
 
     def run(self, walks: float) -> Iterator[Found | None]:
         """Take this many walks, or all. Yield each violation, and None for a pause."""
+        if not self._tables.can_leave_start:
+            return
         running: list[Iterator[Question | Found]] = []
         while True:
             waiting, questions = list[Iterator[Question | Found]](), list[Question]()

@@ -67,8 +67,9 @@ def check_above_bounds(
 def _refuted(proof: Proof, found: Violation | ModelFailed) -> Proof:
     if isinstance(found, ModelFailed):
         raise found
-    was_claimed = found.kind == "assertion" or found.name in (*proof.invariants, *proof.lemmas)
-    return replace(proof, violation=found, warnings=(WRONG_PROOF,) if was_claimed else ())
+    if found.kind == "assertion" or found.name in (*proof.invariants, *proof.lemmas):
+        return replace(proof, violation=found, warnings=(WRONG_PROOF,))
+    return replace(proof, violation=found, warnings=())
 
 
 def _affordable(proof: Proof, system: System) -> int:

@@ -90,7 +90,10 @@ def choose_goal(protocol: Protocol, request: ProofRequest) -> ProofGoal:
     for name in temporal_declarations(type(protocol)).keys() & request.named:
         what = f"{name} is a temporal property, which induction cannot prove"
         raise ModelError("temporal-property", what, instead=f"run quorate check with --property {name}")
-    invariants, notes = _default_invariants(plain) if request.invariants is None else (request.invariants, ())
+    if request.invariants is None:
+        invariants, notes = _default_invariants(plain)
+    else:
+        invariants, notes = request.invariants, ()
     extended, skipped = add_proof_classes(plain, invariants if request.lemmas is None else ())
     added = tuple(name for name in _own_invariants(plain) if request.invariants is None and name not in invariants)
     return ProofGoal(tuple(dict.fromkeys(invariants)), plain, extended, (*notes, *skipped), added)
@@ -129,10 +132,14 @@ def _default_invariants(model: ProofModel) -> tuple[Sequence[str], tuple[str, ..
     known = {each.name for each in program.properties}
     kept, gone = [name for name in wanted if name in known], [name for name in wanted if name not in known]
     if not kept:
-        what = f"{program.name} has {f'none of {_listed(gone)}' if gone else 'no invariant to prove'}"
+        what = f"{program.name} has no invariant to prove"
+        if gone:
+            what = f"{program.name} has none of {_listed(gone)}"
         advice = "name one with --invariant" if known else "write a method marked @invariant"
         raise ModelError("no-property", what, place=program.place, instead=advice)
-    return kept, (f"not covered, because {program.name} no longer has them: {_listed(gone)}",) if gone else ()
+    if gone:
+        return kept, (f"not covered, because {program.name} no longer has them: {_listed(gone)}",)
+    return kept, ()
 
 
 def _listed(names: Sequence[str]) -> str:

@@ -45,9 +45,11 @@ class ProofAttempt:
 
     def run(self, lemmas: Sequence[str] | None, houdini: Sequence[str]) -> Proof:
         """Prove the goal with these lemmas, by default all, and conjectures. Raises: as `quorate.checker.prove`."""
-        fixed = [name for name in self.model.lemmas if name not in houdini] if lemmas is None else lemmas
+        fixed, dispensable = lemmas, set(houdini)
+        if fixed is None:
+            fixed = [name for name in self.model.lemmas if name not in houdini]
+            dispensable.update(OPTIONAL_LEMMAS)
         refuted = _refute_by_search(self.goal, self.model.protocol, houdini)
-        dispensable = {*houdini, *(OPTIONAL_LEMMAS if lemmas is None else ())}
 
         def is_refuted(name: str) -> bool:
             return name not in dispensable and isinstance(self.search.thorough, Violation)
@@ -96,8 +98,8 @@ class ProofAttempt:
         result = replace(result, checked_states=len(sample.parents), checked_transitions=compared)
         if bounded or not result:
             return result
-        # Further proof classes have ghost fields that the solver's states lack.
-        supplied = supplied if prover.protocol is self.model.protocol else []
+        if prover.protocol is not self.model.protocol:
+            supplied = []  # Further proof classes have ghost fields that the solver's states lack.
         return check_above_bounds(result, prover, self.search, (problem.system, sample), supplied)
 
     def _retry_with_lemmas(self, proof: Proof) -> tuple[Proof, Prover] | None:
@@ -145,12 +147,11 @@ def _failed_assertion(trace: Trace) -> ObligationResult:
 
 def _discharge(proof: Proof) -> Proof:
     """Mark the open obligations as proved, after an exhaustive search found no failing step."""
-    outcomes = (
-        o
-        if o.answer is Answer.PROVED
-        else ObligationResult(o.obligation, Answer.PROVED, o.seconds, "by exhaustive search")
-        for o in proof.outcomes
-    )
+    outcomes = []
+    for outcome in proof.outcomes:
+        if outcome.answer is not Answer.PROVED:
+            outcome = ObligationResult(outcome.obligation, Answer.PROVED, outcome.seconds, "by exhaustive search")
+        outcomes.append(outcome)
     return replace(proof, outcomes=tuple(outcomes))
 
 

@@ -45,4 +45,5 @@ class ProofRequest:
             "--jobs": self.jobs,
         }
         for option, value in values.items():
-            yield from (option, str(value)) if value else ()
+            if value:
+                yield from (option, str(value))

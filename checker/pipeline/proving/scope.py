@@ -43,8 +43,11 @@ class Scopes:
             new = (name for name in cls._defaults if name in names and name not in (*self._written, *request.any))
             return tuple(name for name in new if kept.isdisjoint(dependent_parameters(cls, [name])))
 
-        declared = declared_proof(cls)
-        others = declared.unbounded if declared else _search_bounds(model) if request.invariants is None else ()
+        others: Collection[str] = ()
+        if declared := declared_proof(cls):
+            others = declared.unbounded
+        elif request.invariants is None:
+            others = _search_bounds(model)
         self._faults = liftable(_fault_budgets(model))
         self._others = liftable(set(others).difference(self._faults))
         self._tries_subsets = request.invariants is None
@@ -61,7 +64,9 @@ class Scopes:
 
     def descending(self) -> list[Scope]:
         """Return the distinct scopes, with the widest first."""
-        sizes = range(len(self._others) - 1, 0, -1) if self._tries_subsets else ()
+        if not self._tries_subsets:
+            return list(dict.fromkeys([self.widest, *self.fallbacks]))
+        sizes = range(len(self._others) - 1, 0, -1)
         subsets = islice(chain.from_iterable(combinations(self._others, size) for size in sizes), MAX_SUBSETS)
         partial = [(*self._written, *subset, *self._faults) for subset in subsets]
         return list(dict.fromkeys([self.widest, *partial, *self.fallbacks]))

@@ -100,7 +100,8 @@ class ViolationSearch:
             groups = (ParameterRole.CLUSTER, ParameterRole.SYMBOLS)
             sizes = [name for name in self.free if self._bounds.roles.get(name) in groups]
             evidence = self.above(tuple(self.free), sizes, SEARCH_TRANSITIONS, is_small).found
-            evidence = None if _is_overflow(evidence) else evidence
+            if _is_overflow(evidence):  # it shows only that the model does not support those bounds
+                evidence = None
         if evidence or is_small:
             return evidence
         try:
@@ -123,11 +124,13 @@ class ViolationSearch:
         own = without_derived(type(model.protocol), given)
         names = tuple(name for name in own if name in lifted and type(given[name]) is int)
         is_tight = not is_small and budget < TRANSITIONS_PER_BOUND * len(names)
-        plan = list(_raises(names, is_tight))
-        budget //= 2 if is_tight else 1  # the other half pays for setting up the surveys
-        shares, covered, large = sum(share for _, _, share in plan), set[CoverageTarget](), set[tuple[str, ...]]()
+        raises = list(_raises(names, is_tight))
+        if is_tight:
+            budget //= 2  # the other half pays for setting up the surveys
+        shares = sum(share for _, _, share in raises)
+        covered, large = set[CoverageTarget](), set[tuple[str, ...]]()
         surveys, tried = list[tuple[System, Survey]](), [given]
-        for some, by, share in plan:
+        for some, by, share in raises:
             allowed, shares = budget * share // shares, shares - share
             if by == WIDENINGS[-1] and some in large:  # a few transitions would not get near such a bound
                 continue
@@ -141,7 +144,8 @@ class ViolationSearch:
                 return RaisedSearch(self._at_lower_bounds(evidence, parameters), surveys, covered)
             surveys.append((compiled.problem.system, surveyed))
             budget -= surveyed.tried
-            large |= set() if surveyed.exhaustive else {some}
+            if not surveyed.exhaustive:
+                large.add(some)
         return RaisedSearch(None, surveys, covered)
 
     def _problem_at(self, parameters: Parameters) -> CompiledProblem | None:
@@ -203,12 +207,15 @@ class ViolationSearch:
 
     def _at_lower_bounds(self, found: Evidence, parameters: Parameters) -> Evidence:
         """Undo each raise that a violation does not need, so that its parameters point to the cause."""
+        if not isinstance(found, Violation):
+            return found
         bounds = self._bounds
-        for name in bounds.order if isinstance(found, Violation) else ():
+        for name in bounds.order:
             lower = bounds.update(parameters, {name: bounds.given[name]})
             if lower not in (parameters, bounds.given):
                 again, _ = self._survey(self._query.problem_at(lower))
-                found, parameters = (again, lower) if isinstance(again, Violation) else (found, parameters)
+                if isinstance(again, Violation):
+                    found, parameters = again, lower
         return found
 
     def _survey(self, compiled: CompiledProblem) -> tuple[Evidence, bool]:

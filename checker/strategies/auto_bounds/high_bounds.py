@@ -47,14 +47,19 @@ def deep_bounds(program: Program, bounds: Bounds, base: Parameters, *, is_varied
     Unless `is_varied`, the faults, symbols and other ranges stay as they are, since more choices dilute the walks.
     """
     totals = history_only_bounds(program)
+    increase = 1 if is_varied else 0
 
     def at_length(length: int) -> Parameters:
         def least(name: str) -> int:
             if name == bounds.rounds:
                 return ROUNDS
-            return length if name in bounds.lengths else EVENTS if name in totals else bounds.given[name] + is_varied
+            if name in bounds.lengths:
+                return length
+            if name in totals:
+                return EVENTS
+            return bounds.given[name] + increase
 
-        return _raise_all(program, bounds, base, {name: least(name) for name in _ranges(bounds)}, 2 * is_varied)
+        return _raise_all(program, bounds, base, {name: least(name) for name in _ranges(bounds)}, 2 * increase)
 
     found = None
     for length in LENGTHS:
@@ -70,8 +75,9 @@ def combined_bounds(program: Program, bounds: Bounds, base: Parameters, *, is_va
 
     Only if `is_varied`, they have a third item, faults, a second symbol, and more of each other range.
     """
-    ranges = {name: max(1, bounds.given[name]) + is_varied for name in _ranges(bounds)}
-    ranges |= dict.fromkeys(bounds.raisable_lengths, 2 + is_varied)
+    increase = 1 if is_varied else 0
+    ranges = {name: max(1, bounds.given[name]) + increase for name in _ranges(bounds)}
+    ranges |= dict.fromkeys(bounds.raisable_lengths, 2 + increase)
     ranges |= dict.fromkeys(filter(None, (bounds.rounds, *bounds.budgets)), COMBINED_ROUNDS)
     if is_varied:
         base = bounds.raise_to(base, {name: 2 for name in bounds.order if bounds.roles[name] is ParameterRole.SYMBOLS})

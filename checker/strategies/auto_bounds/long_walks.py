@@ -205,10 +205,12 @@ class LongWalks:
     def _with_lower_ranges(self, run: Walks) -> Iterator[Walks]:
         """Yield the run, and then the same with its ranges ever closer to the initial ones."""
         yield run
+        if run.follows_lead:  # its prefix needs these bounds
+            return
         bounds, given = self._bounds, self._bounds.given
         raised = (name for name in bounds.order if run.parameters[name] > given[name])
         ranges = [name for name in raised if bounds.roles[name] is ParameterRole.BOUND]
-        for part in () if run.follows_lead else LOWER_PARTS:
+        for part in LOWER_PARTS:
             values = {name: given[name] + math.ceil(part * (run.parameters[name] - given[name])) for name in ranges}
             if (lower := bounds.update(run.parameters, values)) != run.parameters:
                 reached = format_bounds({name: lower[name] for name in (*bounds.clusters, *ranges)})

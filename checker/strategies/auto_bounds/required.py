@@ -192,7 +192,10 @@ def _leader_change(query: SearchQuery, bounds: Bounds) -> Iterator[Run]:
     if wanted == bounds.given:
         return
     short, shortest = bounds.shorten(wanted, 2), bounds.without_faults(bounds.shorten(wanted, 1))
-    for parameters in [short] if short == shortest else [short, shortest]:
+    attempts = [short]
+    if shortest != short:
+        attempts.append(shortest)
+    for parameters in attempts:
         run = _search(query, parameters, LEADER_CHANGE, LEADER_CHANGE_LIMIT, BOUNDED_FACTOR * LEADER_CHANGE_LIMIT)
         yield replace(run, leads=True, is_thorough=True)
     yield Walks(bounds.add_capacity(wanted), LEADER_CHANGE, count=WALKS // 2, replaces=wanted)

@@ -74,7 +74,10 @@ def single_series(bounds: Bounds) -> Iterator[list[Point]]:
     if bounds.resizable:
         second, third = (bounds.resize(least_bounds(bounds, rounds), bounds.resizable, 4) for rounds in (2, 3))
         if any(second[name] > bounds.given[name] and second[name] == 4 for name in bounds.resizable):
-            yield [Point(second), Point(third), *[Point(third, walks=True)] * (third != second)]
+            points = [Point(second), Point(third)]
+            if third != second:
+                points.append(Point(third, walks=True))
+            yield points
     for name in bounds.other_ranges:
         if name in bounds.counters or not bounds.raisable_lengths:
             once, twice = ({name: max(1, bounds.given[name]) + by} for by in (1, 2))
@@ -109,11 +112,19 @@ def _levels(bounds: Bounds, rounds: int, length: int) -> Mapping[str, int]:
     Each change of leader may need an event, such as a timeout. Sequences of one item need an item more than one process
     holds, so that two processes can differ. A budget of unknown purpose gets enough for both.
     """
-    events, items = max(1, rounds - 1), length if length > 1 else len(bounds.raisable_lengths) + 1
+    events = max(1, rounds - 1)
+    items = length if length > 1 else len(bounds.raisable_lengths) + 1
     levels = dict.fromkeys(bounds.raisable_lengths, length)
     for name in bounds.budgets:
-        levels[name] = items if name in bounds.item_counts else events if bounds.item_counts else max(events, items)
-    return levels if bounds.rounds is None else levels | {bounds.rounds: rounds}
+        if name in bounds.item_counts:
+            levels[name] = items
+        elif bounds.item_counts:
+            levels[name] = events
+        else:
+            levels[name] = max(events, items)
+    if bounds.rounds is not None:
+        levels[bounds.rounds] = rounds
+    return levels
 
 
 class Known(NamedTuple):

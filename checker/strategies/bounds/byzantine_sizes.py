@@ -39,7 +39,8 @@ class Resilience(NamedTuple):
         if self.budget is not None:
             # The first faulty process gives no proportion to keep, and may fit into the cluster as it is.
             sizes = [size + (size - 1) // faulty if faulty > 0 else size]
-            sizes += range(size + 1, size + MAX_GROWTH + 1) if self.is_declared else ()
+            if self.is_declared:
+                sizes += range(size + 1, size + MAX_GROWTH + 1)
             tried = (_with(model, current, {self.cluster: n, self.budget: current[self.budget] + 1}) for n in sizes)
             return next((each for each in tried if each and self.faulty(each) > faulty), current)
         valid = {n: each for n in range(1, size + MAX_GROWTH + 1) if (each := _with(model, current, {self.cluster: n}))}

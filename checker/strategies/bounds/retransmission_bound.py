@@ -62,8 +62,11 @@ def limit_network(compiled: CompiledProblem, drops: bool) -> tuple[CompiledProbl
 
     def load(state: State) -> int:
         held = list(system.network_semantics.contents(state.network))
-        keys = held if counts_copies else [isinstance(network, Fifo) and (each.source, each.target) for each in held]
-        return max(Counter(keys).values(), default=0)
+        if counts_copies:
+            return max(Counter(held).values(), default=0)
+        if isinstance(network, Fifo):
+            return max(Counter((each.source, each.target) for each in held).values(), default=0)
+        return len(held)
 
     def limited(limit: int) -> System:
         bounded = replace(network, capacity=limit)
@@ -74,13 +77,18 @@ def limit_network(compiled: CompiledProblem, drops: bool) -> tuple[CompiledProbl
 
     sample = list(islice(_reachable(_without_retransmissions(system)), SAMPLE_STATES))
     peak = max([1, *map(load, sample)])
-    limit = peak + (1 if counts_copies or isinstance(network, Fifo) else max(1, len(system.refs) - 1))
+    if counts_copies:
+        limit, scope = peak + 1, "copies of a message"
+    elif isinstance(network, Fifo):
+        limit, scope = peak + 1, "messages per channel"
+    else:  # room for one more broadcast
+        limit, scope = peak + max(1, len(system.refs) - 1), "messages"
     while 2 * limit <= MAX_LIMIT and next(islice(_reachable(limited(2 * limit)), SAMPLE_STATES, None), None) is None:
         limit *= 2
-    scope = "copies of a message" if counts_copies else "messages" + " per channel" * isinstance(network, Fifo)
+    setting = "copies or a capacity" if isinstance(network, Bag) else "a capacity"
     warning = (
         f"retransmissions can fill the network, so they were checked with at most {limit} {scope} in flight; "
-        f"to choose the bound, give the network {'copies or ' * isinstance(network, Bag)}a capacity"
+        f"to choose the bound, give the network {setting}"
     )
     bounded = _with_system(compiled, limited(limit))
     return bounded._replace(warnings=(*compiled.warnings, warning)), len(sample) < SAMPLE_STATES
@@ -110,4 +118,5 @@ def _reachable(system: System) -> Iterator[State]:
                 seen.add(tried.state)
                 yield tried.state
                 with suppress(PropertyFailed):
-                    todo += [tried.state] if system.within(tried.state) else []
+                    if system.within(tried.state):
+                        todo.append(tried.state)

@@ -102,9 +102,9 @@ class _Check:
         self._limits = limits = query.options.limits.begun()
         if query.is_automatic and not query.walks:
             self._limits = replace(limits, seconds=query.seconds or scheduler.RUN_SECONDS)
-        self._free = (
-            [] if query.is_exact else [name for name in bound_names(query.protocol) if name not in query.pinned]
-        )
+        self._free: list[str] = []
+        if not query.is_exact:
+            self._free = [name for name in bound_names(query.protocol) if name not in query.pinned]
         self._evidence = Evidence(
             query.selection, query.protocol, self._free, query.walks, query.is_automatic, query.needs_progress
         )

@@ -30,7 +30,6 @@ from ...core import (
 )
 from ...engines.external.activity import Activity
 from ...engines.external.exhaustive import explore
-from ...engines.external.observations import PRUNED
 from ...engines.external.paths import Found, take_alarms
 from ...engines.external.sampler import Sampler
 from ...engines.external.tables import Tables
@@ -147,8 +146,11 @@ class Search:
             statistics.cut, statistics.generated = tables.cut, 1
             reporter = _Reporter(status)
             try:
-                for found in explore(tables, statistics) if _can_leave_start(tables) else ():
-                    yield from _confirm(tables, found) if found else reporter.now_and_then(tables)
+                for found in explore(tables, statistics):
+                    if found:
+                        yield from _confirm(tables, found)
+                    else:
+                        yield from reporter.now_and_then(tables)
                     if not tables.nodes.has_keys:  # every history is a new state, so the search cannot end
                         break
                     limits.check(statistics)
@@ -192,8 +194,11 @@ class Walks:
                 statistics.cut = tables.cut
                 walker = self.sampler(tables, statistics, hash((self.seed, turn)), self.length)
                 try:
-                    for found in walker.run(self.walks - walks) if _can_leave_start(tables) else ():
-                        yield from _confirm(tables, found) if found else reporter.now_and_then(tables)
+                    for found in walker.run(self.walks - walks):
+                        if found:
+                            yield from _confirm(tables, found)
+                        else:
+                            yield from reporter.now_and_then(tables)
                         self.limits.check(statistics)
                         if statistics.generated >= self.rule_steps:
                             tables.observations.drop_rules()
@@ -247,13 +252,9 @@ class _Reporter:
 def _begin(tables: Tables) -> Iterator[Counterexample]:
     """Yield the violations in the initial state. Raises: `ModelError` if there is no such state."""
     found = take_alarms(tables, None)
-    if not found and not _can_leave_start(tables):
+    if not found and not tables.can_leave_start:
         raise tables.no_initial_state()
     return (confirmed for each in found for confirmed in _confirm(tables, each))
-
-
-def _can_leave_start(tables: Tables) -> bool:
-    return tables.first is not None and tables.first.observation != PRUNED
 
 
 def _audit(tables: Tables, random: Random, count: int) -> None:

@@ -135,18 +135,22 @@ class Evidence:
         problem, shortfall = self.selection.problem(self.protocol), self._shortfall(stop)
         ended = stop if findings else shortfall
         result = FinishedRun(ENGINE, problem, self._statistics(), findings, ended or _FINISHED).result()
-        declined = [f"no input {' or '.join(self.declined)}"] if self.declined else []
         activity = Activity()
         for _, status in sorted(self.statuses.items()):
             activity.update(status.activity)
-        assumed = [each.format(", except after an unsynced message" * activity.has_unsynced) for each in ASSUMPTIONS]
-        result = replace(result, assumptions=(*assumed, *declined, *result.assumptions))
+        exception = ", except after an unsynced message" if activity.has_unsynced else ""
+        assumed = [each.format(exception) for each in ASSUMPTIONS]
+        if self.declined:
+            assumed.append(f"no input {' or '.join(self.declined)}")
+        result = replace(result, assumptions=(*assumed, *result.assumptions))
         result = replace(result, warnings=(*result.warnings, *list(activity.unrepeated.values())[:MAX_SHOWN_REPLIES]))
         if findings:
             widest = [each.trace.system.protocol.parameters for each in findings if each.trace]
             result = replace(result, parameters=highest(widest))
         is_wider = self.is_automatic or any(each.parameters != self.protocol.parameters for each in self.walks)
-        log, scope = (self._log(problem, shortfall), self._scope()) if is_wider else (None, None)
+        log, scope = None, None
+        if is_wider:
+            log, scope = self._log(problem, shortfall), self._scope()
         if shortfall:
             return decide(result, (), log, scope)
         finished = [each for each in self.statuses.values() if each.is_search and each.is_done]
@@ -177,7 +181,9 @@ class Evidence:
         missed = [each.name for each in problem.evaluator.properties if each.required and each.name in vacuous]
         if missed and not blocks_progress(problem.system):
             return f"the nodes make no progress: no state of the search exercises {', '.join(missed)}; {advice}"
-        return f"{ALL_VACUOUS}; {advice}" if result.properties and set(vacuous) >= set(result.properties) else ""
+        if result.properties and set(vacuous) >= set(result.properties):
+            return f"{ALL_VACUOUS}; {advice}"
+        return ""
 
     def _gaps(self, system: System, activity: Activity, result: Result) -> Iterator[Gap]:
         if activity.unrepeated:
@@ -190,11 +196,16 @@ class Evidence:
         if self.needs_progress:
             bounds = [each.parameters for each in self.statuses.values() if each.is_done]
             yield from list_missed_milestones(system, activity, bounds, self.used)
+        if self.free:  # at fixed bounds, the user may have meant a step or a field to stay idle
+            yield from self._idle_steps_and_fields(system, activity, result)
+        yield from list_equal_values(activity)
+
+    def _idle_steps_and_fields(self, system: System, activity: Activity, result: Result) -> Iterator[Gap]:
         taken = sum((each.statistics.actions for each in self.statuses.values()), Counter[str]())
         excused = {name for cls in descriptions_of(system.shape) for name in cls.idle_inputs} | {"deliver"}
         required = {name for cls in descriptions_of(system.shape) for name in cls.required_effects}
         is_unrestricted = not system.without and list(self.free) == bound_names(self.protocol)
-        for title in result.actions if self.free else ():
+        for title in result.actions:
             name = title.rpartition(".")[2]
             if taken[title] or name in self.declined:
                 continue
@@ -203,10 +214,11 @@ class Evidence:
                 yield Gap(f"{describe_idle(title)}; {advice}", name in required)
             else:
                 yield Gap(describe_idle(title), False)
-        for name in self.reported if is_unrestricted and self.free else ():
+        if not is_unrestricted:
+            return
+        for name in self.reported:
             if name not in activity.changed:
                 yield Gap(f"the field {name} never changed; check what the adapter reports for it", False)
-        yield from list_equal_values(activity)
 
     def _statistics(self) -> Statistics:
         if self.search and not self.simulation:

@@ -23,8 +23,10 @@ def describe_state(system: System, state: State, down: Down) -> str:
     parts = [f"{ref} stays down" for ref in down]
     parts += [f"the faulty {ref} stays silent" for ref in system.refs if ref in system.faulty(state)]
     parts += [f"{name} has {fields}" for name, fields in list_changed_fields(system, state, down)]
-    bounds = format_bounds(system.protocol.parameters)
-    return f"recovery is undecided in this state{f' ({bounds})' if bounds else ''}: {'; '.join(parts)}"
+    text = "recovery is undecided in this state"
+    if bounds := format_bounds(system.protocol.parameters):
+        text += f" ({bounds})"
+    return f"{text}: {'; '.join(parts)}"
 
 
 def advise(protocol: Protocol, *, is_sampled: bool) -> str:

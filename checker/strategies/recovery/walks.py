@@ -35,9 +35,10 @@ def take_walk(system: System, initial: Moment, random: Random) -> list[Moment]:
         moment = None
         while prompt and moment is None:
             moment = _try_step(system, state, prompt.pop(0))
-        for step in () if moment else _shuffle(list(_list_steps(system, state)), weights, random):
-            if moment := _try_step(system, state, step):
-                break
+        if moment is None:
+            for step in _shuffle(list(_list_steps(system, state)), weights, random):
+                if moment := _try_step(system, state, step):
+                    break
         if moment is None:
             break
         moments.append(moment)

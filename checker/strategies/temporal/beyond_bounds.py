@@ -164,7 +164,10 @@ class _Follower:
             return edges
         successors = self._beyond.successors(self._states[node - self._size] if is_new else self._beyond.state(node))
         inside = {step for step, _ in edges}
-        for step in dict.fromkeys([*(step for step, _ in own), *(successors if is_new or self._unblocks else ())]):
+        steps = [step for step, _ in own]
+        if is_new or self._unblocks:
+            steps += successors
+        for step in dict.fromkeys(steps):
             if step not in inside:
                 if (target := successors.get(step)) is None:
                     return None
@@ -202,7 +205,9 @@ def _widen(system: System, names: Collection[str]) -> System:
 
 
 def _raised(protocol: Protocol, names: Collection[str], increases: Iterable[int], without: Iterable[str]) -> Protocol:
-    for by in increases if names else ():
+    if not names:
+        return protocol
+    for by in increases:
         with suppress(ModelError):  # from a parameter constraint, or too many arguments to enumerate
             raised = protocol.with_parameters(**{name: protocol.parameters[name] + by for name in names})
             return System(raised, without).protocol

@@ -101,7 +101,9 @@ class FormulaChecker:
             return f"is violated {self._describe(names, blocked)}"
         taken = zip(lasso.nodes, (self._graph.steps[label] for label in lasso.labels), lasso.nodes[1:], strict=False)
         changed = [step for node, step, target in taken if self._view(names).changes(node, step, target)]
-        return f"is violated {self._describe(names, changed, 'affects the step')}" if changed else ""
+        if changed:
+            return f"is violated {self._describe(names, changed, 'affects the step')}"
+        return ""
 
     def _loops_beyond(self, goal: Atom, pattern: Pattern, unblocked: Collection[str]) -> bool | None:
         """Return whether a violating loop appears when the behaviours continue past the bounds, or None if unknown."""

@@ -84,7 +84,7 @@ def _counters(domains: Iterable[d.Domain]) -> set[d.Domain]:
     """Return the domains of the integers and sequences within these."""
     counters: set[d.Domain] = set()
     for domain in domains:
-        counters |= _counters(domain.parts) | (
-            {domain} if isinstance(domain, d.IntDomain | d.SequenceDomain) else set()
-        )
+        counters |= _counters(domain.parts)
+        if isinstance(domain, d.IntDomain | d.SequenceDomain):
+            counters.add(domain)
     return counters

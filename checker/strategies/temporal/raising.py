@@ -6,12 +6,13 @@ import math
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import replace
 
+from ....models.language import ModelError
 from ...core import Limits, Parameters, Result, Stop, StopReason, Verdict, decide
 from ...core.runs import Outcome, Run, Search
 from ...ir.roles import ParameterRole
 from ...runtime.deadline import Deadline
 from ..bounds.choices import Bounds
-from ..query import evaluate_at
+from ..query import blame_bounds
 from ..scheduler import Scheduler, Series, Work
 
 FIRST_ROUND_STATES = 500_000
@@ -81,12 +82,18 @@ class TemporalSearch:
             for name in names:
                 if not self._open_names or (name in raised and states <= 0):
                     return last
-                limit = FIRST_ROUND_STATES if name not in raised else 0 if self._budget else int(states)
+                if name not in raised:
+                    limit = FIRST_ROUND_STATES
+                elif self._budget:
+                    limit = 0  # the user's time limits it
+                else:
+                    limit = int(states)
                 run = Search(bounds.increase(last.parameters, name), "higher bounds", limit=limit, raises=name)
                 result = (yield replace(run, is_required=bool(limit))).result
                 if result is not None:
                     self._consider(result, may_lead=not kept)
-                    states -= max(result.distinct_states, LEAST_CHARGE) if name in raised else 0
+                    if name in raised:  # the first round has its own limit
+                        states -= max(result.distinct_states, LEAST_CHARGE)
                 raised.add(name)
                 if result is not None and result.exhaustive and result.parameters != last.parameters:
                     last = result
@@ -118,12 +125,12 @@ class TemporalSearch:
         is_users = self._state_limit is not None and self._state_limit <= (limits.states or math.inf)
         if is_users:
             limits = replace(limits, states=self._state_limit)
-        result = evaluate_at(
-            self._bounds.protocol, run.parameters, lambda: self._check(run.parameters, self._open_names, limits)
-        )
-        if not isinstance(result, Result):
-            yield Outcome(run, invalid=result.warning)
-        elif is_users and result.stop_reason is StopReason.STATES:
+        try:
+            result = self._check(run.parameters, self._open_names, limits)
+        except ModelError as error:
+            yield Outcome(run, invalid=blame_bounds(error, self._bounds.protocol, run.parameters).warning)
+            return
+        if is_users and result.stop_reason is StopReason.STATES:
             yield Outcome(run, result, capped=Stop.at_states(self._state_limit))
         else:
             yield Outcome(run, result)

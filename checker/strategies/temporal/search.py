@@ -186,13 +186,17 @@ class _TemporalSearch:
                 if judgements[-1].lasso:
                     break
         worst = max(judgements, key=lambda each: tuple(map(bool, each)), default=FormulaVerdict(undecided=VACUOUS))
-        self.warnings += [f"{name} {worst.warning}"] if worst.warning else []
+        if worst.warning:
+            self.warnings.append(f"{name} {worst.warning}")
         if worst.lasso:
             self._report(name, self._trace("temporal", name, *worst.lasso))
             return
-        self._undecided |= {name: worst.undecided} if worst.undecided else {}
         self._is_suspect |= worst.is_suspect
-        self._verdicts[name] = Verdict.INCONCLUSIVE if worst.undecided else Verdict.HOLDS
+        if worst.undecided:
+            self._undecided[name] = worst.undecided
+            self._verdicts[name] = Verdict.INCONCLUSIVE
+        else:
+            self._verdicts[name] = Verdict.HOLDS
 
     def _report(self, name: str, trace: Trace) -> None:
         self._verdicts[name] = Verdict.VIOLATED

@@ -40,7 +40,8 @@ def find_shortest_reference(
     """
     try:
         problem = _build_problem(system, target, begin)
-        steps -= begin.length if begin else 0
+        if begin:
+            steps -= begin.length
         explorer = ReferenceExplorer(problem, Options(_limits(options, steps, MAX_REFERENCE_STATES)))
         stop = explorer.run()
         finished = FinishedRun("reference", problem, explorer.statistics, tuple(explorer.findings), stop)
@@ -53,7 +54,8 @@ def find_shortest_native(
     system: System, target: TargetViolation, steps: int, options: Options, begin: TracePrefix | None = None
 ) -> ShortestTraceResult:
     """Search as `find_shortest_reference` does, but with the native engine and a higher state limit."""
-    steps -= begin.length if begin else 0
+    if begin:
+        steps -= begin.length
     try:
         problem = compile_problem(
             system.protocol, _properties(target), symmetry=True, without=system.without, begin=begin

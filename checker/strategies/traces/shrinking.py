@@ -186,11 +186,12 @@ class _Shrinker:
 
         A new violation in the start state only shows that the lowered parameters are invalid.
         """
-        given = range(self._prefix_length + 1) if self._begin else ()
-        extends_prefix = found.length > self._prefix_length or found.length == self._original.length
-        return extends_prefix and all(
-            found.moments[number].step == self._original.moments[number].step for number in given
-        )
+        if found.length <= self._prefix_length and found.length != self._original.length:
+            return False
+        if not self._begin:
+            return True
+        prefix = range(self._prefix_length + 1)
+        return all(found.moments[number].step == self._original.moments[number].step for number in prefix)
 
     def _reduce(self) -> None:
         """Lower parameters, delete steps and weaken faults until a fixed point is reached."""
@@ -220,7 +221,8 @@ class _Shrinker:
             number = self._prefix_length + 1
             while number <= self._best.length:
                 shorter = follower.follow(self._best, range(number, number + width))
-                number += 0 if self._consider(shorter) else width
+                if not self._consider(shorter):  # otherwise the next block has moved to this position
+                    number += width
             width //= 2
 
     @cached_property
@@ -271,8 +273,9 @@ class _Shrinker:
 
     def _search_lower(self) -> None:
         """Lower parameters by searching for a different counterexample that is no longer than this one."""
-        is_searchable = self._best.kind != "stuck" and self._raised and self._search_on(self._best.system) is not None
-        for name in self._raised if is_searchable else ():
+        if self._best.kind == "stuck" or not self._raised or self._search_on(self._best.system) is None:
+            return
+        for name in self._raised:
             self._lower(name, self._search_on)
 
     def _search_on(self, system: System) -> Trace | None:

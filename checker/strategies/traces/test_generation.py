@@ -49,11 +49,8 @@ def tour(
     Use them to drive an implementation. They never take a step that violates a property. The same seed gives the same
     traces. On reaching a limit, return the traces found so far. The other arguments are those of `simulate`.
     """
-    (protocol, names), without, prefix = (
-        add_never_property(protocol, properties, never),
-        tuple(without),
-        TracePrefix.of(begin),
-    )
+    protocol, names = add_never_property(protocol, properties, never)
+    without, prefix = tuple(without), TracePrefix.of(begin)
     options = Options((limits or Limits()).begun())
     initial = compile_problem(protocol, names, without=without, begin=prefix)
     query = SearchQuery(initial.program, protocol, names, without, False, options, begin=prefix)
@@ -85,12 +82,13 @@ class _TourBuilder:
 
     def _walk(self, problem: Problem) -> None:
         generator = TourGenerator(problem, self._options, self._steps, self._random)
-        self._missing = self._missing if self._found else set(generator.parts.all)
+        if not self._found:
+            self._missing = set(generator.parts.all)
         for walk, met in generator.tour(self._missing):
             trace = Trace(problem.system, walk)
-            self._found.append(
-                (verify_and_explain(problem.beginning.whole(trace) if problem.beginning else trace), met)
-            )
+            if problem.beginning:
+                trace = problem.beginning.whole(trace)
+            self._found.append((verify_and_explain(trace), met))
 
     def build(self) -> Tour:
         """Return the traces, except those whose targets the others cover."""

@@ -79,7 +79,9 @@ def _only_in(changed: System, unchanged: System, names: Collection[str]) -> list
                 cleared.add(kind)
             else:
                 suspects[kind] = None
-    for kind, _, _ in _disabled_on_walks(unchanged, BASELINE_WALKS) if suspects else ():
+    if not suspects:
+        return []
+    for kind, _, _ in _disabled_on_walks(unchanged, BASELINE_WALKS):
         suspects.pop(kind, None)
         if not suspects:
             break
@@ -90,7 +92,9 @@ def _disabled_on_walks(system: System, walks: int) -> Iterator[tuple[tuple[str, 
     """Yield an assumption with the title of a step that it disables, the run to that step, and the step."""
     random, seen = Random(0), set[State]()
     initial = [Moment(step, (), tried.state) for step, tried in system.attempts(None) if isinstance(tried, Outcome)]
-    for _ in range(walks if initial else 0):
+    if not initial:
+        return
+    for _ in range(walks):
         walk = take_walk(system, random.choice(initial), random)
         for length, moment in enumerate(walk, 1):
             if moment.state is not None and moment.state not in seen:
@@ -100,7 +104,9 @@ def _disabled_on_walks(system: System, walks: int) -> Iterator[tuple[tuple[str, 
                     for each in system.network_semantics.deliverable(moment.state.network)
                 )
                 for step in candidate_steps(system, moment.state, deliveries):
-                    for name in system.ruled_out(moment.state, step) if system.takes(step.title) else ():
+                    if not system.takes(step.title):
+                        continue
+                    for name in system.ruled_out(moment.state, step):
                         yield (name, step.title), walk[:length], step
 
 

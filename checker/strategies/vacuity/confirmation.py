@@ -109,7 +109,8 @@ def _raise_bounds(protocol: Protocol, bounds: Sequence[str]) -> tuple[Protocol, 
         for increase in range(MAX_INCREASE, 0, -1):
             if (larger := try_parameters(protocol, {name: protocol.parameters[name] + increase})) is not None:
                 protocol = larger
-                free |= {name} if increase == MAX_INCREASE else set()
+                if increase == MAX_INCREASE:
+                    free.add(name)
                 break
     return protocol, network.duplicates in free and (network.capacity is None or network.capacity in free)
 

@@ -68,7 +68,9 @@ def _may_accept_dead(system: System, reduction: Reduction, mask: int) -> bool:
 
 
 def _dead_deliveries(system: System, reduction: Reduction, mask: int) -> Iterator[tuple[Step, int, Locals]]:
-    for number, dead in enumerate(reduction.dead if mask else ()):
+    if not mask:
+        return
+    for number, dead in enumerate(reduction.dead):
         for fields, ignored in dead.items():
             for envelope in reduction.messages(ignored & mask):
                 yield system.moves.delivery_step(number, envelope), number, fields
