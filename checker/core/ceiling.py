@@ -39,7 +39,7 @@ class Ceiling:
         for name in sorted(parameters.keys() - fixed):
             value, planned = parameters[name], [each[name] for each in peers if name in each]
             if set(planned) - {value}:
-                # Bounds that outgrow the plan tend to grow further.
+                # Bounds that outgrow the schedule tend to grow further.
                 highest = max(planned) if value <= max(planned) else value + (value - max(planned)) % 2
                 spans[name] = min(0, value, *planned), highest
         return spans

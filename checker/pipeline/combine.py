@@ -74,7 +74,7 @@ class Ranking:
         return [self.main, *(each for each in later if each is not self.main)]
 
     @cached_property
-    def lead(self) -> PhaseResult:
+    def deciding(self) -> PhaseResult:
         """The phase that gives the result its parameters, its statistics and its first violation."""
         # A broken guarantee and a stuck cluster are both worse than the broken design rule that preceded them.
         for each in self.of_kind(PhaseKind.GUARANTEES):
@@ -98,16 +98,18 @@ class Ranking:
         phases, is_after_failure = [], False
         for each in self._contenders:
             is_hidden = is_after_failure or self.has_failed(each)
-            is_lead = each is self.lead or (each is self.main and self.lead.phase.kind is PhaseKind.GUARANTEES)
-            if is_lead or each.phase.kind is PhaseKind.TEMPORAL or not is_hidden:
+            is_deciding = each is self.deciding or (
+                each is self.main and self.deciding.phase.kind is PhaseKind.GUARANTEES
+            )
+            if is_deciding or each.phase.kind is PhaseKind.TEMPORAL or not is_hidden:
                 phases.append(self._worst_search(self._current) if each is self.main else each)
-            is_after_failure |= is_lead and self.has_failed(each)
+            is_after_failure |= is_deciding and self.has_failed(each)
         return phases
 
 
 def combine(ranking: Ranking, goals: Sequence[str]) -> Result:
     """Return the result of a check of a model with these recovery goals."""
-    ran, lead, main = ranking.ran, ranking.lead, ranking.main.result
+    ran, deciding, main = ranking.ran, ranking.deciding, ranking.main.result
     violations = _violations(ranking)
     recovery = tuple(report for each in ran for report in each.result.recovery)
     guarantees = next((each.result for each in ranking.of_kind(PhaseKind.GUARANTEES)), None)
@@ -115,7 +117,7 @@ def combine(ranking: Ranking, goals: Sequence[str]) -> Result:
     if guarantees is not None:
         warnings += guarantees.warnings
     result = replace(
-        lead.result,
+        deciding.result,
         violations=violations,
         properties=dict(_verdicts(ranking)) | {each.name: Verdict.VIOLATED for each in violations},
         warnings=tuple(dict.fromkeys((*warnings, *ran[0].phase.warnings))),
@@ -129,23 +131,23 @@ def combine(ranking: Ranking, goals: Sequence[str]) -> Result:
         unchecked_goals=tuple(goal for goal in goals if all(goal != report.goal for report in recovery)),
         temporal=next((each.result.temporal for each in ranking.of_kind(PhaseKind.TEMPORAL)), None),
     )
-    if ranking.has_failed(lead):
+    if ranking.has_failed(deciding):
         return _as_failure(result, ranking)
     return _require_decided(result, ranking)
 
 
 def _as_failure(result: Result, ranking: Ranking) -> Result:
     """Add what the other phases say about the reason and the extent of an unexpected violation."""
-    lead = ranking.lead
+    deciding = ranking.deciding
     if result.guarantees is not None and result.guarantees.violation:
         reason = f"the guarantee {result.guarantees.violation.name} is violated, and {ranking.main.result.reason}"
         result = replace(result, reason=reason)
-    if lead.phase.kind is PhaseKind.TEMPORAL:
+    if deciding.phase.kind is PhaseKind.TEMPORAL:
         earlier = [ranking.main, *filter(ranking.is_open, ranking.of_kind(PhaseKind.RECOVERY))]
         is_exhaustive = all(each.result.exhaustive or each.result.violations for each in earlier)
         return replace(result, exhaustive=result.exhaustive and is_exhaustive)
     for each in ranking.of_kind(PhaseKind.DEADLOCK):
-        if each.phase.searches is lead.phase.searches and not each.result.exhaustive:
+        if each.phase.searches is deciding.phase.searches and not each.result.exhaustive:
             return replace(result, exhaustive=False, stop_reason=each.result.stop_reason)
     return result
 
@@ -167,12 +169,12 @@ def _require_decided(result: Result, ranking: Ranking) -> Result:
         stop = Stop(f"{INTERRUPTED} before the {ranking.skipped[0].kind.value} check began", INTERRUPTED.reason)
     is_exhaustive = bool(undecided) and all(each.result.exhaustive for each in undecided) and not result.violations
     # A search that stopped after the expected violation keeps it, so that `compare` does not take it for fixed.
-    is_own = bool(undecided) and undecided[0] is ranking.lead and ranking.lead.phase.kind in _SAFETY
+    is_own = bool(undecided) and undecided[0] is ranking.deciding and ranking.deciding.phase.kind in _SAFETY
     result = replace(
         result,
         stop_reason=stop.reason,
         exhaustive=result.exhaustive and is_exhaustive,
-        violations=ranking.lead.result.violations if is_own else (),
+        violations=ranking.deciding.result.violations if is_own else (),
     )
     trace = next((each.result.unconfirmed for each in undecided if each.result.unconfirmed), None)
     return restate(result, [Doubt(str(stop), is_partial=True, trace=trace)], ranking.expected)
@@ -218,8 +220,8 @@ def _explain(each: PhaseResult) -> Stop:
 
 
 def _violations(ranking: Ranking) -> tuple[Violation, ...]:
-    """Return one violation per property. Those of other phases than the lead carry their own command."""
-    by_name = {violation.name: violation for violation in ranking.lead.result.violations}
+    """Return one violation per property. Those of other phases than the deciding one carry their own command."""
+    by_name = {violation.name: violation for violation in ranking.deciding.result.violations}
     for each in ranking.ran:
         for violation in each.result.violations:
             by_name.setdefault(violation.name, replace(violation, follow_up=each.result.follow_up))

@@ -30,7 +30,7 @@ from ..strategies.problem import CompiledProblem, build_problem, compile_problem
 from ..strategies.query import SearchQuery
 from ..strategies.recovery.bounds import recovery_bounds
 from ..strategies.recovery.search import StuckSearch, describe_stuck, is_answer
-from ..strategies.scheduler import Scheduler, Series, Work, alone, is_violation
+from ..strategies.scheduler import Schedule, Scheduler, Work, alone, is_violation
 from ..strategies.simulation import run_simulation
 from ..strategies.traces.shrinking import shrink_result
 from ..strategies.unbounded_network import check_unbounded_with_fallback
@@ -45,8 +45,8 @@ from .combine import Ranking, combine
 from .commands import follow_up_arguments, passing_arguments
 from .diagnosis.explosion import diagnose
 from .fallbacks import with_fallbacks
-from .phases import Phase, PhaseKind, PhaseResult, is_due, narrow, plan
-from .plan import Plan, SearchPlan, choose_bounds, plan_searches
+from .phases import Phase, PhaseKind, PhaseResult, is_due, list_phases, narrow
+from .plan import Plan, SearchSettings, choose_bounds, plan_searches
 from .real_time import check_in_real_time
 from .recovery import plan_budget, plan_enumeration
 from .request import BoundsMode, CheckRequest
@@ -72,7 +72,7 @@ def run_check(protocol: Protocol, request: CheckRequest, progress: Progress = la
 
 def _run_phases(protocol: Protocol, request: CheckRequest, progress: Progress, scheduler: Scheduler) -> Result:
     goals = [goal.name for goal in recovery_goals(type(protocol))]
-    first, *later = phases = plan(protocol, request)
+    first, *later = phases = list_phases(protocol, request)
     recovery = {
         each.goal.name: _GoalCheck(protocol, each, each.goal, progress, scheduler) for each in phases if each.goal
     }
@@ -111,7 +111,7 @@ def _run_phases(protocol: Protocol, request: CheckRequest, progress: Progress, s
     ranking = Ranking(ran, skipped, request.expected)
     result = with_fallbacks(combine(ranking, goals), ran)
     result = warn_about_vacuity(result, ranking.main, partial(_search_again, scheduler, progress))
-    return _with_diagnosis(result, ranking.lead)
+    return _with_diagnosis(result, ranking.deciding)
 
 
 def _plan_previews(protocol: Protocol, phases: Sequence[Phase], goals: Mapping[str, _GoalCheck]) -> dict[Work, Phase]:
@@ -188,7 +188,7 @@ class _GoalCheck:
         # With fixed bounds there is one search, which has the user's limits and reports its own progress.
         self._is_sampled = choose_bounds(request) is BoundsMode.AUTOMATIC and not request.begin
         self._scheduler = scheduler if self._is_sampled else Scheduler(0)
-        self.work = Work(self._plan(), lambda run, end: self._search.perform(run, end), is_answer)
+        self.work = Work(self._schedule(), lambda run, end: self._search.perform(run, end), is_answer)
         if not self._is_sampled or explicit_seconds(request) is not None:
             self.work.budget = Deadline.after(math.inf)
 
@@ -201,8 +201,8 @@ class _GoalCheck:
         phase = replace(self._phase, request=request)
         return _GoalCheck(self._protocol, phase, self._goal, self._progress, self._scheduler)
 
-    def _plan(self) -> Series:
-        yield from self._search.plan()
+    def _schedule(self) -> Schedule:
+        yield from self._search.schedule()
 
     @cached_property
     def _planned(self) -> Plan:
@@ -245,12 +245,12 @@ class _GoalCheck:
         return replace(result, follow_up=follow_up_arguments(planned, result))
 
 
-def _with_diagnosis(result: Result, lead: PhaseResult) -> Result:
+def _with_diagnosis(result: Result, deciding: PhaseResult) -> Result:
     """Add the likely causes of state explosion, if the result is that of a safety search that reached a limit."""
-    if lead.phase.searches is None or lead.compiled is None or result.interrupted:
+    if deciding.phase.searches is None or deciding.compiled is None or result.interrupted:
         return result
     try:
-        return replace(result, diagnosis=diagnose(lead.phase.searches, lead.compiled, lead.result))
+        return replace(result, diagnosis=diagnose(deciding.phase.searches, deciding.compiled, deciding.result))
     except KeyboardInterrupt:
         return replace(result, interrupted=True)
 
@@ -266,7 +266,7 @@ def _compile(plan: Plan) -> CompiledProblem:
     )
 
 
-def _options(plan: Plan, search: SearchPlan, progress: Progress) -> Options:
+def _options(plan: Plan, search: SearchSettings, progress: Progress) -> Options:
     request = plan.request
     return Options(
         limits=search.limits.begun(),
@@ -284,7 +284,7 @@ def _options(plan: Plan, search: SearchPlan, progress: Progress) -> Options:
 def _search(
     scheduler: Scheduler,
     plan: Plan,
-    search: SearchPlan,
+    search: SearchSettings,
     compiled: CompiledProblem,
     progress: Progress,
     broken: Result | None,
@@ -302,10 +302,10 @@ def _search(
         query = replace(query, ignored=plan.ignored)
         if request.state_limit:  # `perform` applies it, to the searches alone
             query = replace(query, options=replace(options, limits=replace(options.limits, states=None)))
-        lead = None
+        broken_rule = None
         if broken is not None and broken.violations:
-            lead = broken.violations[0].found
-        return _search_automatically(scheduler, plan, search, compiled, query, lead)
+            broken_rule = broken.violations[0].found
+        return _search_automatically(scheduler, plan, search, compiled, query, broken_rule)
     return _explore(_resume_if_started(search, request), compiled, options)
 
 
@@ -313,7 +313,7 @@ def _search_again(scheduler: Scheduler, progress: Progress, plan: Plan) -> Resul
     return _search(scheduler, plan, plan.main, _compile(plan), progress, None)
 
 
-def _shrink(plan: Plan, search: SearchPlan, result: Result, progress: Progress) -> Result:
+def _shrink(plan: Plan, search: SearchSettings, result: Result, progress: Progress) -> Result:
     if plan.request.is_brief:
         return result
     is_single_search = not plan.request.walks and search.bounds is BoundsMode.FIXED
@@ -326,10 +326,10 @@ def _shrink(plan: Plan, search: SearchPlan, result: Result, progress: Progress) 
 def _search_automatically(
     scheduler: Scheduler,
     plan: Plan,
-    search: SearchPlan,
+    search: SearchSettings,
     compiled: CompiledProblem,
     query: SearchQuery,
-    lead: Trace | None,
+    broken_rule: Trace | None,
 ) -> Result:
     """Search with automatic bounds. If the model raises an error after a broken rule, look for a violation too."""
     request, seed = plan.request, plan.request.seed
@@ -337,18 +337,20 @@ def _search_automatically(
     is_repeated = plan.safety is not None and search is not plan.safety
     walks_far = not (request.begin or is_repeated)  # long walks need bounds that a start state may not suit
     try:
-        return search_with_automatic_bounds(scheduler, compiled, query, budget, seed, lead=lead, walks_far=walks_far)
+        return search_with_automatic_bounds(
+            scheduler, compiled, query, budget, seed, broken_rule=broken_rule, walks_far=walks_far
+        )
     except ModelFailed as error:
-        if not walks_far or not (lead := find_earlier_violation(error)):
+        if not walks_far or not (broken_rule := find_earlier_violation(error)):
             raise
         bounds = Bounds.of(compiled.program, plan.protocol)
-        found = AutomaticCheck(query, bounds, seed, budget, lead=lead).find_despite_errors(scheduler)
+        found = AutomaticCheck(query, bounds, seed, budget, broken_rule=broken_rule).find_despite_errors(scheduler)
         if found is None:
             raise
         return replace(found, warnings=(*found.warnings, describe_later_error(error)))
 
 
-def _resume_if_started(search: SearchPlan, request: CheckRequest) -> SearchPlan:
+def _resume_if_started(search: SearchSettings, request: CheckRequest) -> SearchSettings:
     """Start an additional search from the beginning if the resumed run never got to it."""
     scale = search.scale
     if scale and scale.checkpoint and os.path.isdir(request.checkpoint or "") and not os.path.isdir(scale.checkpoint):
@@ -356,7 +358,7 @@ def _resume_if_started(search: SearchPlan, request: CheckRequest) -> SearchPlan:
     return search
 
 
-def _explore(search: SearchPlan, compiled: CompiledProblem, options: Options) -> Result:
+def _explore(search: SearchSettings, compiled: CompiledProblem, options: Options) -> Result:
     """Explore the state space within fixed bounds."""
     if search.scale is not None:
         from ..strategies.checkpoints.sharded import (

@@ -12,14 +12,14 @@ from ..strategies.external.check import ExternalQuery, check_nodes
 from ..strategies.external.jobs import Selection
 from ..strategies.problem import disable_steps, validate_names
 from .commands import LONGER_SECONDS, OPTIONS, to_arguments
-from .plan import Plan, SearchPlan, exact_options
+from .plan import Plan, SearchSettings, exact_options
 from .request import BoundsMode, CheckRequest
 
 UNSUPPORTED = ("deadlock", "symmetry", "engine", "checkpoint", "resume", "disk", "cluster", "shards")
 """The fields of a request that need a model's source or stored states."""
 
 
-def check_external(plan: Plan, search: SearchPlan, options: Options) -> Result:
+def check_external(plan: Plan, search: SearchSettings, options: Options) -> Result:
     """Run a search on external nodes. Raises: `ModelError` for an unsupported option or a bad node."""
     request, protocol = plan.request, plan.protocol
     _validate(plan)

@@ -12,7 +12,7 @@ from ...models.language.recovery import RecoveryGoal
 from ..core import Result, Verdict
 from ..strategies.problem import CompiledProblem
 from .budget import RECOVERY_SHARE, TEMPORAL_SHARE, without_temporal_share
-from .plan import Plan, SearchPlan, choose_bounds, has_safety_search, plan_remainder, plan_searches
+from .plan import Plan, SearchSettings, choose_bounds, has_safety_search, plan_remainder, plan_searches
 from .recovery import select_goals
 from .request import BoundsMode, CheckRequest
 from .rules import request_guarantees, waived_rules
@@ -50,7 +50,7 @@ class Phase:
     warnings: tuple[str, ...] = ()
 
     @property
-    def search(self) -> SearchPlan:
+    def search(self) -> SearchSettings:
         """The one of `searches` that this phase runs."""
         assert self.searches is not None
         return self.searches.main if self.kind is PhaseKind.DEADLOCK else self.searches.safety or self.searches.main
@@ -65,7 +65,7 @@ class PhaseResult:
     compiled: CompiledProblem | None = None
 
 
-def plan(protocol: Protocol, request: CheckRequest) -> list[Phase]:
+def list_phases(protocol: Protocol, request: CheckRequest) -> list[Phase]:
     """Return the phases that can answer a request, in order. There is at least one.
 
     Raises: `ModelError` for conflicting options or an invalid model.

@@ -29,7 +29,7 @@ OPTIONAL_SECONDS = 60.0
 
 
 @dataclass(frozen=True)
-class SearchPlan:
+class SearchSettings:
     """One search. An unbounded network falls back to the message bounds, and engine `auto` to the reference engine."""
 
     bounds: BoundsMode
@@ -52,8 +52,8 @@ class Plan:
     protocol: Protocol
     properties: tuple[str, ...] | None
     request: CheckRequest
-    main: SearchPlan
-    safety: SearchPlan | None
+    main: SearchSettings
+    safety: SearchSettings | None
     """A search on the unbounded network, run first if `main` has to bound messages."""
     ignored: str = ""
     """A violation at which automatic bounds do not stop."""
@@ -73,7 +73,7 @@ def plan_searches(protocol: Protocol, request: CheckRequest, share: float = 1.0)
     bounds, network = choose_bounds(request), choose_network(protocol, request)
     if network is not NetworkMode.BOUNDED and _has_uncompiled_steps(protocol):
         network = NetworkMode.BOUNDED  # the reduction has to know who sends what
-    main = SearchPlan(
+    main = SearchSettings(
         bounds=bounds,
         unbounded_network=network is NetworkMode.UNBOUNDED,
         deadlock=request.deadlock,
@@ -266,7 +266,7 @@ def _scale(request: CheckRequest) -> Scale | None:
     return None if scale == Scale() else scale
 
 
-def _in_subfolder(search: SearchPlan, name: str) -> SearchPlan:
+def _in_subfolder(search: SearchSettings, name: str) -> SearchSettings:
     """Give an additional search its own checkpoint folder, since a folder holds only one."""
     if search.scale is None or search.scale.checkpoint is None:
         return search

@@ -35,7 +35,7 @@ class CheckRequest:
     properties: tuple[str, ...] | None = None
     waive: tuple[str, ...] = ()
     waive_rules: bool = False
-    """Whether every design rule is waived. `phases.plan` adds their names to `waive`."""
+    """Whether every design rule is waived. `list_phases` adds their names to `waive`."""
     never: str | None = None
     without: tuple[str, ...] = ()
     begin: Source | None = None

@@ -22,7 +22,7 @@ from .bounds.choices import Bounds
 from .exhaustive import Engine, run_on_engine
 from .problem import CompiledProblem
 from .query import SearchQuery, blame_bounds
-from .scheduler import Scheduler, Series, Work
+from .scheduler import Schedule, Scheduler, Work
 
 WIDER_BOUNDS_COUNT = 3
 """Number of wider bounds to simulate after the initial ones. Each costs a compilation."""
@@ -53,7 +53,7 @@ def run_simulation(query: SearchQuery, engine: Engine, walks: WalkOptions, *, wi
     return decide(_merge(query, walks, log.results), (), log, bounds.scope())
 
 
-def _divide_walks(bounds: Bounds, walks: WalkOptions) -> Series:
+def _divide_walks(bounds: Bounds, walks: WalkOptions) -> Schedule:
     """Divide the walks equally among the initial bounds and wider ones."""
     wider = [bounds.given, *islice(bounds.widenings(Random(walks.seed)), WIDER_BOUNDS_COUNT)]
     each = -(-walks.walks // len(wider))

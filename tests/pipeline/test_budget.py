@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from quorate.checker.pipeline import budget
-from quorate.checker.pipeline.phases import plan
+from quorate.checker.pipeline.phases import list_phases
 from quorate.checker.pipeline.plan import hard_limits
 from quorate.checker.pipeline.request import CheckRequest
 from quorate.checker.runtime.deadline import Deadline
@@ -14,7 +14,7 @@ from .staged import Staged
 
 
 def seconds_by_phase(request):
-    return {each.kind.name: budget.share_seconds(each.request, each.share) for each in plan(Staged(), request)}
+    return {each.kind.name: budget.share_seconds(each.request, each.share) for each in list_phases(Staged(), request)}
 
 
 def test_deadline_follows_its_clock():
@@ -31,7 +31,7 @@ def test_shares_add_up_to_the_budget(option):
     request = CheckRequest(**{option: 60.0}, since=100.0)
     seconds = seconds_by_phase(request)
     assert [seconds[kind] for kind in ("SAFETY", "RECOVERY", "TEMPORAL")] == pytest.approx([30.0, 10.0 / 2, 20.0])
-    assert plan(Staged(), request)[0].search.seconds == pytest.approx(30.0)
+    assert list_phases(Staged(), request)[0].search.seconds == pytest.approx(30.0)
     assert budget.temporal_budget(request, budget.TEMPORAL_SHARE, lambda: 140.0).seconds == 60.0
 
 

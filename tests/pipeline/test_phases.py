@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from quorate.checker.pipeline import execute
-from quorate.checker.pipeline.phases import PhaseKind, plan
+from quorate.checker.pipeline.phases import PhaseKind, list_phases
 from quorate.checker.pipeline.request import CheckRequest
 from quorate.models.language import action, invariant
 
@@ -109,7 +109,9 @@ def test_skipped_phase_never_passes(stage, monkeypatch, kind, expected):
 
 
 def kinds(protocol, **options):
-    return [phase.goal.name if phase.goal else phase.kind.name for phase in plan(protocol, CheckRequest(**options))]
+    return [
+        phase.goal.name if phase.goal else phase.kind.name for phase in list_phases(protocol, CheckRequest(**options))
+    ]
 
 
 @pytest.mark.parametrize(

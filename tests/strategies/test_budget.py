@@ -119,8 +119,8 @@ def test_a_violation_within_the_allowance_keeps_its_trace():
     assert outcome.result.violation.length == 30
 
 
-def allowances(plan, seconds, cost):
-    log = Scheduler(0).finish(Work(within(seconds, plan), lambda run, end: [Outcome(run, cost=cost(run))]))
+def allowances(schedule, seconds, cost):
+    log = Scheduler(0).finish(Work(within(seconds, schedule), lambda run, end: [Outcome(run, cost=cost(run))]))
     return [each.run.allowance for each in log.outcomes]
 
 
@@ -132,30 +132,30 @@ def test_series_get_fixed_shares_and_pass_on_what_they_leave():
         yield LARGE
         yield LARGE
 
-    def plan():
+    def schedule():
         yield [Part(1, twice()), Part(3, single(LARGE))]
         yield LARGE
 
-    assert allowances(plan(), 12, lambda run: Cost(2)) == [3, 1, 9, 6]
+    assert allowances(schedule(), 12, lambda run: Cost(2)) == [3, 1, 9, 6]
 
 
 def test_a_build_is_paid_for_once():
-    def plan():
+    def schedule():
         for _ in range(3):
             yield LARGE
 
-    assert allowances(plan(), 10, lambda run: Cost(1, {"shared": 4})) == [10, 5, 4]
+    assert allowances(schedule(), 10, lambda run: Cost(1, {"shared": 4})) == [10, 5, 4]
 
 
 def test_an_empty_budget_skips_searches_but_not_walks_or_a_decisive_search():
     walks = Walks({}, "", count=1000)
 
-    def plan():
+    def schedule():
         yield LARGE
         yield walks
         yield replace(LARGE, is_decisive=True, allowance=7)
 
-    assert allowances(plan(), 0, lambda run: Cost()) == [0, budget.LEAST_WALKS_SHARE * usual_allowance(walks), 7]
+    assert allowances(schedule(), 0, lambda run: Cost()) == [0, budget.LEAST_WALKS_SHARE * usual_allowance(walks), 7]
     assert run_once(Grid(), replace(LARGE, allowance=0)).is_skipped
 
 

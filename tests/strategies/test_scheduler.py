@@ -25,14 +25,14 @@ def purposes(log):
     return [each.run.purpose for each in log.outcomes]
 
 
-def finish(plan, perform, workers=2, **options):
+def finish(schedule, perform, workers=2, **options):
     with Scheduler(workers) as own:
-        return own.finish(Work(plan, lambda run, end: [perform(run)], **options))
+        return own.finish(Work(schedule, lambda run, end: [perform(run)], **options))
 
 
 @pytest.mark.parametrize("workers", [0, 1, 3])
-def test_log_has_the_order_of_the_plan(workers):
-    def plan():
+def test_log_has_the_order_of_the_schedule(workers):
+    def schedule():
         outcomes = yield [named("slow", "after slow"), named("fast")]
         yield Run({}, f"after {len(outcomes)}")
 
@@ -40,15 +40,15 @@ def test_log_has_the_order_of_the_plan(workers):
         time.sleep(0.1 * (run.purpose == "slow"))
         return Outcome(run)
 
-    log = finish(plan(), perform, workers)
+    log = finish(schedule(), perform, workers)
     assert (purposes(log), log.shortfall) == (["slow", "after slow", "fast", "after 3"], "")
 
 
 def test_a_violation_ends_the_plan_and_leaves_the_rest_unfinished():
-    def plan():
+    def schedule():
         yield [named("endless"), named("violated", "never")]
 
-    log = finish(plan(), lambda run: Outcome(run, VIOLATED) if run.purpose == "violated" else signal.pause())
+    log = finish(schedule(), lambda run: Outcome(run, VIOLATED) if run.purpose == "violated" else signal.pause())
     assert (purposes(log), log.shortfall.reason) == (["endless", "violated"], "violation")
 
 
@@ -61,10 +61,10 @@ def test_a_violation_waits_for_the_initial_search(tmp_path):
         (tmp_path / "found").touch()
         return Outcome(run, VIOLATED)
 
-    def plan():
+    def schedule():
         yield [alone(Search({}, "initial", is_initial=True)), alone(Walks({}, "walks"))]
 
-    assert [each.result is not None for each in finish(plan(), perform).outcomes] == [True, True]
+    assert [each.result is not None for each in finish(schedule(), perform).outcomes] == [True, True]
 
 
 @pytest.mark.parametrize(("deaths", "reason"), [(1, "completed"), (2, "worker_lost")])

@@ -18,7 +18,7 @@ LEADER_CHANGE = "change of leader"
 
 
 def main_search(outcomes: Iterable[Outcome]) -> Result | None:
-    """Return the highest exhaustive search that may lead a result, or else the last one at the initial bounds."""
+    """Return the highest exhaustive search that `may_be_main`, or else the last one at the initial bounds."""
     best = None
     for outcome in outcomes:
         run, result = outcome.run, outcome.result
@@ -27,7 +27,7 @@ def main_search(outcomes: Iterable[Outcome]) -> Result | None:
         if best is None or not best.exhaustive:
             if run.is_initial:
                 best = result
-        elif run.leads and result.exhaustive and result.verdict is not Verdict.INCONCLUSIVE:
+        elif run.may_be_main and result.exhaustive and result.verdict is not Verdict.INCONCLUSIVE:
             is_preferred = run.purpose == LEADER_CHANGE and result.any_messages == best.any_messages
             if is_preferred or is_within(best.parameters, result.parameters):
                 best = result

@@ -85,7 +85,7 @@ class Coverage:
     up_to: tuple[str, ...] = ()
     """The parameters of which a search also covers every lower value. Others are covered only at their own."""
     runs: tuple[RunSummary, ...] = field(default=(), compare=False, repr=False)
-    """Every search and batch of walks, in the order of the plan."""
+    """Every search and batch of walks, in the order of the schedule."""
     literals: tuple[str, ...] = ()
     """The bounds that could add states, but are literals in the model, such as `Crash(times=1)`."""
     left_out: tuple[str, ...] = ()

@@ -93,6 +93,11 @@ class Tables(Events):
         }
         self.first = self._begin(self._first_faults)
 
+    @property
+    def can_leave_start(self) -> bool:
+        """Whether there is an initial state within the bounds."""
+        return self.first is not None and self.first.observation != PRUNED
+
     def _begin(self, faults: int) -> Configuration | None:
         states, views, network = [], [], self.network.empty()
         for number, answer in enumerate(self.nodes.starts):

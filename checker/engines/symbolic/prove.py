@@ -67,7 +67,7 @@ class ProofOptions:
 
 
 @dataclass(frozen=True)
-class ProofPlan:
+class Agenda:
     """The ordered obligations, the assumed properties and the omitted guards."""
 
     work: tuple[Obligation, ...] = ()
@@ -82,7 +82,7 @@ class HardSuspect:
     postponed: DecisionEvent
 
 
-Event = HardSuspect | ProofPlan | ProgressEvent | DecisionEvent
+Event = HardSuspect | Agenda | ProgressEvent | DecisionEvent
 """A message from the solver subprocess."""
 
 
@@ -150,7 +150,7 @@ class Prover:
             with closing(run_forked(lambda: self._events(context, invariants, lemmas), collector.heartbeat)) as events:
                 for event in events:
                     collector.record(event)
-                    failed = _failed_obligation(event) if len(collector.plan.work) >= LARGE_PROOF else None
+                    failed = _failed_obligation(event) if len(collector.agenda.work) >= LARGE_PROOF else None
                     if failed is not None and self.options.gives_up(failed.property):
                         if isinstance(event, HardSuspect):
                             collector.record(event.postponed)
@@ -168,7 +168,7 @@ class Prover:
             any=self.options.any,
             k=self.options.k,
             seed=self.options.seed,
-            weakened=collector.plan.weakened,
+            weakened=collector.agenda.weakened,
             assumes=axioms,
             assumptions=tuple(
                 describe_assumption(each.name, self.program.timing, self.protocol.parameters)
@@ -235,7 +235,7 @@ class Prover:
             except EncodingTimeout:
                 yield _undecided(Obligation("execution", "", "a step"), ENCODING_TIMEOUT)
                 return
-            yield ProofPlan(work, tuple(p.name for p in assumed))
+            yield Agenda(work, tuple(p.name for p in assumed))
             yield from self._decide(lambda obligation, quick: tasks.decide(obligation, quick=quick), work)
 
         collector = _ProofCollector(self)
@@ -328,7 +328,7 @@ class Prover:
             tasks.require_states()
             tasks.induction.prepare()
         weakened = tuple(f"{place}: {place.source().strip()}" for place in tasks.weakened)
-        yield ProofPlan(work, tuple(p.name for p in tasks.induction.assumed), weakened)
+        yield Agenda(work, tuple(p.name for p in tasks.induction.assumed), weakened)
 
         def decide(obligation: Obligation, quick: bool) -> SolverDecision:
             property_ = self.properties[obligation.property]
@@ -373,19 +373,19 @@ class _ProofCollector:
     """Collector of events from the solver subprocess."""
 
     prover: Prover
-    plan: ProofPlan = ProofPlan()
+    agenda: Agenda = Agenda()
     latest: ProgressEvent | None = None
     outcomes: list[ObligationResult] = field(default_factory=list)
 
     def record(self, event: Event) -> None:
         match event:
-            case ProofPlan():
-                self.plan = event
+            case Agenda():
+                self.agenda = event
             case ProgressEvent():
                 self.latest = event
                 self.heartbeat()
             case DecisionEvent():
-                self.outcomes.append(self.prover.outcome(event, self.plan.assumed))
+                self.outcomes.append(self.prover.outcome(event, self.agenda.assumed))
 
     def heartbeat(self) -> None:
         """Report progress."""
@@ -394,8 +394,8 @@ class _ProofCollector:
 
     @property
     def in_order(self) -> tuple[ObligationResult, ...]:
-        """The outcomes in plan order, regardless of completion order."""
-        place = {obligation: number for number, obligation in enumerate(self.plan.work)}
+        """The outcomes in the order of the agenda, regardless of completion order."""
+        place = {obligation: number for number, obligation in enumerate(self.agenda.work)}
         return tuple(sorted(self.outcomes, key=lambda each: (place.get(each.obligation, -1), each.obligation.property)))
 
 

@@ -249,7 +249,7 @@ class ViolationSearch:
             query = replace(self._query, symmetry=symmetry, any_messages=any_messages)
             check = AutomaticCheck(query, self._bounds, self.seed, walks_far=False)
             with Scheduler(count_workers(options)) as scheduler:
-                log = check.run(scheduler, check.plan(), budget)
+                log = check.run(scheduler, check.schedule(), budget)
             if log.stop.reason is StopReason.INTERRUPTED:
                 raise KeyboardInterrupt
             return check.violated(log)

@@ -1,1 +1,1 @@
-"""Automatic bounds: the plan of searches and walks for a model whose user gives none."""
+"""Automatic bounds: the schedule of searches and walks for a model whose user gives none."""

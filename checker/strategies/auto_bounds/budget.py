@@ -1,7 +1,7 @@
 """The budget of a default check, in the nominal seconds of `meter`, and its division among the runs.
 
 Series that run side by side get fixed shares, because a common pot would depend on which of them is faster. What a
-series leaves passes on only in the order of the plan.
+series leaves passes on only in the order of the schedule.
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ from dataclasses import replace
 from typing import Any, NamedTuple
 
 from ...core.runs import Outcome, Run, Search, Walks
-from ..scheduler import Series
+from ..scheduler import Schedule
 
 BUDGET_SECONDS = 120.0
 """The budget of all searches and walks: about a minute on two cores."""
@@ -36,11 +36,11 @@ class Part(NamedTuple):
     """A series that runs beside others, and its weight in the division of their budget."""
 
     weight: float
-    series: Plan
+    series: Series
 
 
-Plan = Generator[Run | Sequence[Part], Any, Any]
-"""A `Series` whose runs have no allowance yet."""
+Series = Generator[Run | Sequence[Part], Any, Any]
+"""A `Schedule` whose runs have no allowance yet."""
 
 
 def usual_allowance(run: Run) -> float:
@@ -52,23 +52,23 @@ def usual_allowance(run: Run) -> float:
     return min(setup + SECONDS_PER_STATE * run.limit, MAX_SEARCH_SECONDS)
 
 
-def single(run: Run) -> Plan:
-    """Return the plan of one run."""
+def single(run: Run) -> Series:
+    """Return the series of one run."""
     yield run
 
 
-def weigh(runs: Iterable[Run], series: Plan) -> Part:
+def weigh(runs: Iterable[Run], series: Series) -> Part:
     """Return a series that may do these runs, weighted by their usual allowances."""
     return Part(sum(map(usual_allowance, runs)), series)
 
 
-def within(seconds: float, plan: Plan, built: Mapping[str, float] | None = None) -> Series:
-    """Give the runs of a plan their allowances out of `seconds`. The builds in `built` have been paid for."""
+def within(seconds: float, series: Series, built: Mapping[str, float] | None = None) -> Schedule:
+    """Give the runs of a series their allowances out of `seconds`. The builds in `built` have been paid for."""
     paid = dict(built or {})
     received = None
     while True:
         try:
-            step = plan.send(received)
+            step = series.send(received)
         except StopIteration as end:
             return end.value
         if isinstance(step, Run):

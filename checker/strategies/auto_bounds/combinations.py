@@ -11,7 +11,7 @@ from ...core import Parameters
 from ...core.runs import Outcome, Run, Search, is_within
 from ...ir.roles import ParameterRole
 from ..bounds.choices import Bounds
-from .budget import Plan
+from .budget import Series
 from .series import Known, Point, confirming, least_bounds, on_network_of, search
 
 LARGE_CLUSTER = 5
@@ -45,7 +45,7 @@ def combinations(bounds: Bounds, *, may_shrink: bool) -> Iterator[list[Point]]:
         yield [point(each) for each in large if any(each[name] == LARGE_CLUSTER for name in voters)]
 
 
-def search_affordable(attempts: Sequence[Run], bounds: Bounds, known: Known) -> Plan:
+def search_affordable(attempts: Sequence[Run], bounds: Bounds, known: Known) -> Series:
     """Do each search that the earlier ones predict to fit what is left of its limit, until one does not finish."""
     earlier, spent = list(known.outcomes), 0
     for run in attempts:

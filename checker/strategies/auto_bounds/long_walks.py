@@ -28,7 +28,7 @@ from ..bounds.choices import Bounds
 from ..changes import Change
 from ..query import SearchQuery
 from ..unbounded_network import has_messages
-from .budget import Part, Plan, usual_allowance, weigh
+from .budget import Part, Series, usual_allowance, weigh
 from .combinations import LARGE_CLUSTER
 from .high_bounds import combined_bounds, deep_bounds, far_bounds, handover_bounds, many_round_bounds, round_bounds
 from .raising import keep_declared
@@ -65,10 +65,10 @@ STEPS_PER_RAISE = 25
 
 
 class LongWalks:
-    """The long walks for a query. `lead` is a counterexample to a design rule that it does not check."""
+    """The long walks for a query. `broken_rule` is a counterexample to a design rule that it does not check."""
 
-    def __init__(self, query: SearchQuery, bounds: Bounds, seed: int, lead: Trace | None = None) -> None:
-        self._query, self._bounds, self._lead = query, bounds, lead
+    def __init__(self, query: SearchQuery, bounds: Bounds, seed: int, broken_rule: Trace | None = None) -> None:
+        self._query, self._bounds, self._broken_rule = query, bounds, broken_rule
         self._change = Change(query.program, query.protocol)
         self._seeds = count((seed << 32) + 2**14)
         self._round_seeds = count((seed << 32) + 2**13)
@@ -115,7 +115,7 @@ class LongWalks:
         """Yield the usual long walks again and again with new seeds, for spare time and remote cores."""
         phased = self._phased({})
         runs = [*self._exploring({}), *self._by_rounds(phased), *self._many_rounds(phased), *self._handovers(())]
-        distinct = {(run.purpose, *run.parameters.values()): run for run in runs if not run.follows_lead}
+        distinct = {(run.purpose, *run.parameters.values()): run for run in runs if not run.follows_broken_rule}
         # Each worker has its own seed, and so begins with another kind.
         kinds = Random(seed).sample(list(distinct.values()), len(distinct))
         for number, run in zip(count(seed), cycle(kinds)):
@@ -126,9 +126,9 @@ class LongWalks:
         for parameters in self.combined_bounds:
             run = self._run(parameters, LONG_WALKS, LONG_STEPS, replace(focus, seeks_values=True))
             yield replace(run, purpose="combination")
-        yield from self._from_lead(focus)
+        yield from self._after_broken_rule(focus)
         broken = [reached[name] for name in self._guides if name in reached]
-        if self._lead or broken or any(name in bounds.majorities for name in bounds.clusters):
+        if self._broken_rule or broken or any(name in bounds.majorities for name in bounds.clusters):
             large = self._with_voters(LARGE_CLUSTER)
             sizes = [self._with_voters(3), *(self._with_sizes_of(each) for each in broken)]
             yield self._deep(large, LONG_WALKS, focus)
@@ -136,20 +136,22 @@ class LongWalks:
             yield from (self._deep(each, LONG_WALKS // 4, focus) for each in others.values())
         yield from (each for each in self._overtaking() if each.parameters != bounds.given)
 
-    def pursue(self, earlier: Sequence[Outcome]) -> Plan:
+    def pursue(self, earlier: Sequence[Outcome]) -> Series:
         """Look for what the `earlier` runs left open: a handover, the harm of a broken rule, and changed code."""
         earlier = [*earlier, *(yield self._together(self._handovers(earlier)))]
         reached, large, usual = reached_by(earlier), self._with_voters(LARGE_CLUSTER), self._with_voters(3)
-        if large != usual and (self._lead or any(name in reached for name in self._guides)):
+        if large != usual and (self._broken_rule or any(name in reached for name in self._guides)):
             run = replace(self._deep(large, LONG_WALKS, self._phased(reached)), purpose="harm of a broken rule")
             earlier = [*earlier, *(yield self._together(HARM_RUNS * [run]))]
         if missing := self._missing(reached_by(earlier, self._bounds.scope())):
             yield self._together(self._far(base, self.focus(missing)) for base in (usual, self._with_larger_clusters()))
 
-    def avoid_errors(self) -> Plan:
-        """Look for a violation after the `lead`, on walks that avoid the steps that raise."""
+    def avoid_errors(self) -> Series:
+        """Look for a violation after the `broken_rule`, on walks that avoid the steps that raise."""
         focus = replace(self.focus(), phased=True, skips_errors=True)
-        yield self._together([*self._from_lead(focus), self._deep(self._with_voters(3), LONG_WALKS // 2, focus)])
+        yield self._together(
+            [*self._after_broken_rule(focus), self._deep(self._with_voters(3), LONG_WALKS // 2, focus)]
+        )
 
     def doubts(self, outcomes: Iterable[Outcome]) -> Iterator[Doubt]:
         """Yield a doubt if no run took a step that the change adds. One that needs a smaller cluster is a warning."""
@@ -186,7 +188,7 @@ class LongWalks:
     def _part(self, run: Walks) -> Part:
         return weigh([run], self._walk(run))
 
-    def _walk(self, wanted: Walks) -> Plan:
+    def _walk(self, wanted: Walks) -> Series:
         """Take the walks in machine code, at lower bounds if need be, or else on the reference engine."""
         for run in (*self._with_lower_ranges(replace(wanted, needs_native=True)), wanted):
             outcome: Outcome = yield run
@@ -194,7 +196,7 @@ class LongWalks:
                 break
         return outcome
 
-    def _while_fruitful(self, runs: Iterable[Walks]) -> Plan:
+    def _while_fruitful(self, runs: Iterable[Walks]) -> Series:
         """Take one batch after another, until one runs out of new values to seek."""
         for run in runs:
             outcome: Outcome = yield from self._walk(run)
@@ -205,7 +207,7 @@ class LongWalks:
     def _with_lower_ranges(self, run: Walks) -> Iterator[Walks]:
         """Yield the run, and then the same with its ranges ever closer to the initial ones."""
         yield run
-        if run.follows_lead:  # its prefix needs these bounds
+        if run.follows_broken_rule:  # its prefix needs these bounds
             return
         bounds, given = self._bounds, self._bounds.given
         raised = (name for name in bounds.order if run.parameters[name] > given[name])
@@ -273,10 +275,10 @@ class LongWalks:
             if not any(covers(each, parameters, only_pruning) for each in searched):
                 yield replace(self._run(parameters, LONG_WALKS, LONG_STEPS, focus), purpose="handover")
 
-    def _from_lead(self, focus: Focus) -> Iterator[Walks]:
-        if self._lead is not None and self._lead.moments[-1].state is not None:
-            run = self._deep(self._lead.system.protocol.parameters, LONG_WALKS // 4, focus)
-            yield replace(run, purpose="harm of a broken rule", follows_lead=True)
+    def _after_broken_rule(self, focus: Focus) -> Iterator[Walks]:
+        if self._broken_rule is not None and self._broken_rule.moments[-1].state is not None:
+            run = self._deep(self._broken_rule.system.protocol.parameters, LONG_WALKS // 4, focus)
+            yield replace(run, purpose="harm of a broken rule", follows_broken_rule=True)
 
     def _deep(self, base: Parameters, walks: int, focus: Focus) -> Walks:
         is_small = all(base[name] < LARGE_CLUSTER for name in self._bounds.clusters)

@@ -10,7 +10,7 @@ from ...core import Result, StopReason
 from ...core.results.coverage import OVERTIME
 from ...core.runs import Outcome, Search
 from ...core.trend import WINDOW_LEVELS, growth, remaining_states
-from .budget import Plan
+from .budget import Series
 
 INITIAL_SECONDS = 20.0
 """The nominal seconds for the declared bounds on each network, after which the search has to look promising."""
@@ -28,7 +28,7 @@ MAX_UNBOUNDED_STATES = 500_000
 """The states on an unbounded network beyond which the protocol's own network is tried, in place of overtime."""
 
 
-def persist(run: Search, network: object = None) -> Plan:
+def persist(run: Search, network: object = None) -> Series:
     """Do a search and, if it runs out of work but may finish, repeat it with far more. Return the last outcome."""
     outcome: Outcome = yield run
     result = outcome.result

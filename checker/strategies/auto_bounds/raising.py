@@ -13,7 +13,7 @@ from ...core.results.claims import main_search
 from ...core.runs import Outcome, Search, Walks
 from ...ir.roles import ParameterRole
 from ..bounds.choices import Bounds
-from .budget import Plan
+from .budget import Series
 from .series import GROWTH, Known, on_network_of, search
 
 STATE_BUDGET = 2_000_000
@@ -45,7 +45,7 @@ def raise_bounds(
     budget: float = STATE_BUDGET,
     kept: Collection[str] = (),
     earlier: Collection[Outcome] = (),
-) -> Plan:
+) -> Series:
     """Raise each bound of an exhaustive search in turn, except those `kept`, and repeat no `earlier` one that gave up.
 
     With an infinite `budget`, the searches are optional and limited by time.
@@ -73,7 +73,7 @@ def raise_bounds(
             dropped.add(name)
             continue
         run = Search(parameters, "higher bounds", not is_timed, raises=name)
-        run = replace(run, any_messages=True, any_crashes=True, leads=is_main and not kept)
+        run = replace(run, any_messages=True, any_crashes=True, may_be_main=is_main and not kept)
         if is_timed:
             run = replace(run, share=TIME_SHARE)
         else:  # one bound that is too large must not use up the budget
@@ -95,13 +95,13 @@ def raise_bounds(
         yield from _raise_past_property(bounds, run)
 
 
-def _raise_past_property(bounds: Bounds, run: Search) -> Plan:
+def _raise_past_property(bounds: Bounds, run: Search) -> Series:
     """Go on raising a bound that fails a property initially, so that this property hides no bug of the others."""
     for _ in range(MAX_RAISES_PAST_PROPERTY):
         higher = bounds.raise_to(run.parameters, {run.raises: min(2 * run.parameters[run.raises], MAX_DOUBLED)})
         if higher == run.parameters:
             return
-        run = replace(run, parameters=higher, leads=False)
+        run = replace(run, parameters=higher, may_be_main=False)
         outcome: Outcome = yield from search(run)
         if not outcome.has_checked_rest:
             return

@@ -18,7 +18,7 @@ from ...ir.features import heard_classes
 from ..bounds.choices import Bounds
 from ..query import SearchQuery
 from ..unbounded_network import has_messages
-from .budget import Plan
+from .budget import Series
 from .combinations import LARGE_CLUSTER, combinations
 from .raising import keeps_majorities
 from .series import Point, balanced_series, search_bounded, single_series
@@ -66,10 +66,10 @@ def plan_required(query: SearchQuery, bounds: Bounds, seed: int) -> Required:
     walks: dict[tuple[object, ...], Run] = {}
     for run in _walks_at_sizes(query, bounds):
         walks.setdefault(tuple(run.parameters.values()), run)
-    series = [_series(query, bounds, balanced_series(bounds), leads=True)]
+    series = [_series(query, bounds, balanced_series(bounds), may_be_main=True)]
     if is_small(query.program) and not is_costly:
         series += ([each] for each in _next_sizes(query, bounds))
-    series += (_series(query, bounds, points, leads=False) for points in single_series(bounds))
+    series += (_series(query, bounds, points, may_be_main=False) for points in single_series(bounds))
     seeds = count(seed << 32)
 
     def finish(runs: Sequence[Run]) -> list[Run]:
@@ -87,7 +87,7 @@ def plan_required(query: SearchQuery, bounds: Bounds, seed: int) -> Required:
 
 
 def list_unplanned(query: SearchQuery, bounds: Bounds) -> Iterator[str]:
-    """Yield the usual work that a fixed parameter or an option removes from the plan."""
+    """Yield the usual work that a fixed parameter or an option removes from the schedule."""
     if query.begin is not None:
         yield "other cluster sizes and long walks, because the check starts from a trace"
         return
@@ -98,7 +98,7 @@ def list_unplanned(query: SearchQuery, bounds: Bounds) -> Iterator[str]:
         yield "clusters below the declared size, which --never does not try"
 
 
-def change_leader(attempts: Sequence[Run]) -> Plan:
+def change_leader(attempts: Sequence[Run]) -> Series:
     """Try each way to cover a change of leader until one does. Only the last search is worth a bounded network."""
     for number, run in enumerate(attempts):
         outcome: Outcome = yield run
@@ -197,19 +197,19 @@ def _leader_change(query: SearchQuery, bounds: Bounds) -> Iterator[Run]:
         attempts.append(shortest)
     for parameters in attempts:
         run = _search(query, parameters, LEADER_CHANGE, LEADER_CHANGE_LIMIT, BOUNDED_FACTOR * LEADER_CHANGE_LIMIT)
-        yield replace(run, leads=True, is_thorough=True)
+        yield replace(run, may_be_main=True, is_thorough=True)
     yield Walks(bounds.add_capacity(wanted), LEADER_CHANGE, count=WALKS // 2, replaces=wanted)
 
 
-def _series(query: SearchQuery, bounds: Bounds, points: Iterable[Point], *, leads: bool) -> list[Run]:
+def _series(query: SearchQuery, bounds: Bounds, points: Iterable[Point], *, may_be_main: bool) -> list[Run]:
     """Return the runs at the points that the initial search does not cover."""
-    purpose, only_pruning = "bounds together" if leads else "one bound at a time", bounds.only_pruning
+    purpose, only_pruning = "bounds together" if may_be_main else "one bound at a time", bounds.only_pruning
     runs: dict[tuple[object, ...], Run] = {}
     for point in points:
         run: Run = replace(
             search := _search(query, point.parameters, purpose, point.unbounded, point.bounded),
-            leads=leads,
-            any_crashes=leads,
+            may_be_main=may_be_main,
+            any_crashes=may_be_main,
         )
         ignored = {name: bounds.given[name] for name in bounds.on_messages if search.any_messages}
         if covers(bounds.given, {**point.parameters, **ignored}, only_pruning):
@@ -247,7 +247,7 @@ def _next_sizes(query: SearchQuery, bounds: Bounds) -> Iterable[Search]:
         parameters = replace(bounds, any_messages=run.any_messages).extend(group, by)
         is_unusual = by > 1 and any(name in bounds.clusters for name in group)  # the model may not be meant for it
         if parameters != bounds.given and not is_unusual:
-            run = replace(run, parameters=parameters, leads=keeps_majorities(bounds, bounds.given, parameters))
+            run = replace(run, parameters=parameters, may_be_main=keeps_majorities(bounds, bounds.given, parameters))
             runs.setdefault(tuple(parameters.values()), replace(run, is_thorough=True))
     return runs.values()
 

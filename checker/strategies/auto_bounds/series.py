@@ -15,7 +15,7 @@ from ...core.runs import Outcome, Run, Search, Walks, covers, is_within
 from ...ir.roles import ParameterRole
 from ..bounds.choices import Bounds
 from ..unbounded_network import CAPACITY_FACTOR
-from .budget import Plan
+from .budget import Series
 from .overtime import OVERTIME_SECONDS, persist
 
 R = TypeVar("R", bound=Run)
@@ -162,7 +162,7 @@ class Known(NamedTuple):
 NOTHING_KNOWN = Known()
 
 
-def search(run: Search, known: Known = NOTHING_KNOWN) -> Plan:
+def search(run: Search, known: Known = NOTHING_KNOWN) -> Series:
     """Run a search, on a bounded network if the unbounded one cannot decide it. Return the last outcome."""
     if earlier := known.answer(run):
         return earlier
@@ -172,7 +172,7 @@ def search(run: Search, known: Known = NOTHING_KNOWN) -> Plan:
     return outcome
 
 
-def search_bounded(first: Outcome) -> Plan:
+def search_bounded(first: Outcome) -> Series:
     """Repeat a search on the protocol's own network, with room for a spurious counterexample. Return the outcome."""
     assert isinstance(first.run, Search)
     limit = first.run.bounded_limit
@@ -185,7 +185,7 @@ def search_bounded(first: Outcome) -> Plan:
         outcome = yield confirming(run)
     if outcome.is_exhaustive and first.needs:
         # A longer counterexample may have more messages in flight.
-        roomier = replace(run, capacity=CAPACITY_FACTOR * first.needs, is_initial=False, leads=False)
+        roomier = replace(run, capacity=CAPACITY_FACTOR * first.needs, is_initial=False, may_be_main=False)
         yield replace(roomier, limit=limit or CONFIRMING_LIMIT // 10, is_decisive=False)
     return outcome
 
@@ -198,7 +198,7 @@ def confirming(run: Search) -> Search:
     return replace(run, limit=limit, bounded_limit=limit, allowance=OVERTIME_SECONDS, is_decisive=True)
 
 
-def follow(runs: Sequence[Run], bounds: Bounds, earlier: Outcome | None = None, known: Known = NOTHING_KNOWN) -> Plan:
+def follow(runs: Sequence[Run], bounds: Bounds, earlier: Outcome | None = None, known: Known = NOTHING_KNOWN) -> Series:
     """Do the runs of a series in order, except those that an earlier search covers or shows to be too large."""
     only_pruning, rest = bounds.only_pruning, [each for each in runs if not known.rules_out(each)]
     while rest := [each for each in rest if earlier is None or _is_open(each, earlier, only_pruning)]:

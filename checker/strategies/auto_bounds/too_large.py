@@ -9,7 +9,7 @@ from ...core import Coverage, Parameters
 from ...core.runs import Outcome, Search
 from ...ir.roles import ParameterRole
 from ..bounds.choices import Bounds
-from .budget import SECONDS_PER_STATE, Plan
+from .budget import SECONDS_PER_STATE, Series
 from .series import search
 
 LOWER_SECONDS = 24.0
@@ -19,7 +19,7 @@ LOWER_LIMIT = int(LOWER_SECONDS / 4 / SECONDS_PER_STATE)
 """The generated states after which one of them gives up."""
 
 
-def search_below(bounds: Bounds, initial: Search) -> Plan:
+def search_below(bounds: Bounds, initial: Search) -> Series:
     """Raise each bound in turn from its least value towards the declared one, until it is too large.
 
     Only bounds that merely prune are lowered, so a violation there is one at the declared bounds.

@@ -18,7 +18,7 @@ from ...nodes.lifetime import asking_until, closing_nodes
 from ...runtime.deadline import Deadline
 from ...runtime.resources import available_memory
 from .. import scheduler
-from ..scheduler import Scheduler, Series, Work, alone
+from ..scheduler import Schedule, Scheduler, Work, alone
 from ..traces.shrinking import shrink_result
 from .bounds import bound_names, raise_bounds
 from .counterexamples import build_finding
@@ -139,7 +139,7 @@ class _Check:
             else:
                 yield Outcome(run)
 
-        def plan() -> Series:
+        def schedule() -> Schedule:
             runs = [run for run, _ in jobs]
             if query.options.workers == 2 and query.is_automatic and not (query.seconds or query.walks):
                 # Rounds reach the deepest bugs, so the second series of walks waits for them.
@@ -149,7 +149,7 @@ class _Check:
                 yield [alone(run) for run in runs]
 
         # Walks can be endless, so every series has a worker. The heartbeat applies the time limit.
-        work = Work(plan(), perform, self._is_decisive, Deadline.after(math.inf), has_children=True)
+        work = Work(schedule(), perform, self._is_decisive, Deadline.after(math.inf), has_children=True)
         with Scheduler(len(jobs) if query.options.workers > 1 else 0) as workers:
             log = workers.finish(work, lambda _: self._heartbeat())
         lost = (each.stop for each in log.outcomes if each.stop.reason in _FATAL)

@@ -36,7 +36,7 @@ from ...core.results.verdict import as_sample
 from ...core.results.warning import ENGINE_FALLBACKS, select_warnings
 from ...core.runs import Log, Outcome, Run, Search, Walks
 from ...runtime.deadline import Deadline
-from ..scheduler import Series, alone
+from ..scheduler import Schedule, alone
 from .detector import Effort, StuckDetector
 from .sampling import Sample, Sampler
 from .undecided import advise
@@ -77,7 +77,7 @@ class _Enumerated(NamedTuple):
 
 
 class StuckSearch:
-    """The check of one goal: a plan of two runs, and its result."""
+    """The check of one goal: a schedule of two runs, and its result."""
 
     def __init__(
         self,
@@ -93,7 +93,7 @@ class StuckSearch:
         self._detector = StuckDetector()
         self._is_spent = False
 
-    def plan(self) -> Series:
+    def schedule(self) -> Schedule:
         """Yield the enumeration and, beside it, the sampling."""
         runs: list[Run] = [Search(self._problem.system.protocol.parameters, self._goal.name, is_initial=True)]
         if self._budget.wider:
@@ -213,7 +213,7 @@ class StuckSearch:
 
 
 def is_answer(outcome: Outcome) -> bool:
-    """Return whether an outcome of the plan makes the other run needless."""
+    """Return whether an outcome of the schedule makes the other run needless."""
     return isinstance(outcome.detail, _Enumerated) and outcome.detail.answer is not None
 
 

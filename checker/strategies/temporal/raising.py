@@ -13,7 +13,7 @@ from ...ir.roles import ParameterRole
 from ...runtime.deadline import Deadline
 from ..bounds.choices import Bounds
 from ..query import blame_bounds
-from ..scheduler import Scheduler, Series, Work
+from ..scheduler import Schedule, Scheduler, Work
 
 FIRST_ROUND_STATES = 500_000
 """State limit while each bound is raised for the first time. It keeps the default check counted in work."""
@@ -49,7 +49,7 @@ class TemporalSearch:
     def run(self) -> Result:
         """Return the first violation, or else the result at the highest bounds that decided the properties."""
         bounds = self._bounds
-        log = Scheduler(0).finish(Work(self._plan(), self._perform, lambda _: False, self._budget))
+        log = Scheduler(0).finish(Work(self._schedule(), self._perform, lambda _: False, self._budget))
         best = self._best if self._best is not None else next(iter(log.results), None)
         if best is None:
             raise KeyboardInterrupt
@@ -59,12 +59,12 @@ class TemporalSearch:
         seconds = sum(each.elapsed_seconds for each in log.results)
         best = replace(best, warnings=(*best.warnings, *warnings), elapsed_seconds=seconds)
         outcomes = [
-            _as_lead(each) if any(each.result is one for one in self._adopted) else each for each in log.outcomes
+            _as_main(each) if any(each.result is one for one in self._adopted) else each for each in log.outcomes
         ]
         # A higher bound allows more steps, which fairness can then force, so it covers no lower one.
         return decide(best, (), replace(log, outcomes=outcomes), replace(bounds.scope(), only_pruning=()))
 
-    def _plan(self) -> Series:
+    def _schedule(self) -> Schedule:
         given = self._bounds.given
         first: Outcome = yield Search(given, "initial bounds", is_initial=True)
         self._best = first.result
@@ -74,7 +74,7 @@ class TemporalSearch:
                 if highest.parameters[name] != given[name]:
                     yield from self._raise(first.result, [name])
 
-    def _raise(self, last: Result, kept: Collection[str]) -> Series:
+    def _raise(self, last: Result, kept: Collection[str]) -> Schedule:
         """Raise each bound in turn except those `kept`, and return the highest exhaustive result."""
         bounds, dropped, raised = self._bounds, set(kept), set[str]()
         states = LATER_STATES if self._budget is None else math.inf
@@ -91,7 +91,7 @@ class TemporalSearch:
                 run = Search(bounds.increase(last.parameters, name), "higher bounds", limit=limit, raises=name)
                 result = (yield replace(run, is_required=bool(limit))).result
                 if result is not None:
-                    self._consider(result, may_lead=not kept)
+                    self._consider(result, may_be_main=not kept)
                     if name in raised:  # the first round has its own limit
                         states -= max(result.distinct_states, LEAST_CHARGE)
                 raised.add(name)
@@ -108,13 +108,13 @@ class TemporalSearch:
             return self._names
         return [each for each in self._names if self._keep_going and best.properties[each] is not Verdict.VIOLATED]
 
-    def _consider(self, result: Result, *, may_lead: bool) -> None:
+    def _consider(self, result: Result, *, may_be_main: bool) -> None:
         best = self._best
         assert best is not None
         is_suspect = result.temporal is not None and result.temporal.suspect
         if result.violations:
             self._best = best.with_violations(result.violations) if best.violations else result
-        elif result.exhaustive and not best.violations and (is_suspect or (may_lead and _replaces(result, best))):
+        elif result.exhaustive and not best.violations and (is_suspect or (may_be_main and _replaces(result, best))):
             self._best = result
             self._adopted.append(result)
 
@@ -136,9 +136,9 @@ class TemporalSearch:
             yield Outcome(run, result)
 
 
-def _as_lead(outcome: Outcome) -> Outcome:
+def _as_main(outcome: Outcome) -> Outcome:
     assert isinstance(outcome.run, Search)
-    return replace(outcome, run=replace(outcome.run, leads=True))
+    return replace(outcome, run=replace(outcome.run, may_be_main=True))
 
 
 def _replaces(result: Result, best: Result) -> bool:

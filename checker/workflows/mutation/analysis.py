@@ -1,4 +1,4 @@
-"""The plan of a mutation analysis: a short search of every edit first, and then the full check of the rest."""
+"""The schedule of a mutation analysis: a short search of every edit first, and then the full check of the rest."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from ...pipeline.execute import run_check
 from ...pipeline.request import BoundsMode, CheckRequest
 from ...runtime.deadline import Deadline
 from ...runtime.resources import divide_memory
-from ...strategies.scheduler import Scheduler, Series, Work, alone
+from ...strategies.scheduler import Schedule, Scheduler, Work, alone
 from .behaviour import BehaviourSample
 from .edits import list_edits
 from .mistakes import EditKind
@@ -97,15 +97,15 @@ class Analysis:
             if first.violations or first.interrupted:
                 self._original = first if first.violations else None
                 return self._result(is_interrupted=first.interrupted)
-        work = Work(self._plan(), self._perform, self._note, Deadline.after(seconds or math.inf, self._started))
+        work = Work(self._schedule(), self._perform, self._note, Deadline.after(seconds or math.inf, self._started))
         with Scheduler(self._workers.workers) as scheduler:
             log = scheduler.finish(work, lambda _: progress(self._describe_progress))
         return self._result(is_interrupted=log.stop.reason is StopReason.INTERRUPTED)
 
-    def _plan(self) -> Series:
+    def _schedule(self) -> Schedule:
         yield [alone(_Check({}, _ORIGINAL)), self._check_edits()]
 
-    def _check_edits(self) -> Series:
+    def _check_edits(self) -> Schedule:
         if self._first is not None:
             yield [alone(_Check({}, _SHORT, number=number)) for number in self._open()]
         if numbers := self._open():
