@@ -23,16 +23,16 @@ if TYPE_CHECKING:
     from .workflows.mutation.result import Fate, Mutation
 else:
     _EXPORTS = {
-        "strategies.trace_migration": ("Refound", "refind"),
-        "strategies.replay": ("replay",),
-        "strategies.shrinking": ("shrink",),
-        "strategies.test_generation": ("Tour", "tour"),
+        "strategies.traces.trace_migration": ("Refound", "refind"),
+        "strategies.traces.replay": ("replay",),
+        "strategies.traces.shrinking": ("shrink",),
+        "strategies.traces.test_generation": ("Tour", "tour"),
         "pipeline.api": ("check", "check_for", "simulate"),
         "nodes.implementations": ("Executable", "Function", "with_node"),
         "runtime.stop": ("StopReason",),
         "pipeline.proving.api": ("bmc", "prove"),
         "core": ("Limits", "ModelFailed", "Result", "Scale", "SelfCheckFailed", "Verdict", "Violation"),
-        "core.proof": ("Answer", "Proof", "ProofOutcome"),
+        "core.results.proof": ("Answer", "Proof", "ProofOutcome"),
         "workflows.mutation.analysis": ("mutate",),
         "workflows.mutation.result": ("Fate", "Mutation"),
     }
