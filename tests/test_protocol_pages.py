@@ -86,6 +86,16 @@ def test_diagrams_are_current(page: Path) -> None:
             assert (page.parent / path).read_text() == render_diagram(kind, name, stored[key]), f"{path} is outdated"
 
 
+def test_readme_picture_is_current():
+    trace = replay_steps("bug", "raft-forgets-vote", read(STEPS)["bug-raft-forgets-vote"])
+    trace = replace(trace, why=tuple(replace(reason, line=0) for reason in trace.why), model="raft")
+    vars(trace)["phases"] = (None,) * len(trace.moments)  # their legend and lanes would push the bug off the screen
+    picture = PAGES[0].parent.parent / "two-leaders.svg"
+    if os.environ.get("QUORATE_UPDATE"):
+        picture.write_text(trace.export("svg"))
+    assert picture.read_text() == trace.export("svg")
+
+
 def test_every_diagram_is_referenced() -> None:
     shown = {path for page in PAGES for *_, path in DIAGRAM.findall(page.read_text())}
     assert shown == {f"pictures/{file.name}" for file in (PAGES[0].parent / "pictures").iterdir()}

@@ -70,12 +70,21 @@ def embed_image(svg: str, alt: str) -> Element:
 def wrap_lines(text: str, characters: int, limit: int) -> Iterator[str]:
     """Wrap text with a hanging indent, truncating it with `…` after `limit` lines."""
     margin = " " * (len(text) - len(text.lstrip()))
-    wrapped = wrap(printable(text), characters, subsequent_indent=f"{margin}  ", break_on_hyphens=False) or [""]
+    words = (_split_call(word, characters - len(margin) - 2) for word in printable(text).split(" "))
+    wrapped = wrap(" ".join(words), characters, subsequent_indent=f"{margin}  ", break_on_hyphens=False) or [""]
     yield from (
         wrapped[:limit]
         if len(wrapped) <= limit
         else [*wrapped[: limit - 1], f"{wrapped[limit - 1][: characters - 1]}…"]
     )
+
+
+def _split_call(word: str, characters: int) -> str:
+    """Put a space into a word that is too long for a line, after `(` or `=`, so that no name is cut in two."""
+    end = max(word.rfind("(", 0, characters), word.rfind("=", 0, characters)) + 1
+    if len(word) <= characters or not end:
+        return word
+    return f"{word[:end]} {_split_call(word[end:], characters)}"
 
 
 def _format_attribute(value: object) -> str:

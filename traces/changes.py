@@ -6,10 +6,10 @@ from collections.abc import Iterator
 from typing import Any, NamedTuple
 
 from ..models.semantics.timers.timing import TAG, declared_only
+from .encoded import EncodedDict, EncodedDictPairs, EncodedPairs, EncodedSet
 from .errors import Json
 from .formatting import format_encoded
 from .show import printable
-from .values import EncodedDict, EncodedSet
 
 
 class FieldChange(NamedTuple):
@@ -32,7 +32,11 @@ class FieldChange(NamedTuple):
 def _format_members(value: Json) -> list[str] | None:
     if isinstance(value, EncodedDict):
         return [format_encoded({key: item}) for key, item in value.items()]
-    return list(map(format_encoded, value)) if isinstance(value, EncodedSet) else None
+    if isinstance(value, EncodedDictPairs):
+        return [format_encoded(EncodedPairs([pair])) for pair in value]
+    if isinstance(value, EncodedSet):
+        return list(map(format_encoded, value))
+    return None
 
 
 def diff_states(before: dict[str, Any] | None, after: dict[str, Any] | None) -> Iterator[FieldChange]:
@@ -74,7 +78,6 @@ def _diff_values(owner: str, path: str, old: Json, new: Json) -> Iterator[FieldC
 
 def _as_mapping(data: Json) -> dict[str, Json] | None:
     """Return a record or map as a dict, including a map encoded as key-value pairs."""
-    if isinstance(data, list) and all(isinstance(item, list) and len(item) == 2 for item in data):
-        pairs = {format_encoded(item[0]): item[1] for item in data}
-        return pairs if len(pairs) == len(data) else None
+    if isinstance(data, EncodedPairs):
+        return {format_encoded(key): item for key, item in data}
     return data if isinstance(data, dict) else None

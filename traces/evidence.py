@@ -47,6 +47,10 @@ def _describe_interruption(system: System, before: State, step: Step) -> dict[st
     lost = diff_fields("", encode_fields(fields, point.saved), encode_fields(fields, point.written))
     described["lost"] = [{"field": change.path, "kept": change.old, "written": change.new} for change in lost]
     # As text, because a message that is never sent need not be within the bounds.
-    if unsent := [f"{show(m)} to {to!r}" for n, (to, m) in enumerate(point.recent, 1) if n in step.crash.unsent]:
-        described["unsent_messages"] = list(unsent)
+    unsent: list[Json] = []
+    for number, (to, message) in enumerate(point.recent, 1):
+        if number in step.crash.unsent:
+            unsent.append(f"{show(system.shape.message_converter.thaw(message))} to {to!r}")
+    if unsent:
+        described["unsent_messages"] = unsent
     return described

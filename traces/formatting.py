@@ -7,14 +7,21 @@ from typing import Any
 
 from ..models.language.external import RESET
 from ..models.language.forwarding import FORWARDED
+from .encoded import EncodedPairs, EncodedRecord, EncodedSet
 from .errors import Json
 from .show import pluralise, printable
 
 
 def format_encoded(value: Json) -> str:
-    """Format an encoded value on one line."""
+    """Format an encoded value on one line, as `show` does for the value itself."""
     if isinstance(value, str):
         return printable(value) or '""'
+    if isinstance(value, EncodedSet):
+        return "{" + ", ".join(map(format_encoded, value)) + "}"
+    if isinstance(value, EncodedPairs):
+        return "{" + ", ".join(f"{format_encoded(key)}: {format_encoded(item)}" for key, item in value) + "}"
+    if isinstance(value, EncodedRecord):
+        return format_encoded_call(value.name, value)
     if isinstance(value, list):
         return "[" + ", ".join(map(format_encoded, value)) + "]"
     if isinstance(value, dict) and value.keys() == {"type", "fields"} and isinstance(value["fields"], dict):

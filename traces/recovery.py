@@ -19,8 +19,10 @@ from ..models.semantics import Property, State, Step, System
 from ..models.semantics.inbox import Inbox
 from ..models.semantics.recovery import RecoveryChecker, RecoveryScope, Stuck
 from ..models.semantics.timers.timing import declared_only, is_generated_file
+from .formatting import format_encoded
 from .moments import Reason
 from .show import format_source_path, show
+from .values import encode
 from .why import StopSite, explain, explain_guard
 
 MAX_GUARDS = 5
@@ -74,12 +76,14 @@ def list_changed_fields(system: System, state: State, down: Sequence[object]) ->
     owners = [("shared", system.shape.fields, state.shared, system.shape.initial)]
     for ref, values in zip(system.refs, state.processes, strict=True):
         shape = system.shape.shapes[ref.cluster]
-        owners += (
-            [] if ref in down or ref in system.faulty(state) else [(str(ref), shape.fields, values, shape.initial)]
-        )
+        if ref not in down and ref not in system.faulty(state):
+            owners.append((str(ref), shape.fields, values, shape.initial))
     changed = {}
     for name, *parts in owners:
-        shown = {f.name: f"{f.name}={show(value)}" for f, value, blank in zip(*parts, strict=True) if value != blank}
+        shown = {}
+        for field, value, initial in zip(*parts, strict=True):
+            if value != initial:
+                shown[field.name] = f"{field.name}={format_encoded(encode(field.domain, value))}"
         changed[name] = ", ".join(declared_only(shown).values())
     return tuple((name, text or "its initial state") for name, text in changed.items() if text or name != "shared")
 
@@ -123,7 +127,8 @@ def _list_guards(stuck: Stuck) -> Iterator[Reason]:
     )
     for step, site in (own or guards)[:MAX_GUARDS]:
         reason = site.because[0] if site.because else Reason(site.statement, site.file, site.line)
-        call = f"{step.process or ''} {step.name}({', '.join(map(show, step.arguments))})".lstrip()
+        arguments = system.system.shape.thaw_arguments(step.process, step.name, step.arguments)
+        call = f"{step.process or ''} {step.name}({', '.join(map(show, arguments))})".lstrip()
         yield replace(reason, bindings=(("blocks", call), *reason.bindings))
     if reset:
         yield Reason(f"the timers of {', '.join(dict.fromkeys(reset))} are reset before they fire", "", 0)

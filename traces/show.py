@@ -35,7 +35,8 @@ def show(value: Any) -> str:
         case tuple() if is_named_tuple(type(value)):
             return format_keyword_call(type(value).__name__, zip(record_fields(type(value)), value, strict=True))
         case tuple() | list() | Cluster():
-            return "(" + ", ".join(map(show, value)) + ("," if len(value) == 1 else "") + ")"
+            # A state stores a list as a tuple, so the two look alike.
+            return "[" + ", ".join(map(show, value)) + "]"
     if is_dataclass(value) and not isinstance(value, type):
         return format_keyword_call(type(value).__name__, ((f.name, getattr(value, f.name)) for f in fields(value)))
     return re.sub(r" at 0x[0-9a-f]+", "", repr(value))

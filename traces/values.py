@@ -33,15 +33,8 @@ from ..models.semantics.domains import (
     UnionDomain,
 )
 from ..models.semantics.opaque import HistoryDomain, OpaqueDomain
+from .encoded import EncodedDict, EncodedDictPairs, EncodedPairs, EncodedRecord, EncodedSet
 from .errors import Json, TraceError, as_array, as_object, join_pointer, make_mismatch_error
-
-
-class EncodedSet(list[Json]):
-    """The members of a set. It is a list in JSON, but a change to it can be shown as a difference."""
-
-
-class EncodedDict(dict[str, Json]):
-    """The entries of a dict, which unlike the fields of a record may come and go."""
 
 
 @singledispatch
@@ -167,7 +160,8 @@ def _(domain: TupleDomain, data: Json, at: str) -> Any:
 def _(domain: RecordDomain, value: Any) -> Json:
     if domain.cls is RunningTimer:
         return repr(value)
-    return encode_fields(get_record_fields(domain), [getattr(value, name) for name in domain.field_names])
+    fields = encode_fields(get_record_fields(domain), [getattr(value, name) for name in domain.field_names])
+    return EncodedRecord(fields, domain.cls.__name__)
 
 
 @decode.register
@@ -281,7 +275,7 @@ def _(domain: SetDomain, data: Json, at: str) -> Any:
 def _(domain: MapDomain, value: Any) -> Json:
     if isinstance(domain.index, _KEY_DOMAINS):
         return {_encode_key(domain.index, k): encode(domain.item, value[k]) for k in domain.keys}
-    return [[encode(domain.index, k), encode(domain.item, value[k])] for k in domain.keys]
+    return EncodedPairs([encode(domain.index, k), encode(domain.item, value[k])] for k in domain.keys)
 
 
 @decode.register
@@ -297,7 +291,7 @@ def _(domain: DictDomain, value: Any) -> Json:
     present = [(k, encode(domain.value, domain.unbox(value[k]))) for k in domain.keys if value[k] is not None]
     if isinstance(domain.index, _KEY_DOMAINS):
         return EncodedDict((_encode_key(domain.index, k), item) for k, item in present)
-    return EncodedSet([encode(domain.index, k), item] for k, item in present)
+    return EncodedDictPairs([encode(domain.index, k), item] for k, item in present)
 
 
 @decode.register

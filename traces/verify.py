@@ -91,7 +91,7 @@ def _verify_first(system: System, moment: Moment, state: State) -> None:
     if problem:
         raise DoesNotReplay(0, f"the first state is invalid for the model: {problem}")
     if moment.sent:
-        raise DoesNotReplay(0, f"{moment.step.name} sends {show(moment.sent)}, not ()")
+        raise DoesNotReplay(0, f"{moment.step.name} sends {show(moment.sent)}, not []")
 
 
 def _ends_in_violation(trace: Trace, expected: ExpectedViolation) -> bool:

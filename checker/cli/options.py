@@ -253,7 +253,10 @@ scale = compose(
 
 solver = compose(
     click.option(
-        "--time-limit", callback=as_seconds, metavar="TIME", help="Time limit for the solver: 90 (s), 5m, 2h."
+        "--time-limit",
+        callback=as_seconds,
+        metavar="TIME",
+        help="Time limit for the solver: 90 (s), 5m, 2h. In a proof, it applies to each obligation and each search.",
     ),
     click.option("--seed", type=int, default=0, show_default=True, help="Random seed for the solver."),
 )

@@ -128,3 +128,11 @@ def test_fault_steps_are_marked(page: Page, tmp_path: Path) -> None:
     assert page.text_content("#title") == f"a run of {trace.length} steps"
     faults = ("crash", "lose", "partition", "heal")
     assert page.locator(".fault").count() == sum(step["kind"] in faults for step in trace.steps)
+
+
+@pytest.mark.parametrize("seed", range(2))
+def test_five_processes_fit_a_window_of_1400_pixels(page, tmp_path, seed):
+    show(page, tmp_path / "five.html", walk(Faulty(servers=5), seed, 40).export("html"))
+    stage, drawing = page.locator("#stage"), page.locator("#stage svg")
+    assert stage.evaluate("stage => stage.scrollWidth <= stage.clientWidth")
+    assert drawing.bounding_box()["width"] >= 0.75 * float(drawing.get_attribute("width"))

@@ -76,7 +76,7 @@ def test_text_shows_only_what_changed(violation: Trace) -> None:
         "   1  servers[0] stand(value=Value[0])",
         "        term       0 -> 1",
         "        voted_for  None -> servers[0]",
-        "        log        [] -> [{term: 1, value: Value[0]}]",
+        "        log        [] -> [Entry(term=1, value=Value[0])]",
         "        role       FOLLOWER -> CANDIDATE",
         "        votes      gains servers[0]",
         "        sends Ask(term=1) to servers[1], servers[2]",
@@ -97,7 +97,7 @@ def test_text_escapes_control_characters() -> None:
 def test_text_describes_faults() -> None:
     text = "".join(EXPORTERS["text"](walk(Faulty(), seed, 20)) for seed in range(20))
     assert re.search(r"servers\[\d\] crashes", text)
-    assert "the network partitions, isolating [servers[0]]" in text
+    assert "the network partitions, isolating {servers[0]}" in text
     assert "the network heals" in text
     assert "the network loses Ask(term=1) from" in text
     assert "and a copy stays in flight" in text

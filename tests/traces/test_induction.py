@@ -266,7 +266,7 @@ FORGED: list[tuple[Callable[[Trace], Trace], str]] = [
     ),
     (lambda trace: replace(trace, violated="leaders_counted"), "does not show the invariant leaders_counted"),
     (lambda trace: replace(trace, moments=trace.moments[:1]), "step 0: the end of the trace does not show"),
-    (sends_at_once, r"step 0: assumed sends \(.*Grant.*\), not \(\)"),
+    (sends_at_once, r"step 0: assumed sends \[.*Grant.*\], not \[\]"),
 ]
 
 
@@ -450,7 +450,10 @@ def test_diagrams_show_non_default_values(found: Trace) -> None:
     assert lines[4].startswith(
         "Note over p0,p2: 0: any state that satisfies one_leader, leaders_counted<br/>in flight: "
     )
-    assert lines[5] == "Note over p0: term: 1<br/>voted_for: servers[0]<br/>role: CANDIDATE<br/>votes: [servers[0]]"
+    assert (
+        lines[5]
+        == "Note over p0: term: 1<br/>voted_for: servers[0]<br/>role: CANDIDATE<br/>votes: #123;servers[0]#125;"
+    )
     assert lines.index("p1->>p0: Grant(term=1, log=[])") < len(lines) - 2
     assert lines[-2].startswith("Note over p0: 1: receives Grant(term=1, log=[]) from servers[1]")
     assert found.export("svg").count('received" data-sent="0" data-ended="1"') == 1

@@ -12,6 +12,7 @@ import pytest
 from quorate.models.language import Protocol
 from quorate.models.semantics import System
 from quorate.traces import Reason, Trace, explained
+from quorate.traces.canvas import wrap_lines
 from quorate.traces.export.fold import MAX_DRAWN_STEPS
 from quorate.traces.export.picture import draw_trace
 from quorate.traces.message_flow import track_messages
@@ -132,3 +133,13 @@ def test_arrows_start_at_their_sender_and_avoid_boxes_and_other_senders(protocol
                 tracks.add((x1, y1, y2, points[0]))
     for (x1, _, bottom, start), (x2, top, _, other) in combinations(sorted(tracks), 2):
         assert x1 != x2 or bottom < top or start == other
+
+
+@pytest.mark.parametrize("seed", range(3))
+def test_five_processes_fit_1400_pixels(seed):
+    drawing = ElementTree.fromstring(walk(Faulty(servers=5), seed, 60).export("svg"))
+    assert float(drawing.get("width")) <= 1400
+
+
+def test_a_long_call_is_wrapped_between_its_names():
+    assert list(wrap_lines("1  begin(primary=keys[0])", 21, 3)) == ["1  begin(primary=", "  keys[0])"]

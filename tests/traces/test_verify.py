@@ -60,7 +60,7 @@ def test_disabled_step_is_detected(violation: Trace) -> None:
 
 
 def test_wrong_messages_are_detected(violation: Trace) -> None:
-    with pytest.raises(DoesNotReplay, match=r"step 1: stand sends \(.*\), not \(\)"):
+    with pytest.raises(DoesNotReplay, match=r"step 1: stand sends \[.*\], not \[\]"):
         verify(edited(violation, 1, lambda m: replace(m, sent=())))
 
 

@@ -57,7 +57,7 @@ def deep_bounds(program: Program, bounds: Bounds, base: Parameters, *, is_varied
                 return length
             if name in totals:
                 return EVENTS
-            return bounds.given[name] + increase
+            return int(bounds.given[name]) + increase
 
         return _raise_all(program, bounds, base, {name: least(name) for name in _ranges(bounds)}, 2 * increase)
 

@@ -17,6 +17,9 @@ from ..text import format_trace_title
 from ..viewer_data import build_viewer_data
 from .document import embed_json, render_document
 
+STAGE_WIDTH = 970
+"""The pixels that page.css leaves for the diagram in a window of 1,400."""
+
 
 def export_html(trace: TraceData) -> str:
     """Export a self-contained page with the diagram and each step's state changes. Model text is escaped."""
@@ -54,7 +57,7 @@ def build_viewer(traces: Sequence[TraceData]) -> list[Element]:
 
 def draw_embedded(trace: TraceData) -> Element:
     """Draw all steps, omitting the styles that the page provides."""
-    drawn = draw_trace(trace, range(1, trace.length + 1))
+    drawn = draw_trace(trace, range(1, trace.length + 1), STAGE_WIDTH)
     drawn.remove(next(child for child in drawn if child.tag == "style"))
     return drawn
 

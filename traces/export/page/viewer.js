@@ -19,6 +19,9 @@ const viewer = {
     this.sheet = sheet;
     this.boxes = new Map([...figure.querySelectorAll("[data-step]")].map((box) => [Number(box.dataset.step), box]));
     this.heads = figure.querySelector(".heads");
+    // a wide diagram shrinks while its text can be read, and then scrolls
+    const drawing = this.heads.ownerSVGElement;
+    drawing.style.minWidth = `${0.75 * drawing.viewBox.baseVal.width}px`;
     this.arrows = [...figure.querySelectorAll("[data-sent]")];
     for (const [number, box] of this.boxes) box.onclick = () => this.show(number);
     $("model").textContent = sheet.model;
@@ -112,7 +115,8 @@ function keepHeads() {
   const drawing = viewer.heads.ownerSVGElement.getBoundingClientRect();
   const panel = document.querySelector(".panel").getBoundingClientRect();
   const covered = panel.left <= $("stage").getBoundingClientRect().left ? panel.bottom : 0;  // on a narrow screen
-  const hidden = Math.min(covered - drawing.top, drawing.height - 30) - viewer.heads.getBBox().y;
+  const scale = drawing.width / viewer.heads.ownerSVGElement.viewBox.baseVal.width;
+  const hidden = Math.min(covered - drawing.top, drawing.height - 30) / scale - viewer.heads.getBBox().y;
   viewer.heads.setAttribute("transform", `translate(0 ${Math.max(0, hidden)})`);
 }
 addEventListener("scroll", keepHeads, { passive: true });

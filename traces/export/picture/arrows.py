@@ -16,7 +16,7 @@ from ...graph import ENVIRONMENT
 from ...message_flow import track_messages
 from ...states import encode_envelope
 from .boxes import Row, StepBox, place_forgeries
-from .columns import CLEARANCE, Columns
+from .columns import Columns
 
 _RADIUS = 6
 
@@ -82,7 +82,7 @@ class ArrowRouter:
             add(group, "title", arrow.tooltip)
             add(group, "circle", cx=x, cy=y, r=3)
             if not arrow.ended:
-                add(group, "path", d=f"M{x:.1f},{y:.1f} L{x + side * (CLEARANCE - 5):.1f},{y + 10:.1f}")
+                add(group, "path", d=f"M{x:.1f},{y:.1f} L{x + side * (columns.clearance - 5):.1f},{y + 10:.1f}")
                 continue
             gutter = self._find_gutter(arrow)
             track = columns.locate_track(gutter, self._assigned[gutter, arrow.sent, arrow.source])

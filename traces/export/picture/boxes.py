@@ -17,11 +17,11 @@ from ...steps import is_fault
 from ..text import annotate_steps, format_circumstances
 from .columns import Columns
 
-MAX_NOTE_LINES = 9
+MAX_NOTE_LINES = 12
 
-_MAX_LINES_PER_ITEM = 3
+_MAX_LINES_PER_ITEM = 6
 
-_MAX_LINES_PER_CIRCUMSTANCE = 6
+_MAX_LINES_PER_CIRCUMSTANCE = 9
 
 
 class Row(NamedTuple):

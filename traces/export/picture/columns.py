@@ -3,15 +3,30 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from typing import NamedTuple
 
 from ...canvas import CHAR_WIDTH
 
 MARGIN = 12
-CLEARANCE = 24
-"""Distance in pixels from a box to the nearest message track."""
 
-_TRACK_SPACING = 13
-_TARGET_WIDTH = 1250
+TARGET_WIDTH = 1250
+"""The width in pixels that a diagram keeps to, if its boxes can be narrow enough."""
+
+MIN_CHARACTERS, COMFORTABLE_CHARACTERS, MAX_CHARACTERS = 20, 26, 36
+"""The width of a box. Gutters shrink before a box gets narrower than is comfortable."""
+
+
+class _Spacing(NamedTuple):
+    """The distances in pixels from a box to the nearest message track, and between tracks."""
+
+    clearance: int
+    track: int
+
+    def gutter(self, tracks: int) -> int:
+        return 2 * self.clearance + self.track * (tracks - 1)
+
+
+_ROOMY, _TIGHT = _Spacing(24, 13), _Spacing(15, 6)
 
 
 class Columns:
@@ -20,15 +35,22 @@ class Columns:
     Coordinates are in pixels. A name without a column spans the full width.
     """
 
-    def __init__(self, names: Sequence[str], indent: float, tracks: Mapping[int, int]) -> None:
+    def __init__(self, names: Sequence[str], indent: float, tracks: Mapping[int, int], target: float) -> None:
         self.names = tuple(names)
-        characters = ((_TARGET_WIDTH - indent) / len(names) - 2 * CLEARANCE - _TRACK_SPACING) / CHAR_WIDTH
-        self._box_width = max(22, min(36, round(characters))) * CHAR_WIDTH + 12
+        for spacing in (_ROOMY, _TIGHT):
+            gutters = [spacing.gutter(tracks.get(index, 1)) for index in range(len(names))]
+            room = target - 2 * MARGIN - indent - sum(gutters) + spacing.clearance
+            characters = int((room / len(names) - 12) / CHAR_WIDTH)
+            if characters >= COMFORTABLE_CHARACTERS:
+                break
+        self.clearance, self._track_spacing = spacing
+        self._box_width = max(MIN_CHARACTERS, min(MAX_CHARACTERS, characters)) * CHAR_WIDTH + 12
         self._edges = [MARGIN + indent]
-        for index in range(len(names)):
-            gutter = 2 * CLEARANCE + _TRACK_SPACING * (tracks.get(index, 1) - 1)
+        for gutter in gutters:
             self._edges.append(self._edges[-1] + self._box_width + gutter)
-        self.width = self._edges[-1] - CLEARANCE + MARGIN * (len(names) - 1 in tracks)
+        self.width = self._edges[-1] - self.clearance
+        if len(names) - 1 in tracks:
+            self.width += MARGIN
 
     def left(self, name: str) -> float:
         """Return the left edge of a column's boxes."""
@@ -48,4 +70,4 @@ class Columns:
 
     def locate_track(self, gutter: int, track: int) -> float:
         """Return the x coordinate of a message track."""
-        return self.right(self.names[gutter]) + CLEARANCE + track * _TRACK_SPACING
+        return self.right(self.names[gutter]) + self.clearance + track * self._track_spacing

@@ -15,7 +15,7 @@ from ..fold import describe_gap, select_visible_steps
 from ..text import LOOP_STARTS, format_trace_title, format_violation_lines
 from .arrows import ArrowRouter, list_arrows
 from .boxes import Row, StepBox, build_boxes, build_forgery_boxes, place_forgeries
-from .columns import MARGIN, Columns
+from .columns import MARGIN, TARGET_WIDTH, Columns
 from .lanes import LABEL_WIDTH, LEGEND_WIDTH, draw_lane, draw_legend
 
 _MAX_DETAILED_STEPS = 200
@@ -29,17 +29,17 @@ def export_svg(trace: TraceData) -> str:
     return to_markup(draw_trace(trace, select_visible_steps(trace.length)))
 
 
-def draw_trace(trace: TraceData, numbers: Iterable[int]) -> Element:
-    """Draw the steps with the given numbers.
+def draw_trace(trace: TraceData, numbers: Iterable[int], width: float = TARGET_WIDTH) -> Element:
+    """Draw the steps with the given numbers, within `width` pixels if the processes fit.
 
     Each step is a group with a `data-step` attribute. Each message is a group with `data-sent` and `data-ended`, the
     steps that sent it and that received, heard or lost it. A forged message has a box of the class `forgery`.
     """
-    return _SpaceTimeDiagram(trace, set(numbers)).render()
+    return _SpaceTimeDiagram(trace, set(numbers), width).render()
 
 
 class _SpaceTimeDiagram:
-    def __init__(self, trace: TraceData, numbers: set[int]) -> None:
+    def __init__(self, trace: TraceData, numbers: set[int], width: float) -> None:
         self._trace = trace
         self._has_phases = any(trace.phases)
         names = [repr(ref) for ref in trace.system.refs] or [type(trace.system.protocol).__name__]
@@ -47,7 +47,7 @@ class _SpaceTimeDiagram:
         if arrows and any(trace.steps[number]["process"] is None for number in numbers):
             names.append(ENVIRONMENT)  # A full-width box would block the gutters.
         self._router = ArrowRouter(arrows, names)
-        self._columns = Columns(names, LABEL_WIDTH * self._has_phases, self._router.tracks)
+        self._columns = Columns(names, LABEL_WIDTH * self._has_phases, self._router.tracks, width)
         self._width = max(self._columns.width, LEGEND_WIDTH * self._has_phases)
         entries = [
             *build_boxes(trace, self._columns, briefly=len(numbers) > _MAX_DETAILED_STEPS),
