@@ -16,6 +16,7 @@ extensions = ["myst_parser", "sphinx.ext.autodoc", "navigation", "reference", "s
 root_doc = "docs/index"
 include_patterns = ["*.md", "docs/**", "tests/README.md"]
 
+myst_enable_extensions = ["html_image"]  # the README sets the width of its picture
 myst_heading_anchors = 4  # the same anchors as on GitHub and GitLab
 suppress_warnings = ["misc.highlighting_failure"]  # notebook cells and abridged output do not lex
 

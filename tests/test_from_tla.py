@@ -1,4 +1,4 @@
-"""Check the models and translation tables in docs/from-tla.md."""
+"""Check the translation tables in docs/from-tla.md."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from .test_docs import ROOT, assert_console_examples, blocks, run
+from .manual import ROOT, blocks, run
 
 PAGE = "docs/from-tla.md"
 IMPORTS = """from __future__ import annotations
@@ -31,15 +31,6 @@ def make_action(number: int, code: str, expected: str) -> str:
     statements = (code, f"assert {expected}") if assigns else (f"assert ({code}) == {expected}",)
     body = ("require(self.fresh)", *statements, "self.fresh = False")
     return f"\n    @action\n    def line_{number}(self) -> None:\n" + "".join(f"        {line}\n" for line in body)
-
-
-def test_models_have_documented_state_counts(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(tmp_path)
-    *models, _ = blocks(PAGE, "python")
-    names = re.findall(r"Save (?:this|it) as `(\w+\.py)`", (ROOT / PAGE).read_text())
-    for name, model in zip(names, models, strict=True):
-        Path(name).write_text(model)
-    assert_console_examples(PAGE, count=len(models))
 
 
 def test_table_rows_have_documented_results(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

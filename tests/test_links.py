@@ -65,7 +65,7 @@ def test_links_resolve(page: Path) -> None:
 
 def test_broken_links_are_detected() -> None:
     readme = ROOT / "README.md"
-    assert resolves(readme, "docs/language.md#a-first-model")
+    assert resolves(readme, "docs/language.md#domains")
     assert not resolves(readme, "docs/language.md#a-last-model")
     assert not resolves(readme, "docs/nothing.md")
     assert not resolves(readme, "../elsewhere.md")

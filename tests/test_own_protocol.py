@@ -10,7 +10,7 @@ import pytest
 from quorate.models import kafka
 from quorate.models.mutants import MUTANTS
 
-from .test_docs import ROOT, assert_matches, blocks, commands, run
+from .manual import ROOT, assert_console_examples, blocks
 from .tools import require_package
 
 PAGE = "docs/own-protocol.md"
@@ -45,12 +45,8 @@ def test_change_is_a_bundled_mutant(files, file, mutant):
     assert shown[shown.index("\nclass ") :] == bundled[bundled.index("\nclass ") :]
 
 
-@pytest.mark.parametrize(("number", "status"), [(0, 0), (1, 1), (2, 1)], ids=["correct", "watermark", "once"])
-def test_default_check_prints_the_documented_output(given_bounds, number, status):
-    [((_, *arguments), expected)] = commands(blocks(PAGE, "console")[number])
-    found, output = run(*arguments)
-    assert_matches(expected, output)
-    assert found == status
+def test_commands_print_the_documented_output():
+    assert_console_examples(PAGE)
 
 
 def test_code_passes_strict_mypy(files, tmp_path_factory):

@@ -18,22 +18,21 @@ import pytest
 
 from quorate import checker
 from quorate.models.language import Place, Protocol
-from quorate.models.raft import Raft
 from quorate.traces import Reason
 
-ROOT = Path(__file__).parent.parent
+from .manual import FILES, read, save
+
 BLOCK = re.compile(r"^```(\w+)\n(.*?)^```$", re.DOTALL | re.MULTILINE)
 PUBLIC = ("quorate.checker", "quorate.traces", "quorate.invariants", "quorate.models.language")
-PAGE = (ROOT / "docs/python.md").read_text()
-MODEL = BLOCK.findall((ROOT / "docs/language.md").read_text())[0][1]
+PAGE = read("docs/python.md").partition("## Check a model in pytest")[0]
 
 
 @pytest.fixture
 def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
-    """Work in a folder that contains lock.py, and unload its modules afterwards."""
+    """Work in a folder that contains the ticket dispenser, and unload its modules afterwards."""
     monkeypatch.chdir(tmp_path)
     monkeypatch.syspath_prepend(tmp_path)
-    (tmp_path / "lock.py").write_text(MODEL)
+    save("tickets.py", "on_disk.py")
     yield tmp_path
     for file in tmp_path.glob("*.py"):
         sys.modules.pop(file.stem, None)
@@ -42,13 +41,8 @@ def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
 def run_cell(block: str, session: dict[str, Any]) -> str:
     """Run a notebook cell and return its output."""
     printed = StringIO()
-    if block.startswith("%%writefile "):
-        name, source = block.removeprefix("%%writefile ").split("\n", 1)
-        Path(name).write_text(source)
-        importlib.invalidate_caches()
-    else:
-        with redirect_stdout(printed):
-            exec(compile(block, "python.md", "exec"), session)
+    with redirect_stdout(printed):
+        exec(compile(block, "python.md", "exec"), session)
     return printed.getvalue()
 
 
@@ -63,21 +57,16 @@ def test_examples_match(folder: Path) -> None:
         else:
             assert doctest.OutputChecker().check_output(block, printed, doctest.ELLIPSIS), printed
             printed = ""
-    named = {name: getattr(checker, name) for name in checker.__all__} | {"importlib": importlib, "Raft": Raft}
-    calls = re.findall(r"`([\w.]+\([^`]*)`", BLOCK.sub("", PAGE))
-    assert len(calls) == 10
-    for call in calls:
-        eval(call, {**named, **session})
     assert str(pickle.loads(pickle.dumps(session["result"]))) == str(session["result"])
 
 
 def test_reloaded_model_is_explained_from_new_source(folder: Path) -> None:
-    lock = importlib.import_module("lock")
-    (before,) = _explain_violation(lock.Lock())
-    Path("lock.py").write_text(f"# one line more\n{MODEL}")
+    tickets = importlib.import_module("tickets")
+    (before,) = _explain_violation(tickets.Tickets(crashes=1))
+    Path("tickets.py").write_text("# one line more\n" + FILES["tickets.py"])
     now = Place(before.file, before.line + 1)
     assert before.expression in now.source()
-    (after,) = _explain_violation(importlib.reload(lock).Lock())
+    (after,) = _explain_violation(importlib.reload(tickets).Tickets(crashes=1))
     assert (after.expression, after.line) == (before.expression, now.line)
 
 
@@ -88,7 +77,7 @@ def _explain_violation(protocol: Protocol) -> tuple[Reason, ...]:
 
 
 def test_examples_import_only_public_names() -> None:
-    sources = [re.sub("^%%.*", "", block) for language, block in BLOCK.findall(PAGE) if language == "python"]
+    sources = [block for language, block in BLOCK.findall(PAGE) if language == "python"]
     imports = [node for source in sources for node in ast.walk(ast.parse(source)) if isinstance(node, ast.ImportFrom)]
     documented = [(node.module or "", name.name) for node in imports for name in node.names]
     assert {"check", "replay", "refind"} <= {name for package, name in documented if package == "quorate.checker"}

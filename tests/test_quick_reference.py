@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from .test_docs import assert_console_examples, blocks, quoted, read, rows, run
+from .manual import blocks, quoted, read, rows, run
 
 PAGE = "docs/quick-reference.md"
 ELECTION, GENEROUS = blocks(PAGE, "python")
@@ -31,12 +31,8 @@ def check_edited(old, new, prelude=""):
     return run("check", "election.py", "--exactly", "-p", "nodes=2", "--engine", "reference")[0]
 
 
-def test_console_examples_match():
-    assert_console_examples(PAGE, count=3)
-
-
 def test_commands_give_the_described_results():
-    commands = [shlex.split(quoted(command)[0])[1:] for command, _ in rows("Commands", PAGE)]
+    commands = [shlex.split(quoted(command)[0])[1:] for command, _ in rows(f"{PAGE}#Commands")]
     assert [run(*command)[0] for command in commands] == [0, 0, 1, 1, 0]
 
 
@@ -46,11 +42,12 @@ def test_every_type_takes_its_example_default():
     assert len(table) > 10
     fields = "".join(f"    field_{n}: {row[0]} = ghost({row[-1]})\n" for n, row in enumerate(table))
     prelude = 'class Value(Symbol, size="crashes"): ...\n\n\n@record\nclass Entry:\n    term: Term\n\n\n'
+    prelude += "Client = Process\n\n\n"
     head = "class Node(Process):\n"
     assert check_edited(head, head + fields.replace('"entries"', '"terms"'), prelude) == 0
 
 
-@pytest.mark.parametrize("declaration", [quoted(row[0])[0] for row in rows("Networks and faults", PAGE)])
+@pytest.mark.parametrize("declaration", [quoted(row[0])[0] for row in rows(f"{PAGE}#Networks and faults")])
 def test_networks_and_faults_are_accepted(declaration):
     name = declaration.split()[0]
     (old,) = (line for line in ELECTION.splitlines() if line.startswith(f"    {name} = "))

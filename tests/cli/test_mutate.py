@@ -15,7 +15,7 @@ from quorate.checker.workflows.mutation.analysis import Analysis
 from quorate.checker.workflows.mutation.edits import list_edits
 from quorate.checker.workflows.mutation.mistakes import MistakeFinder
 
-from ..test_docs import blocks
+from ..manual import blocks
 
 MODEL = """\
 from __future__ import annotations

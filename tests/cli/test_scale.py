@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import doctest
 import json
 import signal
 import socket
@@ -19,12 +18,12 @@ from quorate.checker.cli.progress import format_progress
 from quorate.checker.core import ShardUsage, Statistics
 from quorate.checker.engines.distributed.cluster import connection
 
-from ..test_docs import blocks, commands
+from ..manual import FILES, assert_matches, blocks, commands
 from ..tools import require_package
 from .conftest import Quorate, Spawn, mentions
 from .machines import Machines, machines
 
-PAGE = "docs/cluster.md"
+PAGE = "docs/large-models.md"
 GRID = ("check", "grid.py", "--exactly", "--format", "json")
 
 
@@ -62,11 +61,11 @@ def test_killed_search_resumes_with_the_same_result(name: str, quorate: Quorate,
 def test_documented_commands_print_the_documented_output(spawn: Spawn, tmp_path_factory, monkeypatch) -> None:
     require_package("ray")
     monkeypatch.setenv("HOME", str(tmp_path_factory.mktemp("home")))  # a user who has no token yet
-    examples = [pair for block in blocks(PAGE, "console") for pair in commands(block)]
+    examples = [(words, shown) for words, shown in commands(PAGE) if "two-phase-commit" in words]
     assert len(examples) == 5
     for words, shown in examples:
-        output, errors = spawn(*words[1:]).communicate()
-        assert doctest.OutputChecker().check_output(shown, output, doctest.ELLIPSIS), output + errors
+        output, _ = spawn(*words[1:]).communicate()
+        assert_matches(shown, output)
 
 
 LISTENERS = """
@@ -194,7 +193,7 @@ __main__.main()
 
 def test_cluster_walks_find_a_bug_in_a_local_file(folder: Path, cluster: Machines) -> None:
     (folder / "mine").mkdir()
-    (folder / "mine/eager.py").write_text(blocks("README.md", "python")[0])
+    (folder / "mine/eager.py").write_text(FILES["eager.py"])
     words = [
         "check",
         "raft",

@@ -1,22 +1,19 @@
-"""Checks of the tables, plot and examples in `docs/cost.md`."""
+"""Checks of the tables and the plot in `docs/protocol-costs.md`."""
 
 from __future__ import annotations
 
-import doctest
 import re
-import shlex
-from pathlib import Path
 from xml.etree import ElementTree
 
 import pytest
-from click.testing import CliRunner
 
-from quorate.checker.cli import main
 from quorate.checker.cli.cost_report import format_cost_cells
 from quorate.checker.loading.model import load
 from quorate.checker.workflows.cost.analysis import find_scaled_cluster, measure_cost
 
-PAGE = Path(__file__).parent.parent.parent / "docs" / "cost.md"
+from ..manual import ROOT, run, save
+
+PAGE = ROOT / "docs/protocol-costs.md"
 
 
 def parse_rows(text: str) -> dict[str, list[list[str]]]:
@@ -25,7 +22,7 @@ def parse_rows(text: str) -> dict[str, list[list[str]]]:
     return {model: [cell.split(" / ") for cell in cells.split(" | ")] for model, cells in found}
 
 
-ROWS, VARIANT_ROWS = map(parse_rows, PAGE.read_text().split("### Variants"))
+ROWS, VARIANT_ROWS = map(parse_rows, PAGE.read_text().split("## Variants"))
 """Measurements by protocol. A cell has values for 3, 5 and 7 processes if they differ."""
 
 
@@ -51,7 +48,7 @@ def test_table_matches_measurements(model: str) -> None:
 
 @pytest.mark.parametrize("column", [0, 5], ids=["decision", "messages"])
 def test_plot_matches_the_table(column: int) -> None:
-    texts = ElementTree.parse(PAGE.with_suffix(".svg")).iter("{http://www.w3.org/2000/svg}text")
+    texts = ElementTree.parse(PAGE.with_name("cost.svg")).iter("{http://www.w3.org/2000/svg}text")
     said = " ".join(" ".join(text.text or "" for text in texts).split())
     ends: dict[str, list[str]] = {}
     for model, figures in ROWS.items():
@@ -59,13 +56,7 @@ def test_plot_matches_the_table(column: int) -> None:
     assert [f"{figure} {', '.join(models)}" in said for figure, models in ends.items()] == [True] * len(ends)
 
 
-def test_examples_print_the_documented_output(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_example_passes_a_strict_check(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
-    (source,) = re.findall(r"^```python\n(.*?)^```$", PAGE.read_text(), re.DOTALL | re.MULTILINE)
-    sessions = re.findall(r"^\$ quorate (.*?)\n(.*?)^```$", PAGE.read_text(), re.DOTALL | re.MULTILINE)
-    Path("commit.py").write_text(source)
-    assert sessions
-    for command, shown in sessions:
-        output = CliRunner().invoke(main, shlex.split(command)).stdout
-        assert doctest.OutputChecker().check_output(shown, output, doctest.ELLIPSIS), output
-    assert CliRunner().invoke(main, ["check", "commit.py", "--exactly", "--strict", "--quiet"]).exit_code == 0
+    save("commit.py")
+    assert run("check", "commit.py", "--exactly", "--strict", "--quiet")[0] == 0

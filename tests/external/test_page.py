@@ -10,7 +10,7 @@ from quorate.checker.loading.model import load
 from quorate.checker.strategies.external import check as amounts
 from quorate.checker.workflows.ci.configuration import load_configuration
 
-from ..test_docs import assert_matches, blocks, commands
+from ..manual import FILES, assert_matches, blocks, commands
 from .nodes import RAFT, RAFT_BUGS, edited, function
 
 PAGE = "docs/implementation.md"
@@ -21,7 +21,7 @@ def test_the_first_check_matches(quorate, monkeypatch):
     _, old, new, _ = shlex.split(blocks(PAGE, "sh")[0])[1].split("/")
     Path("node.py").write_text(RAFT)
     Path("buggy.py").write_text(edited(RAFT, (old, new)))
-    for (_, *arguments), expected in commands(blocks(PAGE, "console")[0]):
+    for (_, *arguments), expected in commands(f"{PAGE}#Explore real code"):
         arguments = [each.replace("python ", f"{shlex.quote(sys.executable)} ") for each in arguments]
         assert_matches(expected, quorate(*arguments).stdout)
 
@@ -32,7 +32,7 @@ def test_the_example_request_gets_such_a_reply():
 
 
 def test_the_description_of_an_election_tells_the_nodes_apart(folder):
-    Path("election.py").write_text(blocks(PAGE, "python")[0])
+    Path("election.py").write_text(FILES["real_election.py"])
     model = load("election.py").model
     assert check(with_node(model, function(RAFT))(), threads=1)
     assert check(with_node(model, function(RAFT, RAFT_BUGS["votes-twice"]))(), threads=1).verdict is Verdict.VIOLATED

@@ -18,10 +18,8 @@ from quorate.checker.runtime.stop import INTERRUPTED, LimitExceeded, Stop
 from quorate.checker.strategies import unbounded_network
 from quorate.testing import assert_holds
 
-from ..test_docs import assert_console_examples, quoted, rows
+from ..manual import assert_matches, commands, documented_keys, run_example
 from . import large
-
-PAGE = "docs/smaller-models.md"
 
 
 def diagnose(protocol, states=50, **options):
@@ -193,11 +191,12 @@ def test_every_entry_point_shows_the_diagnosis(project, monkeypatch, entry_point
 
 def test_json_has_the_documented_keys(project):
     found = json.loads(quorate(f"check {LIMITED} --format json"))["diagnosis"]
-    assert list(found) == [key for keys, _ in rows("The diagnosis as JSON", PAGE) for key in quoted(keys)][1:]
+    assert list(found) == documented_keys("docs/formats.md#The diagnosis as JSON")[1:]
     symmetry = found["disabled"][0]
     assert (symmetry["name"], symmetry["file"]) == ("symmetry", "large.py")
     assert Path("large.py").read_text().splitlines()[symmetry["line"] - 1].endswith("# Ranked")
 
 
 def test_documented_example_matches():
-    assert_console_examples(PAGE, count=1)
+    words, expected = commands("docs/large-models.md")[0]
+    assert_matches(expected, run_example(words))

@@ -19,7 +19,6 @@ from quorate.checker.strategies.temporal import raising as temporal_bounds
 from quorate.models.language import ModelError
 from quorate.testing import assert_holds
 
-from ..test_docs import assert_console_examples, blocks
 from . import toys
 
 VERDICTS = {
@@ -262,9 +261,3 @@ def test_a_parameter_may_still_be_called_fairness(folder):
     Path("model.py").write_text(HEAD.format(process="", protocol="fairness: int = 2"))
     outcome = quorate("check model.py --engine reference -p fairness=3 --format json")
     assert json.loads(outcome.stdout)["parameters"]["fairness"] == 3
-
-
-def test_the_documented_example(folder):
-    for file, source in zip(("lock.py", "fair_lock.py"), blocks("docs/temporal.md", "python"), strict=True):
-        Path(file).write_text(source)
-    assert_console_examples("docs/temporal.md", "--engine", "reference", count=2)

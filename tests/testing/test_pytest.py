@@ -6,10 +6,10 @@ import doctest
 import re
 from pathlib import Path
 
-from ..test_docs import blocks, commands
+from ..manual import FILES, blocks, commands
 from .conftest import Pytest
 
-PAGE = "docs/testing.md"
+PAGE = "docs/python.md"
 PLUGIN = "quorate.testing.plugin"
 
 LAZY_IMPORT_CONFTEST = """\
@@ -44,11 +44,10 @@ execute.search_with_automatic_bounds = record
 
 
 def test_documented_examples_match_real_output(run_pytest: Pytest, tmp_path: Path) -> None:
-    model, *tests = blocks(PAGE, "python")[:3]  # the harness follows them
-    session, *_ = blocks(PAGE, "console")
-    ((command, shown),) = commands(session)
-    for name, text in zip(("file_lock.py", "test_lock.py", "test_service.py"), (model, *tests), strict=True):
-        (tmp_path / name).write_text(text)
+    model = FILES["file_lock.py"]
+    ((command, shown),) = commands(PAGE)
+    for name in ("file_lock.py", "test_lock.py", "test_service.py"):
+        (tmp_path / name).write_text(FILES[name])
     (tmp_path / "conftest.py").write_text(LAZY_IMPORT_CONFTEST)
     found = run_pytest("-p", PLUGIN, *command[1:])
     assert found.returncode == 1, found.stderr

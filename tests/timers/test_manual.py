@@ -8,10 +8,9 @@ import networkx
 import pytest
 from click.testing import CliRunner
 
-from ..test_docs import assert_console_examples, blocks, main, run
+from ..manual import FILES, main, run
 
-PAGE = "docs/timers.md"
-CACHE, LATE, DEADLINE, DELAY = blocks(PAGE, "python")
+CACHE, LATE = FILES["cache.py"], FILES["late.py"]
 BUG = "cache.py", "--with", "late.py"
 SMALL = "-p", "caches=1", "--engine", "reference"
 
@@ -30,12 +29,6 @@ def files(tmp_path, monkeypatch):
 def saved():
     assert run("check", *BUG, *SMALL, "--trace", "bug.json")[0] == 1
     return "bug.json"
-
-
-def test_console_examples_match():
-    Path("deadline.py").write_text(DEADLINE)
-    Path("delay.py").write_text(DELAY)
-    assert_console_examples(PAGE, count=6)
 
 
 @pytest.mark.parametrize(("lease", "drift", "status"), [(9, 11, 0), (9, 12, 1), (10, 0, 0), (11, 0, 1), (5, 100, 0)])

@@ -72,9 +72,12 @@ class Annotations:
     def of(self, hint: Hint, place: Place) -> ir.Type:
         """Return the type of an annotation, or raise `no-such-type`."""
         type_ = self.find(hint)
-        if type_ is None:
-            raise make_error("no-such-type", place, type=format_annotation(hint))
-        return type_
+        if type_ is not None:
+            return type_
+        error = make_error("no-such-type", place, type=format_annotation(hint))
+        if classes := _united_refs(expand_aliases(hint)):
+            error.instead = f"write the identities of several classes as Ref[{' | '.join(classes)}]"
+        raise error
 
     def finite(self, hint: Hint, place: Place) -> ir.Type:
         """Return the finite type of a field or action parameter.
@@ -163,6 +166,16 @@ def _ref(_: Annotations, arguments: tuple[Hint, ...]) -> ir.Type | None:
 
 
 _ANY_REF = ir.RefT(Process)
+
+
+def _united_refs(hint: Hint) -> list[str]:
+    """Return the classes in a union such as `Ref[A] | Ref[B]`, wherever an annotation has one."""
+    arguments = typing.get_args(hint)
+    if origin_of(hint) in (typing.Union, types.UnionType):
+        classes = [format_annotation(typing.get_args(each)[0]) for each in arguments if origin_of(each) is Ref]
+        if len(classes) > 1:
+            return classes
+    return next(filter(None, map(_united_refs, arguments)), [])
 
 
 def ref_arguments(hint: Hint) -> Iterator[Hint]:

@@ -1,0 +1,68 @@
+"""The commands in the guides print what the guides show, and the claims beside them are true."""
+
+import re
+import sys
+from collections import Counter
+from pathlib import Path
+
+import pytest
+
+from quorate.checker.engines.symbolic.solving import minimize
+from quorate.checker.strategies import scheduler
+
+from .budgets import AMPLE
+from .manual import FILES, ROOT, assert_console_examples, list_saved_files, read, run, save
+
+GUIDES = [
+    "README.md",
+    "docs/how-it-works.md",
+    "docs/quick-reference.md",
+    "docs/change.md",
+    "docs/faults.md",
+    "docs/timers.md",
+    "docs/liveness.md",
+    "docs/counterexamples.md",
+    "docs/mutate.md",
+    "docs/ci.md",
+    "docs/proofs.md",
+    "docs/implementation.md#Drive a system with a script",
+    "docs/follow.md",
+    "docs/large-models.md#Keep the optimisations",
+    "docs/cost.md",
+    "docs/from-tla.md",
+]
+"""The pages whose examples need only the saved files. The others have tests beside their features."""
+
+
+@pytest.fixture(autouse=True)
+def folder(tmp_path, monkeypatch):
+    monkeypatch.setattr(minimize, "MINIMIZE_SECONDS", AMPLE)
+    monkeypatch.setattr(scheduler, "INITIAL_WAIT_SECONDS", AMPLE)
+    monkeypatch.chdir(tmp_path)
+    save(*FILES)
+    Path("tests").symlink_to(ROOT / "tests")
+    yield
+    for name in FILES:
+        sys.modules.pop(Path(name).stem, None)
+
+
+def test_no_two_files_have_one_name():
+    counts = Counter(name for name, _ in list_saved_files())
+    assert [name for name, count in counts.items() if count > 1] == []
+
+
+@pytest.mark.parametrize("page", GUIDES)
+def test_commands_print_the_documented_output(page):
+    assert_console_examples(page)
+
+
+def test_tutorial_output_and_diagram_match():
+    assert_console_examples("docs/start.md")
+    assert Path("lost.svg").read_text() == (ROOT / "docs/start.svg").read_text()
+
+
+def test_documented_fix_for_late_rejections_holds():
+    (fix,) = re.findall(r"With `(max\(.+?)` it holds", read("docs/change.md"))
+    Path("hint.py").write_text(FILES["hint.py"].replace("m.last_index + 1", fix))
+    assert fix in Path("hint.py").read_text()
+    assert run("check", "raft", "--with", "hint.py", "-p", "servers=2", "-p", "terms=3", "--quiet")[0] == 0
