@@ -34,9 +34,8 @@ def warn_about_vacuity(result: Result, main: PhaseResult, search: Callable[[Plan
     idle = {each.subject for each in select_warnings(result.warnings, WarningKind.IDLE_STEP)}
     try:
         witnesses = WitnessSearch(compiled.program, compiled.problem.system, names, idle)
-        warnings = witnesses.warnings(
-            None if plan.request.is_brief else lambda never: search(_plan_search(plan, never))
-        )
+        seek = None if plan.request.is_brief else lambda never: search(_plan_search(plan, never))
+        warnings = witnesses.warnings(seek, compiled.problem.samples)
     except KeyboardInterrupt:
         return replace(result, interrupted=True)
     except OtherViolation as other:

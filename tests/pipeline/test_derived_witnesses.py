@@ -39,6 +39,7 @@ from quorate.models.language import (
 )
 from quorate.models.language.protocol import with_never
 from quorate.models.semantics import PropertyEvaluator, System
+from quorate.models.two_phase_commit import TwoPhaseCommit
 
 Count = Annotated[int, Range(0, "top")]
 
@@ -192,7 +193,14 @@ def test_an_assignment_in_a_step_that_is_never_taken_needs_no_search(monkeypatch
 
 def test_a_witness_beyond_the_walks_is_found_by_the_search(monkeypatch):
     monkeypatch.setattr(search, "MORE_WALKS", 0)
+    monkeypatch.setattr(search.WitnessSearch, "_retake", lambda *_: None)
     assert warnings_of(Deep(), engine="native") == []
+
+
+def test_a_witness_in_a_sampled_step_needs_no_search(monkeypatch):
+    monkeypatch.setattr(execute, "_search_again", lambda *_: pytest.fail("searched again"))
+    result = check(TwoPhaseCommit(managers=8), symmetry=True, engine="native")
+    assert (result.verdict, result.warnings) == ("holds", ())
 
 
 class Asserts(Lock):

@@ -110,7 +110,15 @@ def compile_native(
         loaded = load_code(*program_source(code, options.sharded), options)
     linked = load_program(loaded.machine, code, options.sharded)
     constraints = problem.system.shape.constraints
-    model = NativeModel(*given, problem.reduction, code=code, program=linked, slots=slots, constraints=constraints)
+    model = NativeModel(
+        *given,
+        problem.reduction,
+        samples=problem.samples,
+        code=code,
+        program=linked,
+        slots=slots,
+        constraints=constraints,
+    )
 
     def swap(optimised: MachineCode) -> None:
         linked.swap_code(load_program(optimised, code, options.sharded))

@@ -1,7 +1,7 @@
 """Look for the derived witnesses of a passing check, and warn about each property that lacks one.
 
-Nearly all show up within a few walks in CPython. Only for the rest, and only if a property depends on them, are the
-searches of the check repeated.
+Nearly all show up within a few walks in CPython, or in the steps that the native engine has sampled. Only for the rest,
+and only if a property depends on them, are the searches of the check repeated.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ from random import Random
 from ....models.language import ModelError, Place
 from ....models.language.literals import StringLiteral
 from ....models.language.never import NeverInvariant
-from ....models.semantics import PropertyFailed, State, Step, System
+from ....models.semantics import Outcome, PropertyFailed, State, Step, System
 from ....traces.show import format_source_path, show
 from ...core import ModelFailed, Result
 from ...core.results.vacuity import describe_vacuous
@@ -64,8 +64,11 @@ class WitnessSearch:
         self._reached: dict[System, list[tuple[Step, State]]] = {}
         self._relevance: dict[str, Relevance] = {}
 
-    def warnings(self, seek: Seek | None) -> list[str]:
-        """Return a warning for each vacuous property. Raises: `OtherViolation`, `ModelFailed`, `KeyboardInterrupt`."""
+    def warnings(self, seek: Seek | None, samples: Sequence[tuple[State, str]]) -> list[str]:
+        """Return a warning for each vacuous property. `samples` is as in `Problem`.
+
+        Raises: `OtherViolation`, `ModelFailed`, `KeyboardInterrupt`.
+        """
         for _ in range(FIRST_WALKS):
             self._walk(self._given)
         if not self._unseen:
@@ -74,6 +77,7 @@ class WitnessSearch:
         for _ in range(FIRST_WALKS):
             self._walk(systems[-1])
         self._sample()
+        self._retake(samples)  # They depend on the threads, so they must not affect the sampling of the properties.
         for system in islice(cycle(systems), MORE_WALKS):
             if not self._open():
                 break
@@ -101,6 +105,15 @@ class WitnessSearch:
                 self._observe(system, moment.state)
                 if not moment.step.is_crash:  # some step invariants do not apply to a crash
                     self._reached.setdefault(system, []).append((moment.step, moment.state))
+
+    def _retake(self, samples: Sequence[tuple[State, str]]) -> None:
+        """Observe the steps with which a search first took each branch. Walks seldom get to those deep in a model."""
+        for state, title in reversed(samples):  # the deepest first
+            if not self._open():
+                return
+            for step, tried in self._given.attempts(state):
+                if step.title == title and isinstance(tried, Outcome):
+                    self._observe(self._given, tried.state)
 
     def _observe(self, system: System, state: State) -> None:
         for witness in list(self._unseen):
