@@ -37,7 +37,7 @@ def no_watchdog(monkeypatch):
 
 
 def nothing(*_, **__):
-    """Return a plan without runs."""
+    """Return a schedule without runs."""
     yield []
 
 

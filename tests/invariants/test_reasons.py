@@ -10,7 +10,7 @@ from quorate.models.mutants import MUTANTS
 CASES = [
     ("paxos-rounds-down", "agreement", {"value": "Value[0]", "another": "Value[1]"}),
     ("paxos-proposes-own", "proposals_safe", {"proposal": "Vote(ballot=1, value=Value[1])", "ballot": "0"}),
-    ("raft-votes-for-any-log", "leader_completeness", {"leader": "servers[1]", "term": "2", "log": "()"}),
+    ("raft-votes-for-any-log", "leader_completeness", {"leader": "servers[1]", "term": "2", "log": "[]"}),
     ("raft-reads-anywhere", "read_current", {"reader": "servers[1]", "committed": "1", "returned": "0"}),
     ("raft-leads-with-old-votes", "elected_by_quorum", {"_voters(after, new)": "{servers[0]}"}),
 ]

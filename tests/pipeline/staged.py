@@ -97,7 +97,7 @@ class Stage:
         return replace(self._result(phase, names), coverage=coverage, design_rules=("rule",) * ("rule" in names))
 
     def _recover(self, problem, goal, *_):
-        return SimpleNamespace(plan=nothing, result=lambda log: self._recovered(goal))
+        return SimpleNamespace(schedule=nothing, result=lambda log: self._recovered(goal))
 
     def _recovered(self, goal):
         result = self._result("goal" if goal.name == "catches_up" else "second-goal", [goal.name])
