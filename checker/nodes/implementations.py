@@ -8,7 +8,7 @@ import shlex
 import traceback
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any, TypeVar, cast
+from typing import Any, ClassVar, TypeVar, cast
 
 from ...models.language import ModelError, Protocol
 from ...models.language.external import Connection, Implementation, NodeOverride, NodePanicked, is_external
@@ -80,8 +80,17 @@ class Function(Implementation):
 class _FunctionConnection(Connection):
     """A connection that passes everything through JSON, so that nodes share no objects."""
 
+    _slot_owner: ClassVar[object] = None
+    """The token of the last claim. On one core, the jobs of a check take turns at one function and its slots."""
+
     def __init__(self, reply: NodeFunction) -> None:
         self._reply = reply
+        self._token = object()
+
+    def claim_slots(self) -> bool:
+        is_owner = _FunctionConnection._slot_owner is self._token
+        _FunctionConnection._slot_owner = self._token
+        return is_owner
 
     def ask(self, requests: Sequence[str]) -> list[bytes | NodePanicked]:
         replies: list[bytes | NodePanicked] = []

@@ -88,6 +88,10 @@ class Connection(ABC):
     def close(self) -> None:
         """Stop the program."""
 
+    def claim_slots(self) -> bool:
+        """Take over the slots of a node that resumes, and return whether they still hold what was stored here."""
+        return True
+
     def read_log(self) -> str:
         """Return the end of what the program has written to its standard error."""
         return ""
@@ -98,7 +102,7 @@ class Implementation(ABC):
 
     @abstractmethod
     def connect(self) -> Connection:
-        """Return a new connection, which shares no state with any other."""
+        """Return a new connection. It shares no state with any other, except as `Connection.claim_slots` says."""
 
     @property
     def arguments(self) -> tuple[str, ...]:

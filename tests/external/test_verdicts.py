@@ -7,6 +7,7 @@ import networkx
 import pytest
 
 from quorate.checker import Function, Limits, ModelFailed, StopReason, Verdict, check, check_for, simulate, with_node
+from quorate.checker.engines.external.node_table import NodeTable
 from quorate.checker.strategies.external import check as amounts
 from quorate.models.language import (
     Bag,
@@ -27,6 +28,7 @@ from quorate.models.language.external import Packet
 from quorate.models.raft import Raft
 from quorate.models.raft.external import ExternalRaft
 from quorate.models.raft.external_fifo import ExternalFifoRaft
+from quorate.models.semantics import System
 
 from .nodes import ALWAYS_YES, ELECTION, FORGETS, RAFT, RAFT_BUGS, RETURN, Election, Voter, election, function
 
@@ -197,8 +199,8 @@ def test_only_the_declared_network_repeats_messages(network, verdict):
     assert check(election(*COUNTS_ANSWERS, model=Election.with_network(network)), threads=1).verdict is verdict
 
 
-def test_resumed_slots_give_the_same_search():
-    plain, slots = function(ELECTION), {}
+def resuming_election(slots):
+    plain = function(ELECTION)
 
     def resuming(request):
         first, *inputs = request
@@ -206,7 +208,22 @@ def test_resumed_slots_give_the_same_search():
         slots[first.get("slot", 0)] = history
         return {**plain(history), "resume": True}
 
-    result = check(with_node(Election, resuming)(crashes=1), threads=2)
+    return with_node(Election, resuming)(crashes=1)
+
+
+def test_jobs_that_take_turns_at_one_function_do_not_resume_each_others_nodes():
+    slots = {}
+    protocol = resuming_election(slots)
+    first, second = (NodeTable(System(protocol).nodes, 2, {}) for _ in range(2))
+    timeout = '{"input":"timeout"}'
+    for node, table in enumerate((first, second)):  # both store a node in the same slot
+        table.fetch([(table.starts[node].state, timeout)])
+    first.fetch([(first.answers[first.starts[0].state][timeout].state, timeout)])
+    assert slots[1][0]["node"] == 0
+
+
+def test_resumed_slots_give_the_same_search():
+    result = check(resuming_election({}), threads=2)
     assert result
     assert result.distinct_states == check(election(crashes=1), threads=1).distinct_states
 

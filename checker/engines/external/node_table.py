@@ -97,6 +97,8 @@ class NodeTable:
 
     def fetch(self, questions: Iterable[Question]) -> None:
         """Run at most `BATCH` inputs that have no answer yet. Raises: `ModelError` for a bad node."""
+        if self._resumes and not self._connection.claim_slots():
+            self._forget_slots()
         asked = [(question, *self._request(question)) for question in dict.fromkeys(questions)]
         lines = self._connection.ask([request for _, request, _, _ in asked])
         has_panicked = isinstance(lines[-1], NodePanicked)
