@@ -42,8 +42,8 @@ def folder(tmp_path, monkeypatch):
     save(*FILES)
     Path("tests").symlink_to(ROOT / "tests")
     yield
-    for name in FILES:
-        sys.modules.pop(Path(name).stem, None)
+    for file in tmp_path.glob("*.py"):
+        sys.modules.pop(file.stem, None)
 
 
 def test_no_two_files_have_one_name():
