@@ -30,7 +30,7 @@ class WalkArchive:
         stages = min(layout.STAGES, len(focus.guides) + 1 + focus.phased)
         features = layout.VALUE_FEATURES if focus.seeks_values else layout.FEATURES
         goals = layout.HITS + stages * features
-        first_node = goals + 2 * stages * nodes
+        first_node = goals + layout.GOAL_CELLS * stages * nodes
         marks = first_node + nodes * node
         favoured = marks + layout.MARK_CELLS * (steps + 1)
         held = favoured + len(code.titles)

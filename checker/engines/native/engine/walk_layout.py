@@ -59,10 +59,16 @@ MARK_ACTOR_AT = 8
 MARK_CELLS = 3
 """Each state of the current walk has a mark, the address of its node or 0, and the mask of the guides broken so far."""
 
+# A goal is a saved walk. It repeats the length of its last node, so that comparing goals reads no node.
+GOAL_NODE = 0
+GOAL_FEATURE = 1
+GOAL_LENGTH = 2
+GOAL_CELLS = 3
+
 # Cells that the driver sets.
 NODE_LIMIT = 0
 GOALS_AT = 1
-"""Per stage, NODE_LIMIT pairs of the last node and the feature of a saved walk."""
+"""Per stage, NODE_LIMIT goals."""
 NODES_AT = 2
 MARKS_AT = 3
 FAVOURED_AT = 4

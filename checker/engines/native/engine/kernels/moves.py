@@ -102,12 +102,12 @@ def weigh_move(worker: Words, archive: Words, move: Word) -> Word:
         return weight if is_in_round(archive, move) else 0
     if archive[PHASED]:
         sender = (move >> SENDER_AT) & 63
-        if (lshr(archive[ASLEEP], (move >> ACTOR_AT) & 63) | lshr(archive[MUTED], sender)) & 1:
-            return 0
+        blocked = lshr(archive[ASLEEP], (move >> ACTOR_AT) & 63) | lshr(archive[MUTED], sender)
         if sender:
-            return weight << archive[DELIVERY_SHIFT]
-        if lshr(archive[OMITTED], urem(move & MOVE_TITLE, 62)) & 1:
-            return 0
+            weight <<= archive[DELIVERY_SHIFT]
+        else:
+            blocked |= lshr(archive[OMITTED], urem(move & MOVE_TITLE, 62))
+        return 0 if blocked & 1 else weight  # a branch would be mispredicted
     return weight
 
 

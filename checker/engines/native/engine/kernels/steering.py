@@ -17,7 +17,7 @@ The archive belongs to a family of consecutive walks, which one thread runs in o
 
 from __future__ import annotations
 
-from ...dialect.intrinsics import Word, Words, at, copy, kernel, lshr, popcount, udiv, urem
+from ...dialect.intrinsics import Word, Words, at, cells, copy, kernel, lshr, popcount, prefetch, udiv, urem
 from ..control import LENGTH, WORDS
 from ..walk_layout import (
     CONTENDERS,
@@ -26,7 +26,11 @@ from ..walk_layout import (
     FEATURE_STRIDE,
     FEATURES,
     FRESH_SHARE,
+    GOAL_CELLS,
     GOAL_COUNTS,
+    GOAL_FEATURE,
+    GOAL_LENGTH,
+    GOAL_NODE,
     GOALS_AT,
     GOALS_PER_STEP,
     HELD_AT,
@@ -147,9 +151,10 @@ def keep_walk(archive: Words, path: Words, length: Word, stage: Word, new: Word)
     if new >= 0:
         archive[IDLE_WALKS] = 0
     if new >= 0 and archive[NODE_COUNT] + length <= archive[NODE_LIMIT]:
-        goal = archive[GOALS_AT] + 2 * (stage * archive[NODE_LIMIT] + archive[GOAL_COUNTS + stage])
-        archive[goal] = save_walk(archive, path, length)
-        archive[goal + 1] = new
+        goal = archive[GOALS_AT] + GOAL_CELLS * (stage * archive[NODE_LIMIT] + archive[GOAL_COUNTS + stage])
+        archive[goal + GOAL_NODE] = save_walk(archive, path, length)
+        archive[goal + GOAL_FEATURE] = new
+        archive[goal + GOAL_LENGTH] = 1 if archive[HELD_AT] else length
         archive[GOAL_COUNTS + stage] += 1
         archive[IDLE_STEPS] = 0
         if stage > archive[TOP_STAGE]:
@@ -231,14 +236,22 @@ def draw_stage(worker: Words, archive: Words) -> Word:
 @kernel
 def rarest_goal(worker: Words, archive: Words, stage: Word) -> Word:
     """Return the node of a saved walk, preferring one that is short and whose feature has few hits."""
+    first = archive[GOALS_AT] + GOAL_CELLS * stage * archive[NODE_LIMIT]
+    count = ROUND_CONTENDERS if archive[HELD_AT] else VALUE_CONTENDERS if archive[SEEKS_VALUES] else CONTENDERS
+    # Each loop fetches what the next one reads, so that the cache misses overlap.
+    drawn = cells(VALUE_CONTENDERS)
+    for i in range(count):
+        drawn[i] = first + GOAL_CELLS * draw(worker, archive[GOAL_COUNTS + stage])
+        prefetch(archive, drawn[i] + GOAL_FEATURE)
+    for i in range(count):
+        prefetch(archive, archive[drawn[i] + GOAL_FEATURE])
     best = 0
     least = -1
-    for _ in range(ROUND_CONTENDERS if archive[HELD_AT] else VALUE_CONTENDERS if archive[SEEKS_VALUES] else CONTENDERS):
-        goal = archive[GOALS_AT] + 2 * (stage * archive[NODE_LIMIT] + draw(worker, archive[GOAL_COUNTS + stage]))
-        length = 1 if archive[HELD_AT] else archive[archive[goal] + NODE_LENGTH]
-        cost = (archive[archive[goal + 1]] >> HITS_AT) * length
+    for i in range(count):
+        goal = drawn[i]
+        cost = (archive[archive[goal + GOAL_FEATURE]] >> HITS_AT) * archive[goal + GOAL_LENGTH]
         if least < 0 or cost < least:
             best = goal
             least = cost
-    archive[archive[best + 1]] += 1 << HITS_AT
-    return archive[best]
+    archive[archive[best + GOAL_FEATURE]] += 1 << HITS_AT
+    return archive[best + GOAL_NODE]

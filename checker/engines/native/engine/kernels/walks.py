@@ -33,7 +33,20 @@ from ...contract import (
     state_verdict,
     step,
 )
-from ...dialect.intrinsics import Word, Words, at, copy, ctz, fetch_add, kernel, load, lshr, meter_reading, urem
+from ...dialect.intrinsics import (
+    Word,
+    Words,
+    at,
+    copy,
+    ctz,
+    fetch_add,
+    kernel,
+    load,
+    lshr,
+    meter_reading,
+    prefetch,
+    urem,
+)
 from ..control import (
     ACTIONS,
     ARRIVED,
@@ -74,6 +87,7 @@ from ..control import (
     TABLE_FULL,
     TAGS,
     TITLE_WEIGHTS,
+    UNCOUNTED,
     VERDICT,
     WALK,
     WALK_BATCH,
@@ -151,6 +165,7 @@ def walk_batch(worker: Words, starts: Words, path: Words, archive: Words, table:
             code = start_walk(worker, starts, path, archive, table, mask)
         else:
             code = advance_walk(worker, path, archive, table, mask)
+    count_state(worker, table, mask)
     return code
 
 
@@ -345,21 +360,35 @@ def arrive(worker: Words, s: Words, path: Words, table: Words, mask: Word, verdi
 
 @kernel
 def extend(worker: Words, s: Words, path: Words, table: Words, mask: Word) -> Word:
-    """Append a state to the path and count it if it is new."""
+    """Append a state to the path. It is counted a step later, which hides the cache miss."""
     copy(at(path, worker[LENGTH] * WORDS), s, WORDS)
     worker[LENGTH] += 1
     worker[ARRIVED] += 1
     if worker[LENGTH] > worker[LONGEST]:
         worker[LONGEST] = worker[LENGTH]
-    new = insert(table, mask, fingerprint(s))
-    worker[FRESH] += new
-    worker[DISTINCT] += new
+    count_state(worker, table, mask)
+    worker[UNCOUNTED] = fingerprint(s)
+    prefetch(table, worker[UNCOUNTED] & mask)
+    if worker[DISTINCT] + 1 >= worker[STATE_LIMIT]:
+        count_state(worker, table, mask)
+    return 0
+
+
+@kernel
+def count_state(worker: Words, table: Words, mask: Word) -> Word:
+    """Count the UNCOUNTED state if it is new."""
+    if worker[UNCOUNTED]:
+        new = insert(table, mask, worker[UNCOUNTED])
+        worker[FRESH] += new
+        worker[DISTINCT] += new
+        worker[UNCOUNTED] = 0
     return 0
 
 
 KERNELS = (
     *(walk, walk_batch, end_walk, start_walk, advance_walk, try_moves, choose, weigh, is_violating, take, arrive),
-    *(extend, without_guides, draw, draw_weights, draw_phase, weigh_move, offer_moves, draw_move, withdraw_move),
+    *(extend, count_state, without_guides),
+    *(draw, draw_weights, draw_phase, weigh_move, offer_moves, draw_move, withdraw_move),
     *(begin_round, end_round, is_in_round, keep_walk, stage_at, rate_frugality, update_digests),
     *(
         clear_archive,
