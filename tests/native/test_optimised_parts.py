@@ -1,4 +1,4 @@
-"""Optimised code is compiled in parts, which short runs add up."""
+"""Code is compiled in parts, which short runs add up and later builds reuse."""
 
 import os
 import resource
@@ -64,6 +64,28 @@ def test_interrupted_runs_add_up_to_the_optimised_code(build):
     assert build().compile("full", InProcess(1)).function("größe", 1)(3) == EXPECTED
     assert build().load_cached("full").function("größe", 1)(3) == EXPECTED
     assert build().compile("quick", InProcess(1)).function("größe", 1)(3) == EXPECTED
+
+
+def test_baseline_code_reuses_a_unit_until_its_constants_change(tmp_path):
+    caller = "def twice(x: Word) -> Word:\n    return step(step(x)) + EXTRA\n"
+
+    def result(factor, extra, compilations):
+        callee = f"def step(x: Word) -> Word:\n    return {factor} * x + BOUNDS[1]\n"
+        units = [
+            Build(caller + "def step(x: Word) -> Word: ...\n", {"EXTRA": extra}, {}, ["twice"]),
+            Build(callee, {}, TABLES, ["step"]),
+        ]
+        compiler = InProcess(2)
+        code = Build(caller + callee, {"EXTRA": extra}, TABLES, ["twice"], Cache(tmp_path), units)
+        found = code.compile("quick", compiler).function("twice", 1)(1)
+        assert compiler.compiled == compilations
+        assert code.load_cached("quick").function("twice", 1)(1) == found
+        assert code.compile("full", InProcess(1)).function("twice", 1)(1) == found
+        return found
+
+    assert result(2, 0, compilations=2) == 25
+    assert result(3, 0, compilations=1) == 37
+    assert result(3, 1, compilations=1) == 38
 
 
 def optimised_during_a_run(build, options):

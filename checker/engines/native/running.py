@@ -18,7 +18,7 @@ from ...ir.features import constant_invariants
 from ...runtime.stop import Stop
 from .contract import FAILURE, KIND, FallbackRequired
 from .dialect import MachineCode
-from .engine import NativeModel, load_program, program_source
+from .engine import NativeModel, load_program, program_source, program_units
 from .fallbacks import FALLBACK_CODES as FALLBACK_CODES
 from .fallbacks import SLOTS, Attempt, FallbackLog, with_enough_room
 from .layout.network import WIDE_SLOTS
@@ -107,7 +107,8 @@ def compile_native(
     given = problem.system, problem.evaluator, problem.symmetry
     with gc_disabled():
         code = _model_code(program, problem, options, slots, walks)
-        loaded = load_code(*program_source(code, options.sharded), options)
+        units = program_units(code) if walks else ()
+        loaded = load_code(*program_source(code, options.sharded), options, units)
     linked = load_program(loaded.machine, code, options.sharded)
     constraints = problem.system.shape.constraints
     model = NativeModel(

@@ -8,7 +8,7 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import AbstractContextManager, nullcontext, suppress
 from functools import partial
 from pathlib import Path
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from ....models.language import ModelError
 from ...core import Options, Statistics
@@ -17,6 +17,9 @@ from ...runtime.resources import available_memory
 from ...runtime.shared_store import SharedStore
 from .dialect import Build, Cache, CompilerProcess, MachineCode, borrow_compiler, default_folder, key_of, llvm
 from .dialect.body import METERED
+
+if TYPE_CHECKING:
+    from .engine.program import ProgramSource
 
 SECONDS_PER_LINE = 250e-6
 """The nominal seconds to generate and compile a line of kernel source."""
@@ -55,12 +58,16 @@ def load_code(
     tables: Mapping[str, tuple[int, ...]],
     exports: Collection[str],
     options: Options,
+    units: Sequence[ProgramSource] = (),
 ) -> LoadedCode:
-    """Load the best code that is known for some kernels, or else compile them. Raises: as `compile_baseline`."""
+    """Load the best code that is known for some kernels, or else compile them. `Build` explains `units`.
+
+    Raises: as `compile_baseline`.
+    """
     cache = code_cache(options)
-    if options.is_metered:
-        constants = {**constants, METERED: 1}
-    build = Build(text, constants, tables, exports, cache)
+    metering = {METERED: 1} if options.is_metered else {}
+    divided = [Build(each.text, {**each.constants, **metering}, each.tables, each.exports) for each in units]
+    build = Build(text, {**constants, **metering}, tables, exports, cache, divided)
     note_build(build.key, SECONDS_PER_LINE * build.lines)
     with cache.exclusive(build.key, options):
         best = build.load_cached("full")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Mapping, Sequence
 from functools import cached_property
 from typing import Protocol
 
@@ -39,11 +39,21 @@ class Build:
 
     The cache key covers the entire compiler input, so a cached object is never stale. That input has only the length
     of the table `BOUNDS`.
+
+    `units` divide the same source into builds that call each other. The baseline code is then theirs, so a unit that
+    an earlier build had too is not compiled again.
     """
 
     def __init__(
-        self, text: str, constants: Constants, tables: Tables, exports: Collection[str], cache: Cache | None = None
+        self,
+        text: str,
+        constants: Constants,
+        tables: Tables,
+        exports: Collection[str],
+        cache: Cache | None = None,
+        units: Sequence[Build] = (),
     ) -> None:
+        self._units = units
         self._given = text, constants, tables, exports
         self._cache = cache or Cache(None)
         self.lines = text.count("\n")
@@ -62,7 +72,7 @@ class Build:
 
     def compile(self, optimise: Optimise, compiler: Compiler) -> MachineCode:
         """Compile and cache the code. Raises: the errors of `compile_module` and `CompilerProcess`."""
-        code = self._optimise(compiler) if optimise == "full" else compiler.compile_ir(self._module, optimise)
+        code = self._optimise(compiler) if optimise == "full" else self._compile_baseline(compiler)
         machine = MachineCode(code, self._bounds)
         self._cache.put(f"{self.key}-{optimise}", machine.object)
         return machine
@@ -74,6 +84,17 @@ class Build:
     def is_wanted_optimised(self) -> bool:
         """Return whether a run has left that note."""
         return self._cache.get(f"{self.key}-wanted") is not None
+
+    def _compile_baseline(self, compiler: Compiler) -> bytes:
+        if not self._units:
+            return compiler.compile_ir(self._module, "quick")
+        objects = []
+        for unit in self._units:
+            key = f"{unit.key}-unit"
+            if (code := self._cache.get(key)) is None:
+                self._cache.put(key, code := compiler.compile_ir(unit._module, "quick"))
+            objects.append(code)
+        return bundle(objects)
 
     def _optimise(self, compiler: Compiler) -> bytes:
         """Compile part by part, so that runs which are too short for the whole still add up to it."""

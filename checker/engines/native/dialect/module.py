@@ -33,6 +33,8 @@ def lower(
 ) -> str:
     """Return the LLVM IR for kernel source, making `exports` callable.
 
+    A function whose body is `...` is only declared. Code that is loaded together with this must export it.
+
     Raises: `IllegalKernel` for unsupported code.
     """
     functions = functions_of(text)
@@ -42,10 +44,11 @@ def lower(
         signatures_of(functions),
     )
     _check_names(names, exports)
-    bodies = [_body(function, names) for function in functions]
+    declared = [_declare(function.name, names) for function in functions if _is_declaration(function)]
+    bodies = [_body(function, names) for function in functions if not _is_declaration(function)]
     inlined = _inlined(bodies, exports)
     parts = [_emit_function(body, names, body.name in exports, body.name in inlined) for body in bodies]
-    return mangle("\n".join([DECLARATIONS, *_tables(tables), *parts]))
+    return mangle("\n".join([DECLARATIONS, *declared, *_tables(tables), *parts]))
 
 
 def _check_names(names: ModuleSymbols, exports: Iterable[str]) -> None:
@@ -56,6 +59,17 @@ def _check_names(names: ModuleSymbols, exports: Iterable[str]) -> None:
     for name in exports:
         if name not in names.functions:
             raise IllegalKernel(f"there is no kernel {name} to export")
+
+
+def _is_declaration(function: ast.FunctionDef) -> bool:
+    match function.body:
+        case [ast.Expr(ast.Constant(value))]:
+            return value is ...
+    return False
+
+
+def _declare(name: str, names: ModuleSymbols) -> str:
+    return f"declare i64 @{name}({', '.join(each.type for each in names.functions[name])}) nounwind"
 
 
 def _body(function: ast.FunctionDef, names: ModuleSymbols) -> FunctionBuilder:
@@ -72,6 +86,8 @@ def _inlined(bodies: Sequence[FunctionBuilder], exports: Collection[str]) -> set
     copied = dict.fromkeys(exports, 0)
 
     def copied_lines(name: str) -> int:
+        if name not in by_name:  # it is only declared
+            return 0
         if name not in copied:
             copied[name] = 0  # for a recursive call
             own = len(by_name[name].lines) + 1

@@ -6,6 +6,7 @@ import inspect
 import re
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
+from functools import cache
 from typing import NamedTuple, cast
 
 from .. import contract, isolation
@@ -69,12 +70,23 @@ _CONSTANTS = {
     if name.isupper() and isinstance(value, int)
 }
 """Kernel constants, with placeholders for the model-dependent ones."""
+_ONLY_FOR_WALKS: tuple[Kernel, ...] = (
+    *(contract.fixed_move, contract.open_moves, contract.attempt, contract.field_digest, contract.stale_digests),
+    *(contract.changed_sections, contract.changed_fields, contract.drops_message, contract.rewrites),
+)
+_CALLED_BY_WALKS: tuple[Kernel, ...] = (step, state_verdict, contract.ready, *_ONLY_FOR_WALKS)
+
+
+@cache
+def _header(function: Kernel) -> str:
+    return f"def {function.__name__}{inspect.signature(function)}:".replace("'", "")
+
+
 _STUBS = {
-    each.__name__: f"def {each.__name__}{inspect.signature(each)}:\n    return 0\n".replace("'", "")
+    each.__name__: f"{_header(each)}\n    return 0\n"
     for each in (
         *(canon, contract.rename_message_set, contract.spare, contract.still, contract.ready, contract.receive),
-        *(contract.fixed_move, contract.open_moves, contract.attempt, contract.field_digest, contract.stale_digests),
-        *(contract.changed_sections, contract.changed_fields, contract.drops_message, contract.rewrites),
+        *_ONLY_FOR_WALKS,
     )
 }
 """No-op definitions of the functions that are generated only for symmetry, an unbounded network or walks."""
@@ -194,16 +206,32 @@ def interpret_program(code: CodeText) -> NativeProgram:
 
 def program_source(code: CodeText, sharded: bool = False) -> ProgramSource:
     """Combine the engine's kernels, prefixed to avoid name clashes, with the model's code."""
-    absent = [text for name, text in _STUBS.items() if f"def {name}(" not in code.text]
+    engine, model = _engine_source(code, sharded), _model_source(code)
+    text, constants = f"{engine.text}\n{model.text}", {**model.constants, **engine.constants}
+    return ProgramSource(text, constants, model.tables, (*engine.exports, *model.exports))
+
+
+def program_units(code: CodeText) -> tuple[ProgramSource, ProgramSource]:
+    """Return the kernels of a simulation and the model's code separately. Few edits of a model change the former."""
+    engine, model = _engine_source(code, sharded=False), _model_source(code)
+    declarations = [f"{_header(each)} ...\n" for each in _CALLED_BY_WALKS]
+    exports = dict.fromkeys((*model.exports, *(each.__name__ for each in _CALLED_BY_WALKS)))
+    return engine._replace(text="\n".join([engine.text, *declarations])), model._replace(exports=tuple(exports))
+
+
+def _engine_source(code: CodeText, sharded: bool) -> ProgramSource:
     kernels = _SHARDED if sharded else _WALKING if is_for_walks(code) else _KERNELS
     keys = {name: code.constants.get(name, default) for name, default in contract.hash_keys(0).items()}
-    ours = {**_CONSTANTS, **_offsets(code), **sizes(code), **keys}
-    constants = {**code.constants, **{_PREFIX + name: value for name, value in ours.items()}}
-    exports = tuple(label for label, _ in _entry_points(code, sharded).values())
-    exports = tuple(dict.fromkeys((*exports, *(isolation.EXPORTS if code.isolation else ()))))
-    return ProgramSource(
-        "\n".join((_add_prefix(source_of(*kernels)), *absent, code.text)), constants, code.tables, exports
-    )
+    constants = {**_CONSTANTS, **_offsets(code), **sizes(code), **keys}
+    exports = dict.fromkeys(label for label, _ in _entry_points(code, sharded).values() if label not in _FROM_MODEL)
+    prefixed = {_PREFIX + name: value for name, value in constants.items()}
+    return ProgramSource(_prefixed_source(kernels), prefixed, {}, tuple(exports))
+
+
+def _model_source(code: CodeText) -> ProgramSource:
+    absent = [text for name, text in _STUBS.items() if f"def {name}(" not in code.text]
+    exports = dict.fromkeys((*_FROM_MODEL, *(isolation.EXPORTS if code.isolation else ())))
+    return ProgramSource("\n".join((*absent, code.text)), dict(code.constants), code.tables, tuple(exports))
 
 
 def sizes(code: CodeText) -> dict[str, int]:
@@ -229,12 +257,13 @@ def _actions(code: CodeText) -> int:
 
 def worker_size(program: NativeProgram, code: CodeText) -> int:
     """Return the size of a worker's region in cells."""
-    return program.offsets["STATES"] + control.BATCH * code.out * code.words
+    return program.offsets["SCRATCH"] + code.scratch
 
 
-def _add_prefix(text: str) -> str:
+@cache
+def _prefixed_source(kernels: tuple[Kernel, ...]) -> str:
     names = {*_CONSTANTS, *(kernel.__name__ for kernel in (*_KERNELS, *_WALKING, *_SHARDED))}
-    return "".join(_PREFIX + part if part in names else part for part in re.split(r"(\w+)", text))
+    return "".join(_PREFIX + part if part in names else part for part in re.split(r"(\w+)", source_of(*kernels)))
 
 
 def _offsets(code: CodeText) -> dict[str, int]:
@@ -245,8 +274,6 @@ def _offsets(code: CodeText) -> dict[str, int]:
         "CUTS": len(code.bounds),
         "SEEN": len(code.witnesses) * code.words,
         "SUSPECT": code.words,
-        "SCRATCH": code.scratch,
-        "SCRATCH_2": code.scratch if is_unbounded(code) else 0,
         **{"TITLE_WEIGHTS": len(code.titles), "FULL_WEIGHTS": _actions(code), "WEIGHTS": _actions(code) + code.out},
         **dict.fromkeys(("FULL_TOTALS", "TOTALS", "SECTION_STARTS"), contract.MAX_SECTION + 2),
         "MOVES": code.out,
@@ -255,6 +282,9 @@ def _offsets(code: CodeText) -> dict[str, int]:
         "FINGERPRINTS": entries,
         "HASHED": entries + 1,
         "STATES": entries * code.words,
+        # Most edits of a model change this size. It comes last, so that they move no other array.
+        "SCRATCH_2": code.scratch if is_unbounded(code) else 0,
+        "SCRATCH": code.scratch,
     }
     offsets, free = {}, control.HEAD
     for name, size in sizes.items():
