@@ -7,10 +7,11 @@ import os
 import time
 from collections.abc import Callable, Generator, Iterable, Iterator, Sequence
 from contextlib import ExitStack, suppress
-from multiprocessing.connection import wait
-from typing import Generic, Self, TypeVar
+from multiprocessing.connection import Pipe, wait
+from typing import Any, Generic, Self, TypeVar
 
-from .supervisor import ForkedWorker
+from .serialisation import serialise
+from .supervisor import ForkedWorker, WorkerLost
 
 T = TypeVar("T")
 R = TypeVar("R")
@@ -71,6 +72,53 @@ def ready_workers(workers: Sequence[ForkedWorker[T]]) -> list[ForkedWorker[T]]:
     """Return the workers that have an item or have ended, waiting for one heartbeat at most."""
     readable = wait([worker.connection for worker in workers], HEARTBEAT_SECONDS)
     return [worker for worker in workers if worker.connection in readable]
+
+
+class _Idle:
+    """The item with which a `ReusableWorker` asks for another job."""
+
+
+class ReusableWorker(ForkedWorker[Any]):
+    """A worker that streams the items of `perform(*job)`, and then waits for another job if it `is_reusable`.
+
+    A later job is pickled, and sees this process as it was at the fork. Raises: as `ForkedWorker`.
+    """
+
+    def __init__(
+        self, perform: Callable[..., Iterable[Any]], job: tuple[Any, ...], is_reusable: Callable[[], bool]
+    ) -> None:
+        self.is_idle = False
+
+        def work() -> Iterator[Any]:
+            yield from perform(*job)
+            while is_reusable():
+                yield _Idle()
+                yield from perform(*jobs.recv())
+
+        try:
+            jobs, self._jobs = Pipe(duplex=False)
+        except OSError as error:
+            raise WorkerLost.at_start(error) from None
+        with jobs:
+            super().__init__(work)
+
+    def receive(self) -> tuple[Any] | None:
+        """Wait for the next item; return None after the last of a job. Raises: as `ForkedWorker.receive`."""
+        received = super().receive()
+        if received is not None and isinstance(received[0], _Idle):
+            self.is_idle = True
+            return None
+        return received
+
+    def assign(self, job: tuple[Any, ...]) -> None:
+        """Start a job in an idle worker. If that has died, `receive` says so."""
+        self.is_idle = False
+        with suppress(OSError):
+            self._jobs.send_bytes(serialise(job))
+
+    def stop(self, grace: float = 0.0) -> None:
+        super().stop(grace)
+        self._jobs.close()
 
 
 class WorkerPool(Generic[T]):

@@ -1,7 +1,9 @@
 """Generated models get the same IR and verdicts from the caches as without them, also after a change."""
 
+import math
 import sys
 from contextlib import suppress
+from dataclasses import replace
 from itertools import islice, repeat
 from random import Random
 from typing import Annotated
@@ -9,14 +11,20 @@ from unittest.mock import patch
 
 import pytest
 
-from quorate.checker import Limits, ModelFailed, check
+from quorate.checker import Limits, ModelFailed, check, check_for
+from quorate.checker.core import Options
+from quorate.checker.core.runs import Walks
+from quorate.checker.engines.native import running
 from quorate.checker.frontend import compile as frontend
 from quorate.checker.frontend import compile_model
 from quorate.checker.frontend.facts import translate_for_facts
 from quorate.checker.ir.facts import find_facts
+from quorate.checker.strategies.auto_bounds import driver
+from quorate.checker.strategies.perform import perform
 from quorate.models.language import ModelError, Protocol, Range
 
 from ..native import lowering
+from ..strategies.plans import query_of
 from . import campaign
 from .verdicts.case import Case
 from .verdicts.models.generator import generate
@@ -83,3 +91,45 @@ def test_a_file_that_is_rewritten_and_restored_keeps_its_verdicts(seeds, tmp_pat
             case.confirm_count(result)
             decided += result.exhaustive or bool(result.violations)
     assert decided >= len(seeds)
+
+
+def summarise(outcome):
+    """Return what a run did, without its time and memory."""
+    result = outcome.result
+    if result is None:
+        return outcome.run, outcome.invalid, outcome.bounded, outcome.cost
+    counts = result.engine, result.generated_states, result.distinct_states, result.actions
+    return outcome.run, counts, [each.name for each in result.violations], outcome.cost
+
+
+@pytest.mark.parametrize("seeds", [range(100, 108)], ids=str)
+def test_walks_on_cached_units_equal_those_of_one_module(seeds, tmp_path):
+    compared = 0
+    for seed in seeds:
+        with suppress(ModelError, ModelFailed):
+            protocol = Case(generate(seed), tmp_path).model()
+            query = replace(query_of(protocol), options=Options(threads=1))
+            run = Walks(protocol.parameters, "", count=300, allowance=10)
+            linked = perform(query, run, math.inf)
+            with patch.object(running, "program_units", return_value=()):
+                whole = perform(replace(query, options=Options(threads=1, cached=False)), run, math.inf)
+            assert summarise(linked) == summarise(whole), seed
+            compared += linked.result.engine == "native"
+    assert compared >= len(seeds) / 2
+
+
+@pytest.mark.parametrize("seed", [117, 126])
+def test_reused_workers_do_the_same_runs_as_new_ones(seed, tmp_path, monkeypatch):
+    logs, result = [], driver.AutomaticCheck.result
+
+    def record(self, compiled, log):
+        logs.append(list(map(summarise, log.outcomes)))
+        return result(self, compiled, log)
+
+    monkeypatch.setattr(driver.AutomaticCheck, "result", record)
+    protocol = Case(generate(seed), tmp_path).model()
+    for share in (math.inf, 0):
+        monkeypatch.setattr(driver, "REUSABLE_SHARE", share)
+        assert not check_for(protocol).violations
+    assert logs[0] == logs[1]
+    assert len(logs[0]) > 3

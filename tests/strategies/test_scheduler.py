@@ -7,7 +7,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from quorate.checker.core import StopReason
+from quorate.checker.core import Stop, StopReason
 from quorate.checker.core.runs import Outcome, Run, Search, Walks
 from quorate.checker.runtime.deadline import Deadline
 from quorate.checker.strategies import scheduler
@@ -105,3 +105,70 @@ def test_another_plan_uses_an_idle_worker_and_keeps_its_error_until_it_is_awaite
         assert purposes(own.finish(Work(named("first"), wait))) == ["first"]
         with pytest.raises(ValueError, match="later"):
             own.finish(later)
+
+
+def workers_of(schedule, perform=lambda run: None, **options):
+    """Return the process of each run, and check that none is left."""
+
+    def report(run):
+        perform(run)
+        return Outcome(run, detail=os.getpid())
+
+    processes = [each.detail for each in finish(schedule, report, **options).outcomes]
+    for process in processes:
+        with pytest.raises(ProcessLookupError):
+            os.kill(process, 0)
+    return processes
+
+
+def test_a_run_has_its_own_worker_unless_the_schedule_reuses_them():
+    assert len(set(workers_of(named("a", "b", "c")))) == 3
+    assert len(set(workers_of(named("a", "b", "c"), is_reusable=lambda: True))) == 1
+
+
+def test_a_worker_that_has_grown_is_replaced():
+    done = []
+    first, second, third = workers_of(named("a", "b", "c"), done.append, is_reusable=lambda: len(done) < 2)
+    assert first == second != third
+
+
+def test_a_worker_that_ran_out_of_memory_is_replaced():
+    def perform(run):
+        return Outcome(run, stop=Stop("memory ran out", StopReason.MEMORY), detail=os.getpid())
+
+    first, second = finish(named("a", "b"), perform, is_reusable=lambda: True).outcomes
+    assert first.detail != second.detail
+
+
+def test_a_run_is_repeated_if_its_worker_died_while_idle():
+    def schedule():
+        first = yield Run({}, "first")
+        os.kill(first.detail, signal.SIGKILL)
+        yield Run({}, "second")
+
+    first, second = workers_of(schedule(), is_reusable=lambda: True)
+    assert first != second
+
+
+def test_an_idle_worker_gives_way_to_another_schedule():
+    def schedule():
+        first = yield Run({}, "first")
+        other = own.finish(Work(named("other"), lambda run, end: [Outcome(run)]))
+        assert purposes(other) == ["other"]
+        with pytest.raises(ProcessLookupError):
+            os.kill(first.detail, 0)
+
+    with Scheduler(1) as own:
+        own.finish(Work(schedule(), lambda run, end: [Outcome(run, detail=os.getpid())], is_reusable=lambda: True))
+
+
+def test_a_reused_worker_reports_a_violation_and_an_error():
+    def perform(run):
+        if run.purpose == "fails":
+            raise ValueError("in the second run")
+        return Outcome(run, VIOLATED if run.purpose == "violated" else None)
+
+    log = finish(named("first", "violated", "never"), perform, is_reusable=lambda: True)
+    assert (purposes(log), len(log.results)) == (["first", "violated"], 1)
+    with pytest.raises(ValueError, match="second run"):
+        finish(named("first", "fails"), perform, is_reusable=lambda: True)
