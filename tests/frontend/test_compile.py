@@ -282,6 +282,20 @@ def test_model_without_a_source_file_is_rejected() -> None:
     assert raised.value.code == "no-source"
 
 
+@pytest.mark.parametrize(
+    "body",
+    [
+        "@invariant\n    @vacuous_unless(lambda self: self.is_on)\n    def safe(self) -> bool:\n        return True",
+        "safe = invariant(lambda self: self.is_on)",
+    ],
+)
+def test_a_lambda_is_not_blamed_on_a_changed_file(tmp_path: Path, body: str) -> None:
+    text = f"{PRELUDE}\nclass Lamp(Protocol):\n    is_on: bool = shared(False)\n\n    {body}\n"
+    with pytest.raises(ModelError, match="write it with def") as raised:
+        compile_model(load(tmp_path, "lamp", text).Lamp)
+    assert "lambda" in raised.value.place.source()
+
+
 def test_source_changed_after_import_is_rejected(tmp_path: Path) -> None:
     cls = model(tmp_path, "@action\ndef step(self) -> None:\n    self.term = 1")
     file = tmp_path / "model.py"

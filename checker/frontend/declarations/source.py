@@ -56,6 +56,10 @@ class SourceIndex:
             details = {"reason": "a step is atomic", "advice": "use def, and continue in another action or handler"}
             place = Place(code.co_filename, code.co_firstlineno)
             raise make_error("outside-subset", place, construct="an async method", **details)
+        if definitions is None and code.co_name == "<lambda>":
+            details = {"reason": "witnesses and helpers are compiled from their def", "advice": "write it with def"}
+            place = Place(code.co_filename, code.co_firstlineno)
+            raise make_error("outside-subset", place, construct="a lambda in this place", **details)
         if definitions is None:
             raise _no_source(function.__qualname__)
         if not self._is_current(function):  # a patch release may compile differently, yet accept the old bytecode
