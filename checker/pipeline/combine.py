@@ -177,7 +177,10 @@ def _require_decided(result: Result, ranking: Ranking) -> Result:
         violations=ranking.deciding.result.violations if is_own else (),
     )
     trace = next((each.result.unconfirmed for each in undecided if each.result.unconfirmed), None)
-    return restate(result, [Doubt(str(stop), is_partial=True, trace=trace)], ranking.expected)
+    doubts = [doubt for each in undecided for doubt in each.result.doubts]
+    lacks_progress = any(each.is_vacuity or each.lacks_progress for each in doubts)
+    doubt = Doubt(str(stop), is_partial=True, trace=trace, lacks_progress=lacks_progress)
+    return restate(result, [doubt], ranking.expected)
 
 
 def _is_decided(each: PhaseResult) -> bool:

@@ -56,7 +56,7 @@ def check_temporal_properties(
     if not is_alone:  # the safety search reports unused actions for its own, wider bounds
         return replace(result, warnings=drop_warnings(result.warnings, WarningKind.IDLE_STEP, result.actions))
     if result.verdict is Verdict.HOLDS and Verdict.HOLDS not in result.properties.values():
-        result = decide(result, [Doubt("every property is vacuous")])
+        result = decide(result, [Doubt("every property is vacuous", lacks_progress=True)])
     result = warn_about_idle_faults(result, program, planned.protocol)
     caveats = list_caveats(replace(planned, safety=None), program, result, result)
     return replace(result, warnings=(*result.warnings, *caveats), literals=list_literals(program, result))

@@ -120,6 +120,8 @@ class Doubt:
     is_vacuity: bool = False
     """Whether the search exercised nothing, which does not matter if it is only a part of a check."""
     trace: Trace | None = None
+    lacks_progress: bool = False
+    """Whether the model never does something that a pass requires, as opposed to a search that fell short."""
 
 
 @dataclass(frozen=True)

@@ -159,7 +159,8 @@ class LongWalks:
             yield Doubt(
                 f"the change adds {', '.join(steps)}, but no search took {'it' if len(steps) == 1 else 'them'}, "
                 "even at raised bounds; look for a guard that is never true, or start from higher bounds with -p "
-                "and --time"
+                "and --time",
+                lacks_progress=True,
             )
 
     def warnings(self, outcomes: Iterable[Outcome]) -> Iterator[str]:

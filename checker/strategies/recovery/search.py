@@ -183,7 +183,7 @@ class StuckSearch:
         if stop:
             return decide(result, [Doubt(f"{stop} before the recovery check finished")])
         if not (states or sample.states):
-            return decide(result, [Doubt(f"no reachable state meets the precondition of {name}")])
+            return decide(result, [Doubt(f"no reachable state meets the precondition of {name}", lacks_progress=True)])
         warnings = (*fallbacks, *self._list_caveats(enumerated, sample))
         result = replace(result, reason=str(report), exhaustive=is_exhaustive, warnings=warnings)
         return decide(result, passes_on_sample=self._budget.wider is not None)

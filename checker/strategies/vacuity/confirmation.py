@@ -74,7 +74,7 @@ def confirm_precondition(result: Result, compiled: CompiledProblem, goal: Recove
     if stop := pursue(targets, concrete, (SHORT_WALKS, *exhaustive_probes("reference"), LONG_WALKS), options, ()):
         return _stopped(result, stop)
     reason = f"no execution found on the protocol's own network meets the precondition of {goal.name}"
-    return replace(decide(result, [Doubt(reason)]), exhaustive=False) if targets else result
+    return replace(decide(result, [Doubt(reason, lacks_progress=True)]), exhaustive=False) if targets else result
 
 
 def _meets_precondition(system: System, predicates: GoalPredicates, most_down: int, state: State) -> bool:

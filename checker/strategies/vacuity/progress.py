@@ -51,7 +51,7 @@ def require_progress(result: Result, protocol: Protocol, search: BoundedSearch, 
         f"the protocol makes no progress: no reachable state exercises {', '.join(vacuous)}; "
         "look for a guard that is never true, or raise the bounds"
     )
-    return decide(result, [Doubt(reason)], expected=expected)
+    return decide(result, [Doubt(reason, lacks_progress=True)], expected=expected)
 
 
 def _probe(protocol: Protocol, names: Sequence[str], search: BoundedSearch) -> tuple[list[str], list[str]]:

@@ -25,7 +25,7 @@ class Trial:
     verdict: Verdict | None
     violated: tuple[str, ...] = ()
     reason: str = ""
-    is_vacuous: bool = False
+    lacks_progress: bool = False
     unexercised: Mapping[str, str] = field(default_factory=dict)
     """The warning about each step that was never taken, and each vacuous property."""
     states: Mapping[str, int] = field(default_factory=dict)
@@ -40,7 +40,7 @@ class Trial:
             result.verdict,
             tuple(each.name for each in result.violations),
             result.reason,
-            any(each.is_vacuity for each in result.doubts),
+            any(each.lacks_progress for each in result.doubts),
             {each.subject: str(each) for each in warnings},
             {format_bounds(result.parameters): result.distinct_states} if result.exhaustive else {},
         )
@@ -77,7 +77,7 @@ def judge(edit: Edit, trial: Trial, original: Trial) -> EditResult:
         return EditResult(edit, Fate.CAUGHT, trial.violated)
     if trial.verdict is not Verdict.HOLDS:
         # A check that finds the model dead fails a gate just as a violation does.
-        return EditResult(edit, Fate.CAUGHT if trial.is_vacuous else Fate.UNDECIDED, reason=trial.reason)
+        return EditResult(edit, Fate.CAUGHT if trial.lacks_progress else Fate.UNDECIDED, reason=trial.reason)
     if lost := [text for name, text in trial.unexercised.items() if name not in original.unexercised]:
         return EditResult(edit, Fate.STOPS_PROGRESS, reason=lost[0])
     if trial.difference.run:
