@@ -38,7 +38,7 @@ from .quantities import as_seconds
 @options.begin
 @click.option("--symmetry", is_flag=True, help="Apply symmetry reduction to interchangeable processes and symbols.")
 @click.option("--deadlock", is_flag=True, help="Report deadlocks.")
-@click.option("--recovery", is_flag=True, help="Check the recovery goals in every state, also with fixed bounds.")
+@options.recovery
 @click.option("--no-recovery", is_flag=True, help="Skip the recovery check of automatic bounds.")
 @click.option("--all", "keep_going", is_flag=True, help="Continue after a violation and report one per property.")
 @click.option("--seed", type=int, default=0, show_default=True, help="Random seed for automatic bounds and walks.")

@@ -29,6 +29,7 @@ from .quantities import as_seconds
 @click.option("--time", "budget", callback=as_seconds, metavar="TIME", help="Stop after this time: 90 (s), 5m, 2h.")
 @options.properties
 @options.waivers
+@options.recovery
 @options.threads
 @options.text_or_json
 @options.result_file
@@ -41,6 +42,7 @@ def command(
     properties: tuple[str, ...],
     waive: tuple[str, ...],
     waive_rules: bool,
+    recovery: bool,
     threads: int | None,
     style: Literal["text", "json"],
     output: Path | None,
@@ -60,6 +62,7 @@ def command(
         properties=properties or None,
         waive=waive,
         waive_rules=waive_rules,
+        recovery=recovery,
         threads=threads,
         since=click.get_current_context().obj,
         no_cache=not is_caching_on_disk(),

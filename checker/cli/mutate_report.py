@@ -19,10 +19,12 @@ SCHEMA = "quorate.mutation/1"
 SHOWN = 12
 """The edits that add behaviour which fit on a screen beside the rest of the report."""
 
+_LESS_PROGRESS = "less progress that nothing notices"
+
 _HEADINGS = {
     Fate.ADDS_BEHAVIOUR: "new behaviour that no property catches: add a property, or remove the line if it is needless",
     Fate.NEEDS_FAULT: "can matter only after a crash, which the model lacks: add Crash to its faults",
-    Fate.STOPS_PROGRESS: "less progress that nothing notices: add a @recovery_goal",
+    Fate.STOPS_PROGRESS: f"{_LESS_PROGRESS}: add a @recovery_goal",
     Fate.CHANGES_NOTHING: "no change in the steps that were compared",
     Fate.UNDECIDED: "undecided: the check was inconclusive, or the edited model raised an error",
     Fate.UNCHECKED: "not checked before the run stopped",
@@ -41,6 +43,8 @@ def report(result: Mutation, *, is_verbose: bool) -> str:
         edits = result.with_fate(fate)
         if not edits or (fate is Fate.CAUGHT and not is_verbose):
             continue
+        if fate is Fate.STOPS_PROGRESS and result.check is not None and result.check.unchecked_goals:
+            heading = f"{_LESS_PROGRESS}: add --recovery to check {', '.join(result.check.unchecked_goals)}"
         lines.append(f"{pluralise(len(edits), 'edit'):>9}  {heading}")
         if is_verbose:
             lines += _list_edits(edits, has_details=True)

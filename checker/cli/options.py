@@ -185,6 +185,10 @@ waivers = compose(
     click.option("--waive-rules", is_flag=True, help="Skip every design rule."),
 )
 
+recovery = click.option(
+    "--recovery", is_flag=True, help="Check the recovery goals in every state, also with fixed bounds."
+)
+
 exactly = click.option("--exactly", is_flag=True, help="Use the model's default bounds as fixed bounds.")
 
 without = click.option(

@@ -10,10 +10,12 @@ import pytest
 from quorate.checker import Fate, mutate
 from quorate.checker.frontend import compile_model
 from quorate.checker.loading.model import load
-from quorate.checker.pipeline.request import CheckRequest
+from quorate.checker.pipeline.execute import run_check
+from quorate.checker.pipeline.request import BoundsMode, CheckRequest
 from quorate.checker.workflows.mutation.analysis import Analysis
 from quorate.checker.workflows.mutation.edits import list_edits
 from quorate.checker.workflows.mutation.mistakes import MistakeFinder
+from quorate.checker.workflows.mutation.trial import Trial, judge
 
 from ..manual import blocks
 
@@ -109,6 +111,30 @@ class Lamp(Protocol):
 """
 
 
+FLICKER = """
+    is_dim: bool = shared(False)
+
+    @action
+    def flicker(self) -> None:
+        self.is_dim = not self.is_dim  # mutate: harmless
+"""
+
+INVARIANT = """
+    top: int = 1
+
+    @invariant
+    def is_bool(self) -> bool:
+        return self.is_on or self.top > 0
+"""
+
+WITHOUT_GOAL = LAMP.partition("    @recovery_goal")[0]
+
+
+def exercised(option=""):
+    witness = "\n    def is_lit(self) -> bool:\n        return self.is_on\n"
+    return witness + INVARIANT.replace("    def", f"    @vacuous_unless(is_lit{option})\n    def")
+
+
 def analyse(source, folder):
     (folder / "vote.py").write_text(source)
     return Analysis(load(str(folder / "vote.py")).model(), CheckRequest(engine="reference")).run(None)
@@ -201,6 +227,50 @@ def test_a_model_with_only_a_recovery_goal_skips_the_short_search(tmp_path):
     result = mutate(load(str(tmp_path / "lamp.py")).model())
     assert [each.caught_by for each in result.with_fate(Fate.CAUGHT)] == [("shines",)]
     assert result
+
+
+@pytest.mark.parametrize("restriction", [("-p", "top=1"), ("--property", "is_bool")])
+def test_a_goal_that_the_options_leave_out_is_named_and_can_be_checked(quorate, restriction):
+    Path("lamp.py").write_text(LAMP + FLICKER + INVARIANT)
+    without = quorate("mutate", "lamp.py", *restriction)
+    assert "less progress that nothing notices: add --recovery to check shines" in without.stdout
+    assert "@recovery_goal" not in without.stdout
+    checked = quorate("mutate", "lamp.py", *restriction, "--recovery", "--format", "json")
+    assert [each["caught_by"] for each in json.loads(checked.stdout)["edits"]] == [["shines"], [], []]
+
+
+DEAD_ENDS = {
+    "no transition leaves the initial states": WITHOUT_GOAL + INVARIANT,
+    "every property is vacuous": WITHOUT_GOAL + FLICKER + exercised(),
+    "the protocol makes no progress": (
+        WITHOUT_GOAL + FLICKER + exercised(", required=True") + INVARIANT.replace("is_bool", "other")
+    ),
+    "meets the precondition of shines": LAMP.replace("goal()", "goal(when=lambda self: self.is_on)") + FLICKER,
+}
+
+
+@pytest.mark.parametrize("reason", DEAD_ENDS)
+def test_a_check_that_fails_because_nothing_happens_catches_the_edit(tmp_path, reason):
+    (tmp_path / "lamp.py").write_text(DEAD_ENDS[reason])
+    result = mutate(load(str(tmp_path / "lamp.py")).model())
+    (caught,) = result.with_fate(Fate.CAUGHT)
+    assert reason in caught.reason
+    assert result
+
+
+def test_a_check_that_falls_short_leaves_the_edit_undecided(tmp_path):
+    (tmp_path / "vote.py").write_text(MODEL)
+    request = CheckRequest(engine="reference", bounds=BoundsMode.FIXED, state_limit=2)
+    trial = Trial.of(run_check(load(str(tmp_path / "vote.py")).model(), request))
+    edit = list_edits(compile_model(load(str(tmp_path / "vote.py")).model))[0]
+    assert judge(edit, trial, trial).fate is Fate.UNDECIDED
+
+
+def test_recovery_needs_a_goal(quorate):
+    Path("vote.py").write_text(MODEL)
+    done = quorate("mutate", "vote.py", "--recovery")
+    assert done.exit_code == 2
+    assert "has no recovery goal" in done.stderr
 
 
 def test_a_broken_model_is_not_edited(quorate):

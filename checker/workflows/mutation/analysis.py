@@ -43,6 +43,7 @@ def mutate(
     properties: Iterable[str] | None = None,
     waive: Iterable[str] = (),
     waive_rules: bool = False,
+    recovery: bool = False,
     threads: int | None = None,
 ) -> Mutation:
     """Break one line of a protocol at a time, and return which edits its check catches: `mutate(Election())`.
@@ -58,6 +59,7 @@ def mutate(
         properties=None if properties is None else tuple(properties),
         waive=tuple(waive),
         waive_rules=waive_rules,
+        recovery=recovery,
         threads=threads,
     )
     return Analysis(protocol, request).run(seconds)
@@ -76,7 +78,9 @@ class Analysis:
         self._workers = divide_memory(None, Options(Limits(), threads=request.threads).workers, at_least=1)
         # Each check has its own clock, and its share of the memory.
         self._full = replace(request, threads=1, since=None, memory_limit=self._workers.each, is_brief=True)
-        self._short = replace(self._full, bounds=BoundsMode.FIXED, keep_going=True, state_limit=SHORT_STATES)
+        self._short = replace(
+            self._full, bounds=BoundsMode.FIXED, recovery=False, keep_going=True, state_limit=SHORT_STATES
+        )
         self._first: Result | None = None
         """The short search of the original. A model with nothing but recovery goals has none."""
         self._sample: BehaviourSample | None = None
