@@ -11,6 +11,7 @@ from types import FrameType
 import click
 
 from ..core import LimitExceeded, Limits, Statistics
+from ..runtime.stop import repeating_lost_stops
 from .signals import STOP_SIGNALS, handle_signals
 
 POLL_SECONDS = 0.05
@@ -35,7 +36,8 @@ def enforce_limits(limits: Limits) -> Iterator[None]:
     Raises: `LimitExceeded` or `KeyboardInterrupt`, repeatedly if the block suppresses it.
     """
     watchdog = _Watchdog(limits)
-    with handle_signals({**dict.fromkeys(STOP_SIGNALS, watchdog.on_stop_signal), signal.SIGALRM: watchdog.poll}):
+    handlers = {**dict.fromkeys(STOP_SIGNALS, watchdog.on_stop_signal), signal.SIGALRM: watchdog.poll}
+    with handle_signals(handlers), repeating_lost_stops(watchdog.end_grace):
         if (limits.seconds, limits.memory) != (None, None):
             watchdog.start_timer()
         try:
@@ -53,6 +55,9 @@ class _Watchdog:
 
     def start_timer(self) -> None:
         signal.setitimer(signal.ITIMER_REAL, POLL_SECONDS, POLL_SECONDS)
+
+    def end_grace(self) -> None:
+        self._due = time.monotonic()
 
     def on_stop_signal(self, number: int, frame: FrameType | None) -> None:
         self._interrupt(KeyboardInterrupt())

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import math
+import sys
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from enum import StrEnum
 
 
@@ -75,6 +77,27 @@ class LimitExceeded(BaseException):
         super().__init__(stop)
         self.stop = stop
         LimitExceeded.latest = time.monotonic()
+
+
+@contextmanager
+def repeating_lost_stops(repeat: Callable[[], None]) -> Iterator[None]:
+    """Call `repeat` if a signal raises a stop in a finaliser, where Python would print it and carry on.
+
+    `repeat` runs in the same place, so it can only arrange for a later signal.
+    """
+    earlier = sys.unraisablehook
+
+    def hook(lost: sys.UnraisableHookArgs) -> None:
+        if issubclass(lost.exc_type, KeyboardInterrupt | LimitExceeded):
+            repeat()
+        else:
+            earlier(lost)
+
+    sys.unraisablehook = hook
+    try:
+        yield
+    finally:
+        sys.unraisablehook = earlier
 
 
 def run_until_stopped(work: Callable[[], object]) -> Stop:

@@ -11,6 +11,8 @@ from pathlib import Path
 
 import pytest
 
+from quorate.checker.cli.watchdog import enforce_limits
+from quorate.checker.core import Limits
 from quorate.checker.runtime.pool import WorkerPool, map_unordered, run_forked
 from quorate.checker.runtime.supervisor import WorkerLost
 
@@ -59,6 +61,30 @@ def test_a_worker_that_cannot_start_counts_as_lost(monkeypatch):
 def test_a_worker_that_exits_does_not_return_to_the_caller():
     with pytest.raises(WorkerLost, match="exit status 1"):
         list(run_forked(lambda: [sys.exit()]))
+
+
+class Finalised:
+    def __del__(self):
+        signal.raise_signal(signal.SIGTERM)
+
+
+def wait_after_a_signal_in_a_finaliser():
+    try:
+        Finalised()
+        time.sleep(FOREVER)
+    except KeyboardInterrupt:
+        yield "interrupted"
+
+
+def test_a_signal_in_a_finaliser_interrupts_a_worker(capfd):
+    assert list(run_forked(wait_after_a_signal_in_a_finaliser)) == ["interrupted"]
+    assert capfd.readouterr().err == ""
+
+
+def test_a_signal_in_a_finaliser_interrupts_a_command(capfd):
+    with enforce_limits(Limits()):
+        assert list(wait_after_a_signal_in_a_finaliser()) == ["interrupted"]
+    assert capfd.readouterr().err == ""
 
 
 def test_worker_exception_reaches_the_caller():
