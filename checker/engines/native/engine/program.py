@@ -225,7 +225,7 @@ def _engine_source(code: CodeText, sharded: bool) -> ProgramSource:
     constants = {**_CONSTANTS, **_offsets(code), **sizes(code), **keys}
     exports = dict.fromkeys(label for label, _ in _entry_points(code, sharded).values() if label not in _FROM_MODEL)
     prefixed = {_PREFIX + name: value for name, value in constants.items()}
-    return ProgramSource(_prefixed_source(kernels), prefixed, {}, tuple(exports))
+    return ProgramSource(_add_prefix(source_of(*kernels)), prefixed, {}, tuple(exports))
 
 
 def _model_source(code: CodeText) -> ProgramSource:
@@ -261,9 +261,9 @@ def worker_size(program: NativeProgram, code: CodeText) -> int:
 
 
 @cache
-def _prefixed_source(kernels: tuple[Kernel, ...]) -> str:
+def _add_prefix(text: str) -> str:
     names = {*_CONSTANTS, *(kernel.__name__ for kernel in (*_KERNELS, *_WALKING, *_SHARDED))}
-    return "".join(_PREFIX + part if part in names else part for part in re.split(r"(\w+)", source_of(*kernels)))
+    return "".join(_PREFIX + part if part in names else part for part in re.split(r"(\w+)", text))
 
 
 def _offsets(code: CodeText) -> dict[str, int]:
