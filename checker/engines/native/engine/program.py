@@ -212,7 +212,7 @@ def program_source(code: CodeText, sharded: bool = False) -> ProgramSource:
 
 
 def program_units(code: CodeText) -> tuple[ProgramSource, ProgramSource]:
-    """Return the kernels of a simulation and the model's code separately. Few edits of a model change the former."""
+    """Return the kernels of a simulation and the model's code separately, so that each is cached on its own."""
     engine, model = _engine_source(code, sharded=False), _model_source(code)
     declarations = [f"{_header(each)} ...\n" for each in _CALLED_BY_WALKS]
     exports = dict.fromkeys((*model.exports, *(each.__name__ for each in _CALLED_BY_WALKS)))
@@ -282,7 +282,7 @@ def _offsets(code: CodeText) -> dict[str, int]:
         "FINGERPRINTS": entries,
         "HASHED": entries + 1,
         "STATES": entries * code.words,
-        # Most edits of a model change this size. It comes last, so that they move no other array.
+        # An edit of a model may change only this size. It comes last, so that no other array moves.
         "SCRATCH_2": code.scratch if is_unbounded(code) else 0,
         "SCRATCH": code.scratch,
     }
