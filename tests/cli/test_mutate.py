@@ -91,6 +91,22 @@ class Strict(Candidate):
 """
 
 
+ADDED_STEP = """\
+from vote import *
+
+class Rested(Candidate):
+    is_tired: bool = volatile(False)
+
+    @action
+    def work(self) -> None:
+        self.is_tired = True
+
+    @action
+    def rest(self) -> None:
+        require(self.is_tired)  # mutate: harmless
+        self.is_tired = False  # mutate: harmless
+"""
+
 LAMP = """\
 from quorate.models.language import *
 
@@ -239,6 +255,15 @@ def test_a_goal_that_the_options_leave_out_is_named_and_can_be_checked(quorate, 
     assert [each["caught_by"] for each in json.loads(checked.stdout)["edits"]] == [["shines"], [], []]
 
 
+TEMPORAL = f"""{WITHOUT_GOAL}{FLICKER}
+    def is_lit(self) -> bool:
+        return self.is_on
+
+    @leads_to(whenever=is_lit)
+    def shines(self) -> bool:
+        return self.is_on
+"""
+
 DEAD_ENDS = {
     "no transition leaves the initial states": WITHOUT_GOAL + INVARIANT,
     "every property is vacuous": WITHOUT_GOAL + FLICKER + exercised(),
@@ -249,13 +274,24 @@ DEAD_ENDS = {
 }
 
 
-@pytest.mark.parametrize("reason", DEAD_ENDS)
-def test_a_check_that_fails_because_nothing_happens_catches_the_edit(tmp_path, reason):
-    (tmp_path / "lamp.py").write_text(DEAD_ENDS[reason])
+@pytest.mark.parametrize(
+    ("reason", "source"), [*DEAD_ENDS.items(), ("every property is vacuous", TEMPORAL)], ids=[*DEAD_ENDS, "temporal"]
+)
+def test_a_check_that_fails_because_nothing_happens_catches_the_edit(tmp_path, reason, source):
+    (tmp_path / "lamp.py").write_text(source)
     result = mutate(load(str(tmp_path / "lamp.py")).model())
     (caught,) = result.with_fate(Fate.CAUGHT)
     assert reason in caught.reason
     assert result
+
+
+def test_an_edit_that_disables_a_step_of_the_change_is_caught(quorate):
+    Path("vote.py").write_text(MODEL)
+    Path("rested.py").write_text(ADDED_STEP)
+    done = quorate("mutate", "vote.py", "--with", "rested.py", "--property", "one_leader", "--format", "json")
+    (omitted,) = (each for each in json.loads(done.stdout)["edits"] if each["fate"] != "harmless")
+    assert omitted["fate"] == "caught"
+    assert "the change adds candidates.rest, but no search took it" in omitted["reason"]
 
 
 def test_a_check_that_falls_short_leaves_the_edit_undecided(tmp_path):

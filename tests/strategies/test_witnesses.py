@@ -259,4 +259,6 @@ class Recovering(Vending):
 
 @pytest.mark.parametrize(("coins", "verdict"), [(1, Verdict.INCONCLUSIVE), (2, Verdict.HOLDS)])
 def test_precondition_of_a_goal_must_be_concrete(coins, verdict):
-    assert unbounded(Recovering(coins=coins), properties=["stays_served"]).verdict is verdict
+    result = unbounded(Recovering(coins=coins), properties=["stays_served"])
+    assert result.verdict is verdict
+    assert any(each.lacks_progress for each in result.doubts) == (verdict is Verdict.INCONCLUSIVE)

@@ -75,10 +75,11 @@ class DerivedWitness:
 
 
 def derive_witnesses(program: ir.Program, system: System, declared: ir.Property) -> list[DerivedWitness]:
-    """Return a witness for each field that a property reads, and for each case of such a field that it names."""
+    """Return a witness for each field that a property reads and, if it names a case of that field, for each case."""
     nodes = list(walk_reachable(program, *program.functions[declared.function].body))
     constants = fields_written(program, *(program.functions[name] for name in program.initial))
     literals = [node.value for node in nodes if isinstance(node, ir.Literal)]
+    literals += [tuple(each) for each in literals if isinstance(each, Map)]  # the keys of a table, as for `role.value`
     cases, changes = [], []
     for changed in dict.fromkeys(_fields_read(program, nodes)):
         slots = changed.slots(system)
@@ -86,8 +87,10 @@ def derive_witnesses(program: ir.Program, system: System, declared: ir.Property)
             continue
         if changed.field not in constants:
             changes.append(changed)
-        for case in cases_of(slots[0].domain):
-            if any(contains_case(literal, case) for literal in literals):
+        possible = cases_of(slots[0].domain)
+        named = [case for case in possible if contains_case(tuple(literals), case)]
+        if named:  # `role not in ("follower", "candidate")` is about a case that it does not name
+            for case in dict.fromkeys([*named, *possible]):
                 cases.append(DerivedWitness(changed.clusters, changed.field, case))
     return [*cases, *changes]
 

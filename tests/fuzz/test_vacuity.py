@@ -1,0 +1,223 @@
+"""A pass warns about a property if, and only if, the model never gets to the event that the property is about.
+
+Each model is assembled from a kind of field, a form of property and a step, so the right answer is known.
+"""
+
+from textwrap import dedent, indent
+from typing import NamedTuple
+
+from hypothesis import given
+from hypothesis import strategies as st
+
+from quorate.checker import check
+from quorate.checker.core.results.warning import WarningKind, select_warnings
+
+from ..examples import examples
+from ..native.lowering import load
+
+MODEL = """\
+from __future__ import annotations
+from enum import Enum
+from typing import Annotated, Literal
+from quorate.models.language import *
+
+Count = Annotated[int, Range(0, "top")]
+Stage = Literal["idle", "busy", "done"]
+DONE = "done"
+FINAL = ("done",)
+NAMES = dict(last="done")
+
+class Phase(Enum):
+    IDLE = 0
+    BUSY = 1
+    DONE = 2
+
+@record
+class Entry:
+    stage: Stage
+    count: Count
+
+@message
+class Ping:
+    pass
+
+class Node(Process):
+    mark: {field.type} = durable({field.default})
+    count: Count = durable(0)
+    is_locked: bool = durable(False)
+    has_pinged: bool = durable(False)
+
+    @action
+    def tick(self) -> None:
+        require(self.count == 0)
+        self.count += 1
+        self.is_locked = True
+        {field.other_change}
+
+    def arrive(self) -> None:
+        {field.event}
+
+    def has_arrived(self) -> bool:
+        return {own_test}
+
+{step}
+
+class Model(Protocol):
+    nodes: Cluster[Node] = cluster(2)
+    top: int = 2
+    network = MessageSet()
+
+{property}
+"""
+
+
+class Field(NamedTuple):
+    """A field, the assignment that a property is about, and the `test` of `node` that is true after it."""
+
+    type: str
+    default: str
+    event: str
+    test: str
+    other_change: str = "pass"
+    """An assignment that changes the field without making the test true."""
+
+
+def stage(test):
+    return Field("Stage", '"idle"', 'self.mark = "done"', test, 'self.mark = "busy"')
+
+
+FIELDS = [
+    Field("bool", "False", "self.mark = True", "node.mark"),
+    Field("bool", "True", "self.mark = False", "not node.mark"),
+    Field("Count", "0", "self.mark = 1", "node.mark > 0"),
+    Field("Count", "0", "self.mark = 2", "node.mark == 2"),
+    Field("Count | None", "None", "self.mark = 0", "node.mark is not None"),
+    Field("Ref[Node] | None", "None", "self.mark = self.id", "node.mark == node.id"),
+    Field("set[Count]", "set()", "self.mark.add(1)", "1 in node.mark"),
+    Field("set[Ref[Node]]", "set()", "self.mark |= self.members(Node)", "len(node.mark) >= 2"),
+    Field("Annotated[list[Count], AtMost(2)]", "[]", "self.mark = [1]", "len(node.mark) > 0 and node.mark[-1] == 1"),
+    Field("Map[Count, bool]", "every(False)", "self.mark[1] = True", "any(node.mark.values())"),
+    Field("dict[Count, bool]", "{}", "self.mark[1] = True", "node.mark.get(1, False)"),
+    stage('node.mark == "done"'),
+    stage("node.mark == DONE"),
+    stage("node.mark in FINAL"),
+    stage('node.mark in {"done"}'),
+    stage('node.mark == NAMES["last"]'),
+    stage('not node.mark != "done"'),
+    stage('node.mark not in ("idle", "busy")'),
+    stage('node.mark != "idle" and node.mark != "busy"'),
+    Field("Phase", "Phase.IDLE", "self.mark = Phase.DONE", "node.mark is Phase.DONE", "self.mark = Phase.BUSY"),
+    Field("Phase", "Phase.IDLE", "self.mark = Phase.DONE", "node.mark.value == 2", "self.mark = Phase.BUSY"),
+    Field("Stage | None", "None", 'self.mark = "done"', 'node.mark == "done"', 'self.mark = "busy"'),
+    Field("set[Stage]", "set()", 'self.mark.add("done")', '"done" in node.mark', 'self.mark.add("busy")'),
+    Field(
+        "Map[Count, Stage]",
+        'every("idle")',
+        'self.mark[1] = "done"',
+        '"done" in node.mark.values()',
+        'self.mark[0] = "busy"',
+    ),
+    Field(
+        "Entry",
+        'Entry("idle", 0)',
+        'self.mark = Entry("done", 1)',
+        'node.mark.stage == "done"',
+        'self.mark = Entry("busy", 1)',
+    ),
+]
+
+PROPERTIES = [
+    """
+    @invariant
+    def is_safe(self) -> bool:
+        return all(node.is_locked for node in self.nodes if {test})
+    """,
+    """
+    @invariant
+    def is_safe(self) -> bool:
+        return not any(({test}) and not node.is_locked for node in self.nodes)
+    """,
+    """
+    @invariant
+    def is_safe(self) -> bool:
+        for node in self.nodes:
+            if not ({test}):
+                continue
+            if not node.is_locked:
+                return False
+        return True
+    """,
+    """
+    @invariant
+    def is_safe(self) -> bool:
+        return all(node.is_locked or not node.has_arrived() for node in self.nodes)
+    """,
+    """
+    @invariant
+    def is_safe(self) -> bool:
+        arrived = [node for node in self.nodes if {test}]
+        return all(one.is_locked == other.is_locked for one in arrived for other in arrived)
+    """,
+    """
+    @step_invariant
+    def is_safe(self, after: Model) -> bool:
+        return all(after.nodes[node.id].is_locked for node in self.nodes if {test})
+    """,
+]
+"""Properties that hold, and can fail only after the event."""
+
+STEPS = [
+    """
+    @action
+    def finish(self) -> None:
+        require({condition})
+        self.arrive()
+    """,
+    """
+    @action
+    def finish(self) -> None:
+        if {condition}:
+            self.arrive()
+    """,
+    """
+    @action
+    def ping(self) -> None:
+        require(not self.has_pinged)
+        self.has_pinged = True
+        if {condition}:
+            self.broadcast(Ping())
+
+    @receive
+    def on_ping(self, m: Ping) -> None:
+        if self.is_locked:
+            self.arrive()
+    """,
+]
+"""Steps that bring the event about if the condition is ever true."""
+
+
+def assemble(field, declared, step, *, is_live):
+    condition = "self.count > 0" if is_live else "self.count > 1"
+    return MODEL.format(
+        field=field,
+        own_test=field.test.replace("node.", "self."),
+        step=indent(dedent(step), "    ").format(condition=condition),
+        property=indent(dedent(declared), "    ").format(test=field.test),
+    )
+
+
+def warnings_of(source, folder):
+    result = check(load(folder, source).Model(), exactly=True, engine="reference")
+    assert result, source
+    return select_warnings(result.warnings, WarningKind.VACUOUS_PROPERTY)
+
+
+@given(st.sampled_from(FIELDS), st.sampled_from(PROPERTIES), st.sampled_from(STEPS))
+@examples(200)
+def test_only_an_event_that_never_happens_gets_a_warning(tmp_path_factory, field, declared, step):
+    folder = tmp_path_factory.mktemp("vacuity")
+    live, dead = (assemble(field, declared, step, is_live=each) for each in (True, False))
+    assert warnings_of(live, folder) == [], live
+    warnings = warnings_of(dead, folder)
+    assert len(warnings) == 1, dead
+    assert warnings[0].startswith("is_safe is vacuous: it can fail only after mark "), dead
