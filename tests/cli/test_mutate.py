@@ -15,7 +15,7 @@ from quorate.checker.pipeline.request import BoundsMode, CheckRequest
 from quorate.checker.workflows.mutation.analysis import Analysis
 from quorate.checker.workflows.mutation.edits import list_edits
 from quorate.checker.workflows.mutation.mistakes import MistakeFinder
-from quorate.checker.workflows.mutation.trial import Trial, judge
+from quorate.checker.workflows.mutation.trial import Trial, judge, try_edit
 
 from ..manual import blocks
 
@@ -198,13 +198,47 @@ def test_a_lost_field_is_checked_if_its_process_can_crash(tmp_path):
         ("if a: self.accept(); return", ["true", "false"]),
         ("if a: self.reject()\nelse: self.accept()", ["true", "false"]),
         ("if a: self.accept()", ["true"]),
+        ("x = 1 if a else 2", ["true", "false"]),
+        ("x = [each for each in items if a]", ["true"]),
+        ("match m:\n case Ack() if a: pass", ["true"]),
+        ("is_granted = b or (a and a)", ["true", "true"]),
+        ("if a and a: self.accept()", ["true", "true"]),
+        ("self.history = 1 if a else 2", []),
         ("if a: raise ValueError", []),
         ("assert a < b", []),
     ],
 )
 def test_a_condition_is_ignored_in_each_direction_that_lets_code_run(body, values):
-    mistakes = MistakeFinder((), (), ()).find(ast.parse(body))
+    mistakes = MistakeFinder(["history"], (), ()).find(ast.parse(body))
     assert [each.description for each in mistakes] == [f"`a` is always {value}" for value in values]
+
+
+@pytest.mark.parametrize(
+    "is_enough",
+    [
+        "len(self.votes) >= 2",
+        "not len(self.votes) < 2",
+        "not 2 > len(self.votes)",
+        "self.votes == self.members(Voter)",
+        "not self.votes != self.members(Voter)",
+        "not self.votes < self.members(Voter)",
+        "sum(1 for each in self.votes) >= 2",
+        "2 * self.count() > len(self.members(Voter))",
+        "self.count() > len(self.members(Voter)) // 2",
+        "self.count() >= 2 * 1",
+    ],
+)
+def test_each_way_to_write_a_quorum_gets_one_that_is_too_small(tmp_path, is_enough):
+    source = MODEL.replace("self.is_quorum(self.votes)", is_enough).replace(
+        "\nclass Vote(", "\n    def count(self) -> int:\n        return len(self.votes)\n\nclass Vote("
+    )
+    (tmp_path / "vote.py").write_text(source)
+    protocol = load(str(tmp_path / "vote.py")).model()
+    edits = list_edits(compile_model(protocol))
+    (edit,) = (each for each in edits if each.kind.value == "quorum" and ">= 0" not in each.description)
+    request = CheckRequest(engine="reference", bounds=BoundsMode.FIXED)
+    assert run_check(protocol, request)
+    assert try_edit(protocol, edit, request, None).violated == ("one_leader",)
 
 
 def test_the_manual_shows_edits_of_its_example(tmp_path):
@@ -252,7 +286,8 @@ def test_a_goal_that_the_options_leave_out_is_named_and_can_be_checked(quorate, 
     assert "less progress that nothing notices: add --recovery to check shines" in without.stdout
     assert "@recovery_goal" not in without.stdout
     checked = quorate("mutate", "lamp.py", *restriction, "--recovery", "--format", "json")
-    assert [each["caught_by"] for each in json.loads(checked.stdout)["edits"]] == [["shines"], [], []]
+    edits = json.loads(checked.stdout)["edits"]
+    assert [each["caught_by"] for each in edits if each["fate"] != "harmless"] == [["shines"]]
 
 
 TEMPORAL = f"""{WITHOUT_GOAL}{FLICKER}

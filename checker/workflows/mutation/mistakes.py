@@ -38,6 +38,23 @@ _OFF_BY_ONE: dict[type[ast.cmpop], type[ast.cmpop]] = {
     ast.GtE: ast.Gt,
 }
 
+_MIRRORED: dict[type[ast.cmpop], type[ast.cmpop]] = {
+    ast.Lt: ast.Gt,
+    ast.LtE: ast.GtE,
+    ast.Gt: ast.Lt,
+    ast.GtE: ast.LtE,
+    ast.Eq: ast.Eq,
+    ast.NotEq: ast.NotEq,
+}
+
+_ALL_BUT_ONE: dict[type[ast.cmpop], str] = {
+    ast.Eq: "len(ALL - frozenset(SOME)) <= 1",
+    ast.GtE: "len(ALL - frozenset(SOME)) <= 1",
+    ast.NotEq: "len(ALL - frozenset(SOME)) > 1",
+    ast.Lt: "len(ALL - frozenset(SOME)) > 1",
+}
+"""The replacement of each comparison of some processes with all of them."""
+
 _CHANGING_METHODS = frozenset(
     {"add", "append", "clear", "discard", "extend", "insert", "pop", "remove", "setdefault", "update"}
 )
@@ -61,12 +78,23 @@ class MistakeFinder:
             case ast.If():
                 yield from _ignore_branch(node)
             case ast.Expr(value=ast.Call(args=[test, *_]) as call) if _name_of(call) == "require":
-                yield from _ignore_parts(test, ast.And, value=True)
-            case ast.Return(value=ast.BoolOp(op=ast.And()) as test):
-                yield from _ignore_parts(test, ast.And, value=True)
+                yield from _ignore_guard(test)
+            case ast.match_case(guard=ast.expr() as test):
+                yield from _ignore_guard(test)
+            case ast.comprehension():
+                for test in node.ifs:
+                    yield from _ignore_guard(test)
+            case ast.IfExp():
+                yield from _ignore_guard(node.test)
+                yield from _ignore_alternatives(node.test)
+            case ast.BoolOp(op=ast.And()):
+                for part in node.values:
+                    yield _fix(part, value=True)
             case ast.Expr(value=ast.Call() as call) if _name_of(call) == "sync":
                 yield _omit(EditKind.SYNC, node)
-            case ast.Assign() | ast.AugAssign() | ast.Delete() | ast.Expr() if self._changes_a_field(node):
+            case ast.stmt() if fields := _fields_changed(node):
+                if all(name in self._ghosts for name in fields):
+                    return
                 yield _omit(EditKind.ASSIGNMENT, node)
             case ast.Call(args=[members]) if _name_of(node) == "is_quorum":
                 yield self._weaken_quorum(node, members)
@@ -76,18 +104,6 @@ class MistakeFinder:
         for child in ast.iter_child_nodes(node):
             yield from self.find(child)
 
-    def _changes_a_field(self, statement: ast.stmt) -> bool:
-        match statement:
-            case ast.Assign(targets=targets) | ast.Delete(targets=targets):
-                changed = list(targets)
-            case ast.AugAssign(target=target):
-                changed = [target]
-            case ast.Expr(value=ast.Call(func=ast.Attribute(value=owner, attr=method))) if method in _CHANGING_METHODS:
-                changed = [owner]
-            case _:
-                return False
-        return any(name not in self._ghosts for target in changed for name in _fields_in(target))
-
     def _weaken_quorum(self, call: ast.Call, members: ast.expr) -> Mistake:
         """Accept a set that any one further process would make a quorum, which suits every quorum rule."""
         clusters = ["self.peers | {self.id}", *(f"self.members({name})" for name in self._classes)]
@@ -96,19 +112,23 @@ class MistakeFinder:
         return Mistake(EditKind.QUORUM, call, replacements, f"`{ast.unparse(call)}` accepts one process too few")
 
     def _weaken_count(self, test: ast.Compare) -> Iterator[Mistake]:
-        left, (operator,), (right,) = test.left, test.ops, test.comparators
-        description = f"`{ast.unparse(test)}` accepts one process too few"
-        for larger, smaller, operators in ((left, right, ast.Gt | ast.GtE), (right, left, ast.Lt | ast.LtE)):
-            if not isinstance(operator, operators | ast.Eq):
-                continue
-            if isinstance(smaller, ast.Call) and _name_of(smaller) == "members":
-                weaker = _fill("len(ALL - frozenset(SOME)) <= 1", ALL=smaller, SOME=larger)
-                yield Mistake(EditKind.QUORUM, test, [weaker], description)
+        """Count one reply more than there is, whether the comparison accepts enough replies or rejects too few."""
+        left, operator, right = test.left, type(test.ops[0]), test.comparators[0]
+        if operator not in _MIRRORED:
+            return
+        too_few = f"`{ast.unparse(test)}` accepts one process too few"
+        too_many = f"`{ast.unparse(test)}` counts one too many"
+        for counted, relation, threshold in ((left, operator, right), (right, _MIRRORED[operator], left)):
+            if _is_cluster(threshold) and relation in _ALL_BUT_ONE:
+                weaker = _fill(_ALL_BUT_ONE[relation], ALL=threshold, SOME=counted)
+                yield Mistake(EditKind.QUORUM, test, [weaker], too_few)
                 return
-            if count := next(filter(self._is_count_of_replies, ast.walk(larger)), None):
+            if count := next(filter(self._is_count_of_replies, ast.walk(counted)), None):
                 assert isinstance(count, ast.expr)
-                yield Mistake(EditKind.QUORUM, count, [_fill("COUNT + 1", COUNT=count)], description)
+                yield _add_one(count, too_few if relation in (ast.Gt, ast.GtE, ast.Eq) else too_many)
                 return
+        if count := _find_count_by_form(left, right):
+            yield _add_one(count, too_many)
 
     def _is_count_of_replies(self, node: ast.AST) -> bool:
         if not isinstance(node, ast.Call) or (node.lineno, node.col_offset) not in self._counts:
@@ -118,6 +138,40 @@ class MistakeFinder:
 
 def _name_of(call: ast.Call) -> str:
     return str(getattr(call.func, "id", getattr(call.func, "attr", "")))
+
+
+def _is_cluster(node: ast.expr) -> bool:
+    if isinstance(node, ast.Call):
+        return _name_of(node) == "members"
+    return isinstance(node, ast.Attribute) and node.attr == "peers"
+
+
+def _find_count_by_form(left: ast.expr, right: ast.expr) -> ast.expr | None:
+    """Return the `n` of a comparison such as `sum(...) > 1`, `2 * n > size`, `n > size // 2` or `n >= 2 * f + 1`."""
+    for node in (*ast.walk(left), *ast.walk(right)):
+        if isinstance(node, ast.Call) and _name_of(node) == "sum":
+            return node
+    match left:
+        case ast.BinOp(ast.Constant(), ast.Mult(), count) | ast.BinOp(count, ast.Mult(), ast.Constant()):
+            return count
+    for node in ast.walk(right):
+        match node:
+            case ast.BinOp(ast.Constant(), ast.Mult()) | ast.BinOp(_, ast.Mult() | ast.FloorDiv(), ast.Constant()):
+                return left
+    return None
+
+
+def _fields_changed(statement: ast.stmt) -> list[str]:
+    match statement:
+        case ast.Assign(targets=targets) | ast.Delete(targets=targets):
+            changed = list(targets)
+        case ast.AugAssign(target=target):
+            changed = [target]
+        case ast.Expr(value=ast.Call(func=ast.Attribute(value=owner, attr=method))) if method in _CHANGING_METHODS:
+            changed = [owner]
+        case _:
+            return []
+    return [name for target in changed for name in _fields_in(target)]
 
 
 def _fields_in(target: ast.expr) -> Iterator[str]:
@@ -139,23 +193,37 @@ def _ignore_branch(branch: ast.If) -> Iterator[Mistake]:
     is_exit = isinstance(last, ast.Return | ast.Continue | ast.Break)
     only_exits = is_exit and len(branch.body) == 1 and getattr(last, "value", None) is None
     if not only_exits:
-        yield from _ignore_parts(branch.test, ast.And, value=True)
+        yield from _ignore_guard(branch.test)
     if is_exit or branch.orelse:
-        yield from _ignore_parts(branch.test, ast.Or, value=False)
+        yield from _ignore_alternatives(branch.test)
 
 
-def _ignore_parts(test: ast.expr, connective: type[ast.boolop], *, value: bool) -> Iterator[Mistake]:
-    """Yield a mistake for each condition that keeps the code from going on."""
-    parts = test.values if isinstance(test, ast.BoolOp) and isinstance(test.op, connective) else [test]
+def _ignore_guard(test: ast.expr) -> Iterator[Mistake]:
+    """Yield the mistake that makes a test true, unless it is an `and`, whose parts have one each."""
+    if not (isinstance(test, ast.BoolOp) and isinstance(test.op, ast.And)):
+        yield _fix(test, value=True)
+
+
+def _ignore_alternatives(test: ast.expr) -> Iterator[Mistake]:
+    """Yield a mistake for each condition that alone makes a test true."""
+    parts = test.values if isinstance(test, ast.BoolOp) and isinstance(test.op, ast.Or) else [test]
     for part in parts:
-        description = f"`{ast.unparse(part)}` is always {str(value).lower()}"
-        yield Mistake(EditKind.CONDITION, part, [ast.Constant(value)], description)
+        yield _fix(part, value=False)
+
+
+def _fix(test: ast.expr, *, value: bool) -> Mistake:
+    description = f"`{ast.unparse(test)}` is always {str(value).lower()}"
+    return Mistake(EditKind.CONDITION, test, [ast.Constant(value)], description)
 
 
 def _shift(test: ast.Compare) -> Iterator[Mistake]:
     if operator := _OFF_BY_ONE.get(type(test.ops[0])):
         changed = ast.Compare(test.left, [operator()], test.comparators)
         yield Mistake(EditKind.COMPARISON, test, [changed], f"`{ast.unparse(test)}` becomes `{ast.unparse(changed)}`")
+
+
+def _add_one(count: ast.expr, description: str) -> Mistake:
+    return Mistake(EditKind.QUORUM, count, [_fill("COUNT + 1", COUNT=count)], description)
 
 
 def _omit(kind: EditKind, statement: ast.stmt) -> Mistake:
