@@ -241,6 +241,12 @@ def test_each_way_to_write_a_quorum_gets_one_that_is_too_small(tmp_path, is_enou
     assert try_edit(protocol, edit, request, None).violated == ("one_leader",)
 
 
+def test_a_wait_for_all_peers_gets_a_quorum_edit():
+    (mistake,) = MistakeFinder((), (), ()).find(ast.parse("self.acks == self.peers"))
+    (weaker,) = mistake.replacements
+    assert ast.unparse(weaker) == "len(self.peers - frozenset(self.acks)) <= 1"
+
+
 def test_the_manual_shows_edits_of_its_example(tmp_path):
     (tmp_path / "election.py").write_text(blocks("docs/quick-reference.md", "python")[0])
     edits = list_edits(compile_model(load(str(tmp_path / "election.py")).model))
@@ -286,8 +292,7 @@ def test_a_goal_that_the_options_leave_out_is_named_and_can_be_checked(quorate, 
     assert "less progress that nothing notices: add --recovery to check shines" in without.stdout
     assert "@recovery_goal" not in without.stdout
     checked = quorate("mutate", "lamp.py", *restriction, "--recovery", "--format", "json")
-    edits = json.loads(checked.stdout)["edits"]
-    assert [each["caught_by"] for each in edits if each["fate"] != "harmless"] == [["shines"]]
+    assert [each["caught_by"] for each in json.loads(checked.stdout)["edits"]] == [["shines"], [], [], [], []]
 
 
 TEMPORAL = f"""{WITHOUT_GOAL}{FLICKER}
