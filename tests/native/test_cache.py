@@ -229,6 +229,14 @@ def test_key_depends_on_the_environment(monkeypatch, owner, what, other) -> None
     assert key_of("a") == before
 
 
+def test_an_edit_of_the_engine_voids_kernel_source_but_not_the_machine_code_of_equal_source(monkeypatch) -> None:
+    before, digest = (key_of("a"), caches.engine_key("a")), caches.source_digest
+    monkeypatch.setattr(caches, "source_digest", lambda folder: digest(folder) if "dialect" in folder else b"edited")
+    caches._environment_digest.cache_clear()
+    assert key_of("a") == before[0]
+    assert caches.engine_key("a") != before[1]
+
+
 def test_an_edit_of_the_checker_changes_its_digest_and_is_noticed_while_it_runs(tmp_path, monkeypatch) -> None:
     file, digest = tmp_path / "part" / "inner" / "module.py", storage.source_digest.__wrapped__
     file.parent.mkdir(parents=True)

@@ -14,7 +14,7 @@ from ... import ir
 from ...core import Options
 from ...ir.provenance import model_key
 from ...runtime.cache import sources_are_current
-from .dialect import default_folder, key_of
+from .dialect import default_folder, engine_key
 from .dialect.module import BOUNDS
 from .layout.ceiling import CeilingSystem, raise_to_ceiling
 from .layout.errors import NoLayout
@@ -53,7 +53,7 @@ def lowered(
         if source is None and store is None:
             return make()
         instance = sorted(target.protocol.parameters.items()), spans, sorted(options.room.items())
-        key = key_of(source or "", repr((variant, instance))) + "-source"
+        key = engine_key(source or "", repr((variant, instance))) + "-source"
         with cache.exclusive(key, options):
             if (known := cache.get(key)) is not None:
                 return cast("T | None", pickle.loads(known))  # The cache is as trusted as the machine code in it.

@@ -15,7 +15,7 @@ from ...core import Options, Statistics
 from ...runtime.meter import note_build
 from ...runtime.resources import available_memory
 from ...runtime.shared_store import SharedStore
-from .dialect import Build, Cache, CompilerProcess, MachineCode, borrow_compiler, default_folder, key_of, llvm
+from .dialect import Build, Cache, CompilerProcess, MachineCode, borrow_compiler, default_folder, engine_key, llvm
 from .dialect.body import METERED
 
 if TYPE_CHECKING:
@@ -81,7 +81,7 @@ def code_cache(options: Options) -> SharedCache:
 
 def preload() -> None:
     """Load LLVM and hash the engine's source, so that the workers which are forked later need not."""
-    key_of()
+    engine_key()
 
 
 def compile_baseline(build: Build, options: Options) -> MachineCode:

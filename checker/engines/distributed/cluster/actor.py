@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 from .....models.language import ModelError
 from ....runtime.resources import available_memory
 from ...native.contract import CodeText
-from ...native.dialect import Build, Cache, CompilerProcess, MachineCode, default_folder, key_of
+from ...native.dialect import Build, Cache, CompilerProcess, MachineCode, default_folder, engine_key
 from ...native.engine import load_program, program_source
 from .. import Shard, ShardConfig
 from ..checkpoints import lock_holder
@@ -30,7 +30,7 @@ def compile_shard(code: CodeText, cached: bool, poll: Callable[[], None] = lambd
     if machine is None:
         with CompilerProcess(available_memory(), poll) as compiler:
             machine = build.compile("full", compiler)
-    return ShardCode(machine.object, key_of(), cached)
+    return ShardCode(machine.object, engine_key(), cached)
 
 
 class ShardActor:
@@ -45,7 +45,7 @@ class ShardActor:
                 because="when a machine is lost, the others have to read what it wrote",
                 instead="use a folder that is mounted at the same path on every machine",
             )
-        if code.key != key_of():
+        if code.key != engine_key():
             code = compile_shard(config.code, code.cached)
         self._shard = Shard(config, load_program(MachineCode(code.object), config.code, sharded=True))
 

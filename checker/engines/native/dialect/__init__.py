@@ -1,6 +1,6 @@
 """The kernel dialect: a Python subset over 64-bit words that can be interpreted or compiled."""
 
-from .cache import Cache, default_folder, key_of
+from .cache import Cache, default_folder, engine_key, key_of
 from .compile import Build, compile_module
 from .compiler import CompilerProcess, borrow_compiler, reusing_compiler
 from .errors import IllegalKernel
@@ -21,6 +21,7 @@ __all__ = [
     "collect_globals",
     "compile_module",
     "default_folder",
+    "engine_key",
     "interpret",
     "kernel",
     "key_of",

@@ -11,16 +11,21 @@ from importlib import import_module
 from ....runtime.cache import Cache, default_folder, source_digest
 from . import backend
 
-__all__ = ["Cache", "default_folder", "key_of"]
+__all__ = ["Cache", "default_folder", "engine_key", "key_of"]
 
 
 def key_of(*parts: str | bytes) -> str:
-    """Hash `parts` together with the processor, the llvmlite version and the engine's source."""
+    """Hash `parts` together with the processor, the llvmlite version and the source of the kernel compiler."""
     digest = hashlib.blake2b(_environment_digest(), digest_size=20)
     for part in parts:
         data = part.encode() if isinstance(part, str) else part
         digest.update(len(data).to_bytes(8, "little") + data)
     return digest.hexdigest()
+
+
+def engine_key(*parts: str | bytes) -> str:
+    """As `key_of`, for what also depends on the rest of the engine, such as the kernel source that it generates."""
+    return key_of(source_digest("checker/engines/native"), *parts)
 
 
 @once
@@ -30,7 +35,7 @@ def _environment_digest() -> bytes:
     except (ImportError, OSError):  # nothing can be compiled or loaded, and the attempt will say so
         target = []
     known = "\n".join([platform.machine(), sys.platform, *target])
-    return hashlib.blake2b(known.encode() + source_digest("checker/engines/native")).digest()
+    return hashlib.blake2b(known.encode() + source_digest("checker/engines/native/dialect")).digest()
 
 
 def _version() -> str:
