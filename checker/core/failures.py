@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from ...models.language import ModelError, Place
 from ...models.semantics import OutOfDomainError
+from ...models.semantics.domains import IntDomain
 from ...models.semantics.locate import locate_assignment, locate_method
 from ...models.semantics.mutable import MISPLACED_NONE
 from ...traces import Trace
@@ -27,8 +28,9 @@ class ModelFailed(ModelError):
             instead=error.instead if error else _instead(cause),
         )
         self.found = trace
-        self.is_overflow = isinstance(cause, OutOfDomainError) and not _is_none(cause)
-        """Whether a value left its range, which at raised bounds may only mean that the model does not support them."""
+        self.is_underflow = _is_below_range(cause)
+        self.is_overflow = isinstance(cause, OutOfDomainError) and not (_is_none(cause) or self.is_underflow)
+        """Whether a value exceeds its range, which at raised bounds may only mean that the range is too small."""
         self.__cause__ = cause
 
     @property
@@ -49,6 +51,12 @@ class NotSymmetric(SelfCheckFailed):
 
 def _is_none(cause: Exception | None) -> bool:
     return isinstance(cause, OutOfDomainError) and (cause.value is None or cause.value is MISPLACED_NONE)
+
+
+def _is_below_range(cause: Exception | None) -> bool:
+    if not isinstance(cause, OutOfDomainError) or not isinstance(cause.domain, IntDomain):
+        return False
+    return isinstance(cause.value, int) and cause.value < cause.domain.lo
 
 
 def _code(cause: Exception | None) -> str:

@@ -4,6 +4,9 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+ALL_STATES = "all states"
+"""In `Result.reached` if walks gave way to a search, which visited every state that they could reach."""
+
 
 @dataclass(frozen=True)
 class Focus:

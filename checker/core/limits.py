@@ -14,6 +14,9 @@ from .statistics import Statistics
 
 OUT_OF_WORK = Stop("these bounds are too large for a default check", StopReason.STATES)
 
+STALLED_SECONDS_PER_STATE = 50e-6
+"""The work for each generated state at which a search has stalled: twenty times the usual allowance."""
+
 
 @dataclass(frozen=True)
 class Limits:
@@ -33,6 +36,8 @@ class Limits:
     """Internal: generated states. Unlike `states`, it does not change the order of a search."""
     work: float | None = field(default=None, kw_only=True, repr=False)
     """Internal: the reading of the meter, in nominal seconds."""
+    patience: float | None = field(default=None, kw_only=True, repr=False)
+    """Internal: the same for a search that has stalled, as one does if each state has thousands of message sets."""
 
     def begun(self) -> Limits:
         """Return these limits with the clock started, so that work before the search counts too."""
@@ -51,7 +56,7 @@ class Limits:
     @property
     def uncounted(self) -> Limits:
         """These limits without those on generated states and work."""
-        return replace(self, generated=None, work=None)
+        return replace(self, generated=None, work=None, patience=None)
 
     def check_counts(self, generated: int = 0) -> None:
         """Raise `LimitExceeded` if too many states were generated, or too much work was done.
@@ -62,6 +67,8 @@ class Limits:
         if self.generated is not None and generated > self.generated:
             raise LimitExceeded(Stop(f"the search generated {self.generated:,} states", StopReason.STATES))
         if self.is_out_of_work:
+            raise LimitExceeded(OUT_OF_WORK)
+        if generated and self.patience and work_done() > self.patience + STALLED_SECONDS_PER_STATE * generated:
             raise LimitExceeded(OUT_OF_WORK)
 
     @property

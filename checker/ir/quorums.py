@@ -2,18 +2,23 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator
 
 from ...models.language import Process
+from ...models.language.arithmetic import names_in
+from ...models.language.parameters import Derived, source_parameters
 from ...models.language.quorums import countable_clusters
 from .callgraph import reachable_functions
 from .expressions import (
     Arithmetic,
     ArithmeticOp,
+    Call,
     Domain,
     Expr,
     Length,
     Literal,
+    Local,
     Majority,
     MapPairs,
     MapValues,
@@ -23,6 +28,8 @@ from .expressions import (
     Peers,
     RecordItem,
     SeqOf,
+    SetOp,
+    SetOperation,
     Sum,
     Widen,
 )
@@ -31,7 +38,8 @@ from .fits import parts
 from .frozen import Node
 from .program import Program
 from .routes import sending_clusters
-from .types import Int, ProcessT, RecordT, RefT, SeqT, SetT, SymbolT, Type
+from .types import Int, ProcessT, RecordT, RefT, SentT, SeqT, SetT, SymbolT, Type
+from .value_flow import Value, ValueFlow
 from .walk import walk
 
 
@@ -43,7 +51,34 @@ def countable(program: Program) -> frozenset[str]:
 def majority_groups(program: Program) -> set[str]:
     """Return the clusters and parameters of which a step computes a majority, as evidence that any size suits them."""
     nodes = list(_majority_operands(program))
-    return {node.name for node in nodes if isinstance(node, Parameter)} | _clusters_in(program, nodes)
+    halved = {node.name for node in nodes if isinstance(node, Parameter)}
+    steps = walk(*reachable_functions(program, *program.steps))
+    read = source_parameters(program.cls, (node.name for node in steps if isinstance(node, Parameter)))
+    for parameter in program.parameters:
+        rule = parameter.default.rule if isinstance(parameter.default, Derived) else ""
+        if parameter.name in read and re.search(r"// *2\b", rule):
+            halved.update(names_in(rule))
+    return {*source_parameters(program.cls, halved), *_clusters_in(program, nodes)}
+
+
+def processes_in(program: Program, type_: Type) -> set[str]:
+    """Return the clusters whose members a value of this type can name."""
+    if isinstance(type_, RefT):
+        return {cluster.name for cluster in program.clusters if issubclass(cluster.process.classes[0], type_.cls)}
+    if isinstance(type_, ProcessT):
+        return {cluster.name for cluster in program.clusters if cluster.process.classes[0] in type_.classes}
+    if isinstance(type_, SentT):
+        return {cluster.name for cluster in program.clusters}
+    return {name for part in parts(type_) for name in processes_in(program, part)}
+
+
+def sizes_in(program: Program, type_: Type) -> set[str]:
+    """Return the clusters and parameters on which the number of values of a type depends."""
+    if isinstance(type_, Int):
+        return {*names_in(type_.lo or 0), *names_in(type_.hi or 0)}
+    if isinstance(type_, SymbolT):
+        return set(names_in(type_.cls.size))
+    return processes_in(program, type_).union(*(sizes_in(program, part) for part in parts(type_)))
 
 
 def counted_types(nodes: Iterable[Node]) -> set[Int | SymbolT]:
@@ -108,15 +143,39 @@ def _voters(program: Program, owners: ProcessT, members: Expr) -> Iterable[type]
 
 def _majority_operands(program: Program) -> Iterator[Node]:
     """Yield each use of the built-in quorum rule, and the parts of `n` in each `n // 2` and `2 * votes > n`."""
-    for node in walk(*reachable_functions(program, *program.steps)):
-        if isinstance(node, Majority):
-            yield node
-        elif _applies_two(node, ArithmeticOp.DIVIDE):
-            yield from walk(node)
-        elif isinstance(node, Order):
-            for votes, total in ((node.left, node.right), (node.right, node.left)):
-                if _applies_two(votes, ArithmeticOp.MULTIPLY):
-                    yield from walk(total)
+    flow = ValueFlow(program, ())
+
+    def parts_of(function: str, number: Expr) -> Iterator[Node]:
+        for part in walk(number):
+            yield part
+            if isinstance(part, Local | Call):
+                yield from walk(*(origin.expr for origin in flow.origins([Value(function, part)])))
+
+    for function in reachable_functions(program, *program.steps):
+        for node in walk(function):
+            if isinstance(node, Majority):
+                yield node
+            elif isinstance(node, Arithmetic) and _applies_two(node, ArithmeticOp.DIVIDE):
+                yield from parts_of(function.name, node)
+            elif isinstance(node, Order):
+                for votes, total in ((node.left, node.right), (node.right, node.left)):
+                    if _applies_two(votes, ArithmeticOp.MULTIPLY) or _is_complement(total, votes):
+                        yield from parts_of(function.name, total)
+
+
+def _is_complement(rest: Expr, votes: Expr) -> bool:
+    """Return whether a number counts those who have not voted, as `n - len(votes)` and `len(members - votes)` do."""
+    match rest, votes:
+        case Arithmetic(op=ArithmeticOp.SUBTRACT, right=subtracted), Length():
+            return _outline(subtracted) == _outline(votes)
+        case Length(value=SetOperation(op=SetOp.DIFFERENCE, right=subtracted)), Length(value=voters):
+            return _outline(subtracted) == _outline(voters)
+    return False
+
+
+def _outline(expr: Expr) -> list[tuple[type, object]]:
+    """Return the kinds and names of an expression's nodes, which are equal wherever it is written."""
+    return [(type(node), getattr(node, "name", None)) for node in walk(expr)]
 
 
 def _applies_two(node: Node, op: ArithmeticOp) -> bool:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from enum import Enum
@@ -39,7 +40,9 @@ from .parameter_uses import IN_STEPS, ParameterUses, Use
 from .program import Program
 from .quorums import counted_types, majority_groups
 from .statements import Assign, ToField
+from .thresholds import Threshold, find_thresholds
 from .types import Int, MapT, SeqT, SymbolT, Type
+from .value_flow import Value, ValueFlow
 from .walk import children, walk
 
 
@@ -60,27 +63,48 @@ class ParameterRole(Enum):
 
 
 def classify_parameters(program: Program, indirect: Collection[str] = ()) -> dict[str, ParameterRole]:
-    """Return the role of each integer parameter and cluster. Those in `indirect` count as bounds of a range.
+    """Return the role of each integer parameter and cluster. Those in `indirect` count as bounds of a range."""
+    roles = _roles(program) | dict.fromkeys(indirect, ParameterRole.BOUND)
+    return roles | dict.fromkeys(explain_fixed(program, indirect), ParameterRole.RULE)
 
-    Cluster sizes are fixed too if a constant may depend on them: it bounds nothing, and neither `derived` nor `@fits`
-    relates it to the other parameters. So is the size of a range or symbol whose members a step counts, if that step
-    also reads a constant. A size that a preset changes without changing any constant is exempt. A cluster
-    whose weights come from a table of fixed length is always fixed.
+
+def explain_fixed(program: Program, indirect: Collection[str] = ()) -> dict[str, str]:
+    """Return the clusters and bounds that are part of the design all the same, each with the reason for users."""
+    roles = _roles(program) | dict.fromkeys(indirect, ParameterRole.BOUND)
+    reasons: dict[str, str] = {}
+    resized = _resized_by_presets(program, roles)
+    for group, constant, place in loose_thresholds(program, tuple(indirect)):
+        if group not in resized:
+            where = f"{os.path.basename(place.file)}:{place.line}"
+            reasons.setdefault(group, f"{where} compares a count of them with the constant {constant}")
+    for limit in program.limits:
+        if limit.most is not None:
+            reasons[limit.parameter] = limit.because
+    read = _own_reads(reachable_functions(program, *program.steps))
+    for name, role in roles.items():
+        is_limit = role in (ParameterRole.BOUND, ParameterRole.CAPACITY, ParameterRole.FAULTS)
+        if is_limit and name in read and not _is_search_bound(program, name, role):
+            reasons.setdefault(name, "a limit that the steps enforce")
+    return reasons
+
+
+@once_per_check
+def loose_thresholds(program: Program, indirect: tuple[str, ...] = ()) -> list[Threshold]:
+    """Return the comparisons of a count of voters with a constant that neither `derived` nor `@fits` relates to them.
+
+    Voters are processes, or the members of a range or symbol of which no step computes a majority.
     """
     roles = _roles(program) | dict.fromkeys(indirect, ParameterRole.BOUND)
     related = constrained_parameters(program) | time_constants(program)
-    if loose := {name for name, role in roles.items() if role is ParameterRole.RULE} - related:
-        sizes = {cluster.name for cluster in program.clusters} | _counted_against(program, loose, roles)
-        roles |= dict.fromkeys(sizes - _resized_by_presets(program, roles), ParameterRole.RULE)
-    roles |= {each.parameter: ParameterRole.RULE for each in program.limits if each.most is not None}
-    bounds = {
-        name
-        for name, role in roles.items()
-        if role in (ParameterRole.BOUND, ParameterRole.CAPACITY, ParameterRole.FAULTS)
-    }
-    read = _own_reads(reachable_functions(program, *program.steps))
-    constants = (name for name in bounds & read if not _is_search_bound(program, name, roles[name]))
-    return roles | dict.fromkeys(constants, ParameterRole.RULE)
+    constants = {name for name, role in roles.items() if role is ParameterRole.RULE} - related
+    if not constants:
+        return []
+    voters = {cluster.name for cluster in program.clusters}
+    for name in counted_groups(program, program.steps) - majority_groups(program):
+        if roles.get(name) in (ParameterRole.BOUND, ParameterRole.SYMBOLS):
+            voters.add(name)
+    bounds = [name for name, role in roles.items() if role is ParameterRole.BOUND]
+    return [threshold for threshold in find_thresholds(program, constants, bounds) if threshold.group in voters]
 
 
 def indirect_bounds(program: Program, uses: ParameterUses) -> set[str]:
@@ -123,14 +147,6 @@ def _resized_by_presets(program: Program, roles: Mapping[str, ParameterRole]) ->
     ]
     defaults = {**program.cls._defaults, **{each.name: each.size for each in program.clusters}}
     return {name for preset in presets for name, value in preset.items() if value != defaults.get(name)}
-
-
-def _counted_against(program: Program, constants: Collection[str], roles: Mapping[str, ParameterRole]) -> set[str]:
-    """Return the sizes of the groups that a step counts, and may compare with a threshold made of these constants."""
-    thresholds = dependent_parameters(program.cls, constants)
-    steps = [step for step in program.steps if thresholds & _reads(reachable_functions(program, step))]
-    groups = counted_groups(program, steps) - majority_groups(program)
-    return {name for name in groups if roles.get(name) in (ParameterRole.BOUND, ParameterRole.SYMBOLS)}
 
 
 def counted_groups(program: Program, steps: Collection[str]) -> set[str]:
@@ -186,10 +202,25 @@ def round_bound(program: Program, candidates: Collection[str]) -> str | None:
 
     It is the counter whose values the steps most often put in order, since that is how they tell old leaders from new.
     """
-    uses = Counter[str]()
-    for node in walk(*reachable_functions(program, *program.steps)):
-        if isinstance(node, Order):
-            uses.update(_counters_in(node.left.type) & _counters_in(node.right.type))
+    flow, uses = ValueFlow(program, ()), Counter[str]()
+
+    def terms_of(value: Value) -> Iterator[set[str]]:
+        """Yield the bounds of each term of a sum, so that `a - b >= 1` counts as `a > b` does."""
+        function, expr = value
+        if isinstance(expr, Arithmetic) and expr.op in (ArithmeticOp.ADD, ArithmeticOp.SUBTRACT):
+            yield from terms_of(Value(function, expr.left))
+            yield from terms_of(Value(function, expr.right))
+        elif bounds := _counters_in(expr.type):
+            yield bounds
+        else:  # a helper may take a plain `int`
+            yield {name for origin in flow.origins([value]) for name in _counters_in(origin.expr.type)}
+
+    for function in reachable_functions(program, *program.steps):
+        for node in walk(function):
+            if isinstance(node, Order):
+                sides = Value(function.name, node.left), Value(function.name, node.right)
+                terms = Counter(name for side in sides for bounds in terms_of(side) for name in bounds)
+                uses.update(name for name, number in terms.items() if number > 1)
     counters = [name for name in candidates if uses[name] and name not in length_bounds(program)]
     return max(counters, key=uses.__getitem__, default=None)
 

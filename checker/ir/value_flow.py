@@ -23,6 +23,7 @@ class ValueFlow:
     def __init__(self, program: ir.Program, opaque: Collection[str]) -> None:
         self._opaque = opaque
         self._locals: dict[tuple[str, str], list[Value]] = defaultdict(list)
+        self._iterables: dict[tuple[str, str], list[Value]] = defaultdict(list)
         self._results: dict[str, list[Value]] = defaultdict(list)
         self._chosen = {(step, each.name) for step in program.steps for each in program.functions[step].parameters}
         self.stored: dict[tuple[ir.Type | None, str], list[Value]] = defaultdict(list)
@@ -51,8 +52,19 @@ class ValueFlow:
                 self._results[name].append(Value(name, value))
             case ir.Pattern():
                 self._chosen.add((name, node.name))
+            case ir.For(target=pattern, iterable=iterable) | ir.Generator(target=pattern, iterable=iterable):
+                for variable in ir.walk(pattern):
+                    assert isinstance(variable, ir.Pattern)
+                    self._iterables[name, variable.name].append(Value(name, iterable))
 
-    def _copied_from(self, value: Value) -> list[Value]:
+    def iterated_over(self, value: Value) -> list[Value]:
+        """Return the collections from which a loop or comprehension takes this variable."""
+        if isinstance(value.expr, ir.Local):
+            return self._iterables[value.function, value.expr.name]
+        return []
+
+    def copied_from(self, value: Value) -> list[Value]:
+        """Return the expressions of which a variable, call, conversion or conditional expression is a direct copy."""
         function, expr = value
         match expr:
             case ir.Widen(value=inner) | ir.Unwrap(value=inner):
@@ -67,8 +79,8 @@ class ValueFlow:
 
     def origins(self, values: Iterable[Value]) -> Iterator[Value]:
         """Yield the expressions of which these values may be copies, through variables, calls and conditions."""
-        for each in BreadthFirst(dict.fromkeys(values), self._copied_from):
-            if self.is_chosen(each) or not self._copied_from(each):
+        for each in BreadthFirst(dict.fromkeys(values), self.copied_from):
+            if self.is_chosen(each) or not self.copied_from(each):
                 yield each
 
     def is_chosen(self, value: Value) -> bool:
@@ -77,14 +89,14 @@ class ValueFlow:
 
     def inputs(self, values: Iterable[Value]) -> Iterable[Value]:
         """Return the expressions from which these numbers are computed, also through fields and messages."""
+        return BreadthFirst(dict.fromkeys(values), self.operands)
 
-        def operands(value: Value) -> list[Value]:
-            match value.expr:
-                case ir.ReadField(owner=owner, name=name) | ir.RecordItem(value=owner, name=name):
-                    return self.stored[owner.type, name]
-                case ir.Length():
-                    return []
-            parts = (each.iterable if isinstance(each, ir.Generator) else each for each in ir.children(value.expr))
-            return self._copied_from(value) or [Value(value.function, e) for e in parts if isinstance(e, ir.Expr)]
-
-        return BreadthFirst(dict.fromkeys(values), operands)
+    def operands(self, value: Value) -> list[Value]:
+        """Return those from which a number is computed directly."""
+        match value.expr:
+            case ir.ReadField(owner=owner, name=name) | ir.RecordItem(value=owner, name=name):
+                return self.stored[owner.type, name]
+            case ir.Length():
+                return []
+        parts = (each.iterable if isinstance(each, ir.Generator) else each for each in ir.children(value.expr))
+        return self.copied_from(value) or [Value(value.function, e) for e in parts if isinstance(e, ir.Expr)]

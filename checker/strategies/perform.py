@@ -28,10 +28,11 @@ from ..engines.native.engine import NativeWalker
 from ..engines.reference import Walker
 from ..runtime.deadline import Deadline
 from ..runtime.meter import measuring
-from .bounds.unsupported import find_size_assertion, list_remainders
+from .bounds.choices import Bounds
+from .bounds.unsupported import InvalidBounds, blame_bounds, find_unsupported, list_remainders
 from .exhaustive import explore, run_on_engine
 from .problem import CompiledProblem
-from .query import InvalidBounds, SearchQuery, blame_bounds
+from .query import SearchQuery
 from .scheduler import is_violation
 from .traces.declared_clusters import replay_with_sizes
 from .unbounded_network import SpuriousTrace, UnconfirmedTrace, check_unbounded, with_room
@@ -118,26 +119,24 @@ def _attempt(query: SearchQuery, run: Run, end: float) -> Outcome | InvalidBound
     except _NeedsReference:
         return Outcome(run, lacks_native=True)
     except ModelError as error:
-        return _blame_bounds_or_trial(query, run, error)
-    if invalid := query.find_invalid_start(run.parameters, result):
-        return invalid
+        return _blame_bounds(query, run, error)
     if _is_stopped_in_analysis(query, run, result):
         return Outcome(run, bounded=SLOW_ANALYSIS)
-    if unsupported := find_size_assertion(query, run, result):
+    if unsupported := find_unsupported(query, run.parameters, result):
         return unsupported
     if isinstance(run, Search) and run.stands_for is not None and result.violations:
         return _confirm_on_declared_clusters(query, run, result)
     return Outcome(run, result, is_untraced=not all(each.found for each in result.violations), share=share)
 
 
-def _blame_bounds_or_trial(query: SearchQuery, run: Run, error: ModelError) -> InvalidBounds:
-    """As `blame_bounds`. A trial of other clusters also excuses an error that the declared ones do not have."""
-    try:
-        return blame_bounds(error, query.protocol, run.parameters)
-    except ModelFailed as failed:
-        if not run.is_trial or (failed.found and _replay_on_declared_clusters(run, failed.found)):
-            raise
-        return InvalidBounds.after(failed)
+def _blame_bounds(query: SearchQuery, run: Run, error: ModelError) -> InvalidBounds:
+    """As `blame_bounds`, but an error on shrunk clusters counts if the declared ones have it too."""
+    if isinstance(error, ModelFailed) and isinstance(run, Search) and run.stands_for is not None:
+        error.what += query.describe_changes(run.parameters)
+        if error.found and not error.is_overflow and _replay_on_declared_clusters(run, error.found):
+            raise error
+        return InvalidBounds.after(error)
+    return blame_bounds(error, Bounds.of(query.program, query.protocol), run.parameters)
 
 
 def _is_stopped_in_analysis(query: SearchQuery, run: Run, result: Result) -> bool:
@@ -174,7 +173,7 @@ def _confirm_on_declared_clusters(query: SearchQuery, run: Search, result: Resul
 
 def _search(run: Search, problem: CompiledProblem, options: Options) -> Result:
     # `Limits.states` would record every path, and the cost of a distinct state varies too much.
-    options = replace(options, limits=replace(options.limits, generated=run.limit or None))
+    options = replace(options, limits=replace(options.limits, generated=run.limit or None, patience=run.patience))
     if not run.any_messages:
         return explore("auto", with_room(problem, run.capacity), options)
     moves = MOVES_PER_STATE * run.limit if run.limit and not run.is_thorough else None

@@ -19,9 +19,10 @@ from ..engines.native.engine import NativeWalker
 from ..engines.reference import Walker
 from ..runtime.deadline import Deadline
 from .bounds.choices import Bounds
+from .bounds.unsupported import blame_bounds, find_unsupported
 from .exhaustive import Engine, run_on_engine
 from .problem import CompiledProblem
-from .query import SearchQuery, blame_bounds
+from .query import SearchQuery
 from .scheduler import Schedule, Scheduler, Work
 
 WIDER_BOUNDS_COUNT = 3
@@ -37,9 +38,9 @@ def run_simulation(query: SearchQuery, engine: Engine, walks: WalkOptions, *, wi
         try:
             result = _walk(query, engine, replace(walks, walks=run.count), query.problem_at(run.parameters))
         except ModelError as error:
-            yield Outcome(run, invalid=blame_bounds(error, query.protocol, run.parameters).warning)
+            yield Outcome(run, invalid=blame_bounds(error, bounds, run.parameters).warning)
             return
-        if invalid := query.find_invalid_start(run.parameters, result):
+        if invalid := find_unsupported(query, run.parameters, result):
             yield Outcome(run, invalid=invalid.warning)
         else:
             yield Outcome(run, result)

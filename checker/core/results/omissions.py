@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from ....traces.show import format_bounds, format_changes
-from ..runs import Log, Outcome, Scope, Search, Walks, is_within
+from ..runs import Log, Outcome, Scope, Search, Walks, covers, is_within
 from .coverage import ANY, Coverage, Parameters
 from .warning import ENGINE_FALLBACKS, TaggedWarning, WarningKind, select_warnings
 
@@ -29,19 +29,22 @@ def list_fallbacks(log: Log) -> Iterator[str]:
 
 def list_gaps(log: Log) -> Iterator[str]:
     """Yield a warning for each part of the required work that did not run."""
-    skipped: dict[object, Outcome] = {}
-    for number, outcome in enumerate(log.outcomes):
+    skipped: dict[str, Outcome] = {}
+    for outcome in log.outcomes:
         if not outcome.invalid or _is_settled(outcome, log):
             continue
-        # Of the values that were tried for one bound, the lowest says most.
-        raised = outcome.run.raises if isinstance(outcome.run, Search) else ""
-        earlier = skipped.get(raised)
-        if earlier is None or outcome.run.parameters[raised] <= earlier.run.parameters[raised]:
-            skipped[raised or number] = outcome
+        # Of the bounds that failed for one cause, the lowest say most.
+        cause = (isinstance(outcome.invalid, TaggedWarning) and outcome.invalid.subject) or outcome.invalid
+        if cause not in skipped or _height(outcome) < _height(skipped[cause]):
+            skipped[cause] = outcome
     yield from (each.invalid for each in skipped.values())
     if capped := [each.capped for each in log.outcomes if each.capped and not each.run.is_required]:
         yield f"{capped[0]} in {len(capped)} of the optional searches at higher bounds; they cover nothing"
     yield from (each.run.shortfall for each in log.outcomes if each.run.shortfall and not each.lacks_native)
+
+
+def _height(outcome: Outcome) -> int:
+    return sum(value for value in outcome.run.parameters.values() if type(value) is int)
 
 
 def list_unfinished(log: Log) -> Iterator[str]:
@@ -70,6 +73,18 @@ def list_simulated(coverage: Coverage) -> Iterator[str]:
     )
 
 
+def is_unrefuted(suspect: Outcome, later: Sequence[Outcome]) -> bool:
+    """Return whether a run had a trace that the protocol's own network forbids, and no search of that one finished."""
+    if not suspect.unconfirmed:
+        return False
+    for outcome in later:
+        run = outcome.run
+        is_roomy = isinstance(run, Search) and not run.any_messages and run.capacity >= suspect.needs
+        if is_roomy and outcome.is_exhaustive and covers(run.parameters, suspect.run.parameters, ()):
+            return False
+    return True
+
+
 def _is_settled(shrunk: Outcome, log: Log) -> bool:
     """Return whether a search of the declared clusters has ruled out a violation that a shrunk one had."""
     if not isinstance(shrunk.run, Search) or not shrunk.needs_declared:
@@ -88,6 +103,16 @@ def list_left_out(log: Log, scope: Scope, *, is_final: bool) -> Iterator[str]:
         elif not is_final:
             yield f"a second round: no exhaustive search had {scope.rounds}=2"
     yield from scope.unplanned
+    unrefuted = [outcome for number, outcome in enumerate(log.outcomes) if is_unrefuted(outcome, log.outcomes[number:])]
+    if unrefuted:
+        lowest = min(unrefuted, key=_height)
+        assert lowest.unconfirmed is not None
+        yield (
+            f"a search{format_changes(lowest.run.parameters, scope.given)}: {lowest.unconfirmed.violated or 'a step'} "
+            "fails there if the network can repeat messages, and the protocol's own network has too many states"
+        )
+    reduced = [outcome.run.left_out for outcome in log.outcomes if outcome.run.left_out and not outcome.lacks_native]
+    yield from list(dict.fromkeys(reduced))[:MAX_LISTED]
     if is_final:
         return
     if missing := _unexplored(log, scope, explored):

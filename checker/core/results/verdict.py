@@ -12,10 +12,10 @@ from dataclasses import replace
 
 from ....traces.show import format_bounds, pluralise
 from ...runtime.stop import COMPLETED, StopReason
-from ..runs import Log, Outcome, Scope, Search, covers
+from ..runs import Log, Outcome, Scope, Search
 from ..statistics import Statistics
 from .claims import build_coverage, merge_usage
-from .omissions import list_fallbacks, list_gaps, list_simulated, list_unfinished, list_unraised
+from .omissions import is_unrefuted, list_fallbacks, list_gaps, list_simulated, list_unfinished, list_unraised
 from .result import Doubt, Result, Verdict
 
 UNDECIDED = Verdict.INCONCLUSIVE
@@ -109,7 +109,9 @@ def _with_log(result: Result, log: Log, scope: Scope, *, has_failed: bool) -> Re
 def _doubts_about(log: Log, expected: str) -> Iterator[Doubt]:
     """Yield the reasons that these runs are no pass."""
     for number, outcome in enumerate(log.outcomes):
-        if outcome.unconfirmed and not any(_refutes(later, outcome) for later in log.outcomes[number:]):
+        # At raised bounds, a trace that the protocol's own network forbids only leaves those bounds out.
+        is_declared = isinstance(outcome.run, Search) and outcome.run.is_initial
+        if is_declared and is_unrefuted(outcome, log.outcomes[number:]):
             yield doubt_unconfirmed(outcome)
         if outcome.is_untraced and outcome.result is not None:
             yield from outcome.result.doubts
@@ -131,13 +133,6 @@ def _doubts_about(log: Log, expected: str) -> Iterator[Doubt]:
         for violation in result.violations:
             if violation.name != expected:
                 yield Doubt(f"{violation.name} is violated with {format_bounds(result.parameters)}")
-
-
-def _refutes(later: Outcome, suspect: Outcome) -> bool:
-    """Return whether an outcome shows that the protocol's own network has no violation at the suspect's bounds."""
-    run = later.run
-    is_roomy = isinstance(run, Search) and not run.any_messages and run.capacity >= suspect.needs
-    return is_roomy and later.is_exhaustive and covers(run.parameters, suspect.run.parameters, ())
 
 
 def doubt_unconfirmed(outcome: Outcome) -> Doubt:

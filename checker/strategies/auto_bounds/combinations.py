@@ -2,47 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from itertools import product
 
-from ....models.language.protocol import explicit_parameters
 from ...core import Parameters
 from ...core.runs import Outcome, Run, Search, is_within
 from ...ir.roles import ParameterRole
 from ..bounds.choices import Bounds
 from .budget import Series
-from .series import Known, Point, confirming, least_bounds, on_network_of, search
-
-LARGE_CLUSTER = 5
-"""The least number of voters with which an entry can be on two of them and still be lost."""
-
-UNBOUNDED_LIMIT, BOUNDED_LIMIT = 3_000_000, 750_000
-"""The generated states that the searches for one combination may cost on each network: a few seconds."""
+from .series import Known, confirming, on_network_of, search
 
 _Sizes = tuple[int, ...]
-
-
-def combinations(bounds: Bounds, *, may_shrink: bool) -> Iterator[list[Point]]:
-    """Yield the ways to cover three rounds with three items, and five voters, each from the cheapest to the best."""
-
-    def point(parameters: Parameters) -> Point:
-        return Point(parameters, UNBOUNDED_LIMIT, BOUNDED_LIMIT)
-
-    if bounds.rounds is not None and bounds.raisable_lengths:
-        deep = least_bounds(bounds, 3, length=3)
-        # One proposer or client can often play the parts of several, with far fewer states.
-        kept = *bounds.majorities, *bounds.byzantine, *explicit_parameters(bounds.protocol)
-        thin = bounds.resize(deep, [name for name in bounds.clusters if name not in kept], 1)
-        has_voters = any(name in bounds.majorities for name in bounds.clusters)
-        points = [point(deep), point(bounds.with_faults(deep))]
-        if may_shrink and has_voters and thin != deep:
-            points.insert(0, point(thin)._replace(stands_for=deep))
-        yield points
-    if voters := [name for name in bounds.resizable if bounds.given[name] < LARGE_CLUSTER]:
-        second, third = (least_bounds(bounds, rounds) for rounds in (2, 3))
-        large = (bounds.resize(each, voters, LARGE_CLUSTER) for each in (second, bounds.with_faults(second), third))
-        yield [point(each) for each in large if any(each[name] == LARGE_CLUSTER for name in voters)]
 
 
 def search_affordable(attempts: Sequence[Run], bounds: Bounds, known: Known) -> Series:
@@ -55,10 +26,10 @@ def search_affordable(attempts: Sequence[Run], bounds: Bounds, known: Known) -> 
                 run = on_network_of(each, run)
         if known.answer(run) or spent + predict_states(run, bounds, earlier) >= run.limit:
             continue
-        outcome: Outcome = yield from search(replace(run, limit=run.limit - spent))
+        outcome: Outcome = yield from search(replace(run, limit=run.limit - spent), bounds)
         if outcome.needs_declared and run.stands_for is not None:
-            declared = replace(run, parameters=run.stands_for, stands_for=None, is_trial=False)
-            outcome = yield from search(confirming(declared))
+            declared = replace(run, parameters=run.stands_for, stands_for=None)
+            outcome = yield from search(confirming(declared), bounds)
         if outcome.result is not None:
             if not outcome.is_exhaustive:
                 return

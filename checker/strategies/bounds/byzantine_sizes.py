@@ -17,7 +17,7 @@ from ... import ir
 from ...core import Parameters
 from ...ir.callgraph import walk_reachable
 from ...ir.quorums import majority_groups
-from ...ir.roles import ParameterRole
+from ...ir.roles import ParameterRole, loose_thresholds
 
 MAX_GROWTH = 8
 """The most processes that one more faulty process may need."""
@@ -91,13 +91,15 @@ def _growth(
     resilience, budgets = Resilience(cluster, str(fault.at_most), None, is_declared), counts & own
     if not budgets:
         return resilience if cluster in names and roles[cluster] is ParameterRole.CLUSTER else None
-    constants = {name for name in own if roles.get(name) is ParameterRole.RULE}
-    if len(budgets) > 1 or not constants.difference(*in_each_fits) <= budgets:
+    # Any other threshold would stay behind as the cluster grows.
+    constants = {threshold.constant for threshold in loose_thresholds(program) if threshold.group == cluster}
+    if len(budgets) > 1 or not constants <= budgets:
         return None
     (budget,) = budgets
     # Without a constraint, the thresholds must be seen to follow the budget or the size.
     follows = related & _parameters_in(program, program.steps) or cluster in majority_groups(program)
-    is_evident = follows and constants <= budgets and fault.at_most == budget and given[budget] > 0
+    constrained = {name for names in in_each_fits for name in names & own if roles.get(name) is ParameterRole.RULE}
+    is_evident = follows and constrained <= budgets and fault.at_most == budget and given[budget] > 0
     return resilience._replace(budget=budget) if is_declared or is_evident else None
 
 

@@ -23,6 +23,7 @@ from ...ir.roles import (
     classify_parameters,
     counted_groups,
     counter_bounds,
+    explain_fixed,
     history_only_bounds,
     indirect_bounds,
     item_count_bounds,
@@ -32,6 +33,8 @@ from ...ir.roles import (
     time_constants,
 )
 from .byzantine_sizes import Resilience, find_resilience
+
+FIXED_BY_FAULTS = "the number of Byzantine members cannot rise with it"
 
 
 @dataclass(frozen=True)
@@ -43,6 +46,7 @@ class Bounds:
     if `grows` is set, which it cannot be when a start state fixes the set of processes.
     """
 
+    program: ir.Program = field(repr=False)
     protocol: Protocol
     roles: Mapping[str, ParameterRole]
     uses: ParameterUses
@@ -70,6 +74,8 @@ class Bounds:
     """The durations of timers, and the accuracy of clocks."""
     fixed_rounds: str | None = None
     """The bound on the round number, if it counts as a protocol constant."""
+    reasons: Mapping[str, str] = field(default_factory=dict)
+    """Why some of the clusters and bounds count as protocol constants."""
     deadlock: bool = False
     """Whether deadlocks are checked, so that even a guard's limit does more than prune."""
 
@@ -94,11 +100,12 @@ class Bounds:
         on_messages, lengths = message_only_bounds(program), length_bounds(program)
         counts = counter_bounds(program), history_only_bounds(program), item_count_bounds(program)
         groups = majorities, lengths, rounds, followers
-        bounds = cls(protocol, roles, uses, on_messages, False, grows, *groups, *counts, byzantine)
+        bounds = cls(program, protocol, roles, uses, on_messages, False, grows, *groups, *counts, byzantine)
         fixed_rounds = None if rounds else round_bound(program, bounds.fixed)
-        return replace(
-            bounds, literals=literal_bounds(program), times=time_constants(program), fixed_rounds=fixed_rounds
-        )
+        reasons = explain_fixed(program, indirect)
+        reasons |= {name: FIXED_BY_FAULTS for name in found if name not in byzantine}
+        bounds = replace(bounds, literals=literal_bounds(program), times=time_constants(program))
+        return replace(bounds, fixed_rounds=fixed_rounds, reasons=reasons)
 
     @property
     def given(self) -> Parameters:
@@ -115,16 +122,14 @@ class Bounds:
         """The protocol constants, which are never raised because the model's logic reads them."""
         growing = (each for name, each in self.byzantine.items() if name in self.order)
         raised = source_parameters(type(self.protocol), (name for each in growing for name in names_in(each.at_most)))
-        return tuple(name for name in self._names_with_role(ParameterRole.RULE) if name not in raised)
+        return tuple(name for name in self.names_with_role(ParameterRole.RULE) if name not in raised)
 
     @cached_property
     def order(self) -> tuple[str, ...]:
         """The raisable parameters, most cost-effective first. Excludes faults that the protocol does not tolerate."""
-        clusters = (
-            name for name in self._names_with_role(ParameterRole.CLUSTER) if self.grows and self.given[name] > 1
-        )
+        clusters = (name for name in self.names_with_role(ParameterRole.CLUSTER) if self.grows and self.given[name] > 1)
         others = (ParameterRole.FAULTS, ParameterRole.CAPACITY, ParameterRole.BOUND, ParameterRole.SYMBOLS)
-        return (*(name for role in others for name in self._names_with_role(role)), *clusters)
+        return (*(name for role in others for name in self.names_with_role(role)), *clusters)
 
     @property
     def clusters(self) -> list[str]:
@@ -145,19 +150,19 @@ class Bounds:
     @property
     def raisable_lengths(self) -> list[str]:
         """The bounds on sequences that are no protocol constants."""
-        return [name for name in self._names_with_role(ParameterRole.BOUND) if name in self.lengths]
+        return [name for name in self.names_with_role(ParameterRole.BOUND) if name in self.lengths]
 
     @property
     def budgets(self) -> list[str]:
         """The bounds on the events of a whole run, such as requests or timeouts. Other bounds need them to grow too."""
-        totals = (name for name in self._names_with_role(ParameterRole.BOUND) if name in self.totals)
+        totals = (name for name in self.names_with_role(ParameterRole.BOUND) if name in self.totals)
         return [name for name in totals if name not in (self.rounds, *self.lengths) and not self._is_index(name)]
 
     @property
     def other_ranges(self) -> list[str]:
         """The bounds on ranges, apart from the rounds, the lengths and the budgets."""
         known = self.rounds, *self.lengths, *self.budgets
-        return [name for name in self._names_with_role(ParameterRole.BOUND) if name not in known]
+        return [name for name in self.names_with_role(ParameterRole.BOUND) if name not in known]
 
     @property
     def computed(self) -> list[str]:
@@ -187,7 +192,8 @@ class Bounds:
         """Return whether a range may number processes, in which case the model need not work with fewer."""
         return name not in self.lengths and Use.MAP_KEY in self.uses.of(name)
 
-    def _names_with_role(self, role: ParameterRole) -> tuple[str, ...]:
+    def names_with_role(self, role: ParameterRole) -> tuple[str, ...]:
+        """Return the parameters with a role, except those that follow another or that the network ignores."""
         ignored = (*self.free, *self.followers)
         return tuple(name for name, actual in self.roles.items() if actual is role and name not in ignored)
 
@@ -220,20 +226,27 @@ class Bounds:
             return current
         if name in self.byzantine:
             size, current = current[name], self.byzantine[name].larger(type(self.protocol), current)
-            capacities = self._names_with_role(ParameterRole.CAPACITY)
+            capacities = self.names_with_role(ParameterRole.CAPACITY)
             return self.update(current, {each: current[each] + current[name] - size for each in capacities})
         others = {name: value}
         if self.roles[name] is ParameterRole.CLUSTER:
             # a broadcast needs capacity for one more message per added process
             others |= {
                 capacity: current[capacity] + max(0, value - current[name])
-                for capacity in self._names_with_role(ParameterRole.CAPACITY)
+                for capacity in self.names_with_role(ParameterRole.CAPACITY)
             }
         return self.update(current, others)
 
     def resize(self, current: Parameters, clusters: Collection[str], size: int) -> Parameters:
         """Return `current` with each of the clusters at `size`, where the model allows it."""
         return reduce(lambda resized, name: self._set_one(resized, name, size), clusters, current)
+
+    def with_sizes(self, current: Parameters, sizes: Mapping[str, int]) -> Parameters:
+        """Return `current` with these cluster sizes, each on its own or, if the model ties them together, at once."""
+        resized = reduce(lambda each, name: self._set_one(each, name, sizes[name]), sizes, current)
+        if all(resized[name] == size for name, size in sizes.items()):
+            return resized
+        return self.update(resized, sizes)
 
     def update(self, current: Parameters, others: Parameters) -> Parameters:
         """Apply `others` and recompute derived parameters. Return `current` if the result is invalid."""
@@ -246,7 +259,22 @@ class Bounds:
     def scope(self) -> Scope:
         """Return the facts that turn the runs of a check into coverage."""
         scope = Scope(self.given, self.fixed, self.frontier, self.only_pruning, self.clusters, self.on_messages)
-        return replace(scope, literals=self._limiting_literals)
+        return replace(scope, literals=self._limiting_literals, reasons=dict(self._explain_kept()))
+
+    def _explain_kept(self) -> Iterator[tuple[str, str]]:
+        """Yield each parameter and cluster that keeps its value, with the reason."""
+        for name in self.fixed:
+            if name in self.reasons:
+                yield name, self.reasons[name]
+            elif name in self.times:
+                yield name, "it sets a duration"
+            elif name not in without_derived(type(self.protocol), self.given):
+                yield name, "derived"
+            else:
+                yield name, "a constant"
+        for name in self.names_with_role(ParameterRole.CLUSTER):
+            if self.given[name] == 1:
+                yield name, "a single process"
 
     def _limiting_literals(self, search: Result) -> tuple[str, ...]:
         """Return the literal bounds of which a higher value could add states to an exhaustive search."""
@@ -305,37 +333,6 @@ class Bounds:
         together = self.update(self.given, {name: self.given[name] + by for name in names if not self.is_size(name)})
         return reduce(lambda current, name: self._set_one(current, name, self.given[name] + by), names, together)
 
-    def widen_slightly(self) -> Parameters:
-        """Return bounds that allow each fault and a second round, yet are low enough to afford a larger cluster."""
-        widening: dict[ParameterRole, Callable[[int], int]] = {
-            ParameterRole.FAULTS: lambda value: max(1, value),
-            ParameterRole.BOUND: lambda value: value + (value < 2),
-            ParameterRole.CAPACITY: lambda value: 3 * value,
-        }
-        return self._set_all(lambda name: widening.get(self.roles[name], int)(self.given[name]))
-
-    def allow_rounds(self, rounds: int, values: int = 0) -> Parameters:
-        """Return the initial bounds, raised just enough for three voters, `rounds` rounds and `values` of each symbol.
-
-        Other counters, such as a budget of timeouts, allow one event for each change of leader, which may need it.
-        A model with neither a round number nor a majority keeps its bounds.
-        """
-        least = {name: 3 for name in self.clusters if name in self.majorities}
-        if self.rounds is not None:
-            counters = [name for name in self._names_with_role(ParameterRole.BOUND) if name not in self.lengths]
-            least = {
-                **dict.fromkeys(counters, rounds - 1),
-                self.rounds: rounds,
-                **(least or dict.fromkeys(self.clusters, 3)),
-            }
-        least |= dict.fromkeys(self._names_with_role(ParameterRole.SYMBOLS), values)
-        raised = (name for name in least if self.given[name] < least[name])
-        return reduce(lambda current, name: self._set_one(current, name, least[name]), raised, self.given)
-
-    def shorten(self, current: Parameters, most: int) -> Parameters:
-        """Return `current` with sequences of at most `most` items, to afford a higher bound elsewhere."""
-        return self._lower(current, self.raisable_lengths, most)
-
     def raise_to(self, current: Parameters, least: Mapping[str, int]) -> Parameters:
         """Return `current` with at least these values, where the model allows them."""
         return self.set_to(current, {name: value for name, value in least.items() if value > current[name]})
@@ -354,18 +351,9 @@ class Bounds:
         lower = self._lower(self.given, [*self.raisable_lengths, *self.budgets], 1)
         return lower if self.rounds is None else self._lower(lower, [self.rounds], rounds)
 
-    def with_faults(self, current: Parameters) -> Parameters:
-        """Return `current` with each tolerated fault as often as the initial bounds allow it, and at least once."""
-        faults = self._names_with_role(ParameterRole.FAULTS)
-        return self.raise_to(current, {name: max(1, self.given[name]) for name in faults})
-
     def without_faults(self, current: Parameters) -> Parameters:
         """Return `current` with no crashes, partitions or duplicates."""
-        return self._lower(current, self._names_with_role(ParameterRole.FAULTS), 0)
-
-    def add_faults(self, current: Parameters) -> Parameters:
-        """Return `current` with one more of each tolerated fault."""
-        return reduce(self.increase, self._names_with_role(ParameterRole.FAULTS), current)
+        return self._lower(current, self.names_with_role(ParameterRole.FAULTS), 0)
 
     def _lower(self, current: Parameters, names: Collection[str], most: int) -> Parameters:
         lowered = [name for name in names if current[name] > most and name not in self._kept(names)]
@@ -380,7 +368,7 @@ class Bounds:
 
     def add_capacity(self, current: Parameters) -> Parameters:
         """Return `current` with enough room in the network for random walks."""
-        return self.update(current, {name: 3 * current[name] for name in self._names_with_role(ParameterRole.CAPACITY)})
+        return self.update(current, {name: 3 * current[name] for name in self.names_with_role(ParameterRole.CAPACITY)})
 
     def widen_to_even(self) -> Parameters:
         """Return wider bounds with even cluster sizes, which expose bugs that treat half as a majority."""

@@ -12,7 +12,7 @@ from ...core.runs import Outcome, Run, Search
 from ...ir.roles import ParameterRole
 from ...runtime.deadline import Deadline
 from ..bounds.choices import Bounds
-from ..query import blame_bounds
+from ..bounds.unsupported import blame_bounds
 from ..scheduler import Schedule, Scheduler, Work
 
 FIRST_ROUND_STATES = 500_000
@@ -128,7 +128,7 @@ class TemporalSearch:
         try:
             result = self._check(run.parameters, self._open_names, limits)
         except ModelError as error:
-            yield Outcome(run, invalid=blame_bounds(error, self._bounds.protocol, run.parameters).warning)
+            yield Outcome(run, invalid=blame_bounds(error, self._bounds, run.parameters).warning)
             return
         if is_users and result.stop_reason is StopReason.STATES:
             yield Outcome(run, result, capped=Stop.at_states(self._state_limit))

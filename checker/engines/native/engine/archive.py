@@ -23,7 +23,9 @@ def family_size(focus: Focus) -> int:
 class WalkArchive:
     """A region in the format of `walk_layout`, for walks of at most `steps` steps."""
 
-    def __init__(self, code: CodeText, memory: RegionAllocator, steps: int, focus: Focus) -> None:
+    def __init__(
+        self, code: CodeText, memory: RegionAllocator, steps: int, focus: Focus, *, keeps_messages: bool
+    ) -> None:
         self._code = code
         node = layout.NODE_HEAD + code.words
         nodes = min(MAX_NODES, MAX_NODE_CELLS // node) * (PHASED_NODES if focus.phased else 1)
@@ -46,6 +48,7 @@ class WalkArchive:
         cells[layout.SKIPS_ERRORS], cells[layout.PHASED] = focus.skips_errors, focus.phased
         cells[layout.SEEKS_VALUES], cells[layout.TABLE_SIZE] = focus.seeks_values, features
         cells[layout.RECORDS_AT] = records if focus.is_frugal else 0
+        cells[layout.KEEPS_MESSAGES] = keeps_messages
         cells[layout.HELD_AT] = held if focus.by_rounds else 0
 
     def broken_guides(self) -> list[str]:

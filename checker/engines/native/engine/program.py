@@ -14,7 +14,7 @@ from ..contract import CodeText, canon, state_verdict, step
 from ..dialect import MachineCode, compile_module, interpret, source_of
 from ..dialect.intrinsics import Words
 from . import control, walk_layout
-from .kernels import message_sets, search, sharding, table, visited, walks
+from .kernels import exhaustion, message_sets, search, sharding, table, visited, walks
 from .memory import Region
 
 Kernel = Callable[..., int]
@@ -27,6 +27,7 @@ _KERNELS: tuple[Kernel, ...] = (
 _WALKING: tuple[Kernel, ...] = (
     *(table.mix, table.fingerprint, table.insert, table.rehash, table.reserve, search.differ),
     *walks.KERNELS,
+    *exhaustion.KERNELS,
 )
 _SHARDED = (
     *(table.mix, table.fingerprint, table.insert, table.rehash, message_sets.rehash_ctrl, search.record_witnesses),
@@ -116,6 +117,7 @@ class NativeProgram:
     probe_batch: Kernel = _missing
     insert_initial: Kernel = _missing
     walk: Kernel = _missing
+    exhaust: Kernel = _missing
     expand_to_outbox: Kernel = _missing
     fingerprint: Kernel = _missing
     normalise: Kernel = _missing
@@ -140,7 +142,7 @@ _PLAIN: dict[str, Kernel] = {
     **{"expand": search.expand, "admit": search.admit, "probe": search.probe, "probe_batch": search.probe_batch},
     **{"insert_initial": search.insert_initial, "rehash": table.rehash},
 }
-_OF_WALKS: dict[str, Kernel] = {"walk": walks.walk, "rehash": table.rehash}
+_OF_WALKS: dict[str, Kernel] = {"walk": walks.walk, "exhaust": exhaustion.exhaust, "rehash": table.rehash}
 _OF_SHARDS: dict[str, Kernel] = {
     **{
         "expand_to_outbox": sharding.expand_to_outbox,

@@ -9,16 +9,19 @@ from collections.abc import Callable
 from dataclasses import replace
 from itertools import islice
 
+from .....models.language import MessageSet
 from .....models.semantics import Outcome, PropertyEvaluator, PropertyFailed, State, StepFailed, Tried
 from ....core import Finding, LimitExceeded, Options, Statistics, WalkOptions, erase_loops, failed_step, first_violation
 from ....core.counterexamples.finding import is_known_failure, name_by_place
-from ....runtime.meter import PER_SECOND
+from ....core.focus import ALL_STATES
+from ....runtime.meter import COUNTER, PER_SECOND, uncounted
 from ....runtime.stop import Stop
-from ..contract import CUT, WITHIN, FallbackRequired, undecided_error
+from ..contract import CUT, FAILURE, KIND, WITHIN, FallbackRequired, undecided_error
 from .archive import WalkArchive, family_size
 from .control import (
     ARRIVED,
     ASK,
+    DISTINCT,
     DONE,
     ENTRIES,
     ENTRY,
@@ -49,6 +52,12 @@ from .worker import NO_LIMIT, KernelWorker
 
 _SAMPLE = 4
 
+PILOT_WALKS = 256
+"""The walks after which a default check looks whether they go round in a small state space. It divides a family."""
+
+REVISITS = 4
+"""The mean number of visits to a state from which the walks give way to a search of all states."""
+
 
 class WalkWorker(KernelWorker):
     """A worker with the path of its current walk."""
@@ -56,7 +65,8 @@ class WalkWorker(KernelWorker):
     def __init__(self, model: NativeModel, options: Options, memory: RegionAllocator, walks: WalkOptions) -> None:
         super().__init__(model.program, model.code, memory, options.limits.states, deadlocks=False)
         self.path = memory.take((walks.steps + 1) * model.code.words, "paths")
-        self.archive = WalkArchive(model.code, memory, walks.steps, options.focus)
+        keeps_messages = isinstance(type(model.system.protocol).network, MessageSet)
+        self.archive = WalkArchive(model.code, memory, walks.steps, options.focus, keeps_messages=keeps_messages)
         self.busy = False
         self.cells[STEPS] = walks.steps
         self.cells[SEED] = signed(walks.seed % 2**64)
@@ -95,8 +105,13 @@ class RandomWalks:
         self._model = model
         self._limits = options.limits
         self._known_assertion = options.known_assertion
-        self._guides, self._family = options.focus.guides, family_size(options.focus)
-        self._chunks = iter(range(0, count, self._family))
+        self._guides = options.focus.guides
+        # One thread can pause within a family, since it also runs the rest of it.
+        is_alone = options.ceiling is not None and threads == 1 and options.limits.states is None
+        self._may_search = is_alone and not (options.focus.skips_errors or options.known_assertion)
+        self._chunk = PILOT_WALKS if self._may_search else family_size(options.focus)
+        self._chunks = iter(range(0, count, self._chunk))
+        self._next_search, self._first_reading, self._has_all_states = PILOT_WALKS, COUNTER.value, False
         self._count = count
         self._selfcheck = SelfCheck(model, memory, options.ceiling.store if options.ceiling else None)
         self._memory = memory
@@ -156,6 +171,9 @@ class RandomWalks:
         stats.depth = max(w.cells[LONGEST] for w in workers)
         stats.actions = sum((w.actions() for w in workers), Counter[str]())
         stats.reached = {name for w in workers for name in w.archive.broken_guides()}
+        if self._has_all_states:
+            stats.walks = self._count
+            stats.reached.add(ALL_STATES)
 
     def _walk(self, worker: WalkWorker) -> bool:
         """Run walks until none remain. Return False if the current one must wait for the next round."""
@@ -174,8 +192,46 @@ class RandomWalks:
 
     def _claim_walks(self, worker: WalkWorker) -> bool:
         first = next(self._chunks, self._count)
-        worker.begin_walks(first, min(first + self._family, self._count))
+        is_going_round = worker.cells[ARRIVED] >= REVISITS * worker.distinct
+        if (
+            self._may_search
+            and self.found is None
+            and is_going_round
+            and self._next_search <= first <= self._count // 2
+        ):
+            self._next_search = 4 * first
+            self._search_all_states(worker, first)
+        if self._has_all_states:
+            return False
+        worker.begin_walks(first, min(first + self._chunk, self._count))
         return first < min(self._count, self._shared.cells[LOWEST])
+
+    def _search_all_states(self, worker: WalkWorker, walk: int) -> None:
+        """Search in place of the remaining walks, unless that costs more than the walks so far."""
+        width, slots = self._model.code.words + 1, 1 << (4 * worker.distinct + 256).bit_length()
+        queue, table = (self._memory.take(size, "table") for size in (slots // 2 * width, slots))
+        regions = worker.region, worker.archive.region, self._starts, queue, table
+        limit = 2 * COUNTER.value - self._first_reading
+        with uncounted():  # If it gives up, the walks are those that they would have been.
+            states = self._model.program.exhaust(*regions, slots - 1, limit)
+        if states < 0:
+            path, index = list[State](), ~states
+            while index >= 0:
+                index, *words = queue.read(index * width, width)
+                path.insert(0, self._model.code.decode(words))
+            entry = worker.cells[ENTRY]
+            if worker.tag(entry) & KIND == FAILURE:
+                finding = failed_step(self._model.step(path[-1], entry, StepFailed)[1], path[-1])
+            else:
+                finding = self._violation(path[-1], entry)
+            self._find(walk, finding, path)
+        else:
+            self._selfcheck.cover(worker.samples())
+        if states > 0:
+            self._has_all_states = True
+            worker.cells[DISTINCT] = max(states, worker.distinct)
+        self._memory.free(queue, "table")
+        self._memory.free(table, "table")
 
     def _handle_status(self, worker: WalkWorker, code: int) -> bool:
         if code == ASK:

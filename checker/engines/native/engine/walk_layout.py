@@ -113,7 +113,9 @@ HELD_AT = 31
 """Set by the driver, and 0 unless walks go by rounds. Per hash of a message, the last ROUND that held it back."""
 RECORDS_AT = 32
 """Set by the driver, and 0 unless walks are frugal. Per digest, its hits and the longest walk that led to it."""
-DIGESTS = 33
+KEEPS_MESSAGES = 33
+"""Set by the driver if a message stays in the network after its delivery."""
+DIGESTS = 34
 GOAL_COUNTS = DIGESTS + 64
 ENTRY_LENGTHS = GOAL_COUNTS + STAGES
 """Per stage, the length of the shortest walk that reached it."""

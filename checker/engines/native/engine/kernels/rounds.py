@@ -10,12 +10,14 @@ Only the states between rounds have features, those of `novelty`, so the archive
 
 from __future__ import annotations
 
+from ...contract import NAME_AT
 from ...dialect.intrinsics import Word, Words, at, kernel, popcount
 from ..control import LENGTH, WORDS
 from ..walk_layout import (
     ALL_LATE,
     ASLEEP,
     CUT_FROM,
+    HELD_AT,
     HITS,
     IDLE_ROUND,
     IDLE_STEPS,
@@ -82,6 +84,13 @@ def end_round(worker: Words, archive: Words, path: Words) -> Word:
     archive[UNSAVED] = new
     if steps == 0:  # Only a late message can lead on.
         archive[LATE] = ALL_LATE
+    return 0
+
+
+@kernel
+def hold_message(archive: Words, move: Word) -> Word:
+    """Deliver a message no more in this round. On a network that keeps it, the round might otherwise never end."""
+    archive[archive[HELD_AT] + (move >> NAME_AT)] = archive[ROUND]
     return 0
 
 

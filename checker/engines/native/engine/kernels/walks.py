@@ -99,6 +99,7 @@ from ..walk_layout import (
     HELD_AT,
     IDLE_STEPS,
     IDLE_WALKS,
+    KEEPS_MESSAGES,
     KINDS,
     MARK_ACTOR_AT,
     MAX_PRUNED,
@@ -115,7 +116,7 @@ from ..walk_layout import (
 )
 from .moves import draw, draw_move, draw_phase, draw_weights, is_in_round, offer_moves, weigh_move, withdraw_move
 from .novelty import count_feature, count_values, rate_frugality, update_digests
-from .rounds import begin_round, end_round, stage_at
+from .rounds import begin_round, end_round, hold_message, stage_at
 from .search import differ
 from .steering import (
     clear_archive,
@@ -271,6 +272,8 @@ def try_moves(worker: Words, archive: Words, here: Words) -> Word:
             if worker[ENTRIES] < 0 or choose(worker, archive, here):
                 return 0
             if worker[ENTRY] >= 0:
+                if archive[HELD_AT] and archive[KEEPS_MESSAGES] and position >= ACTIONS:
+                    hold_message(archive, worker[MOVES + position - ACTIONS])
                 return 1
             pruned += worker[TAGS] & KIND == CUT
             if worker[VERDICT] != -1:  # `state_verdict` has overwritten the state
@@ -389,7 +392,7 @@ KERNELS = (
     *(walk, walk_batch, end_walk, start_walk, advance_walk, try_moves, choose, weigh, is_violating, take, arrive),
     *(extend, count_state, without_guides),
     *(draw, draw_weights, draw_phase, weigh_move, offer_moves, draw_move, withdraw_move),
-    *(begin_round, end_round, is_in_round, keep_walk, stage_at, rate_frugality, update_digests),
+    *(begin_round, end_round, hold_message, is_in_round, keep_walk, stage_at, rate_frugality, update_digests),
     *(
         clear_archive,
         count_kind,

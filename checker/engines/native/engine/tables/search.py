@@ -38,6 +38,9 @@ from .moves import shared_moves
 ROUND = 2048
 """The number of control states that a thread expands between two looks at the limits and the code."""
 
+SHORT_ROUND = 64
+"""The same at the start of a search that may stall, where a whole round can take seconds."""
+
 MIN_SHARED = 128
 """The number of waiting control states for each thread that is woken."""
 
@@ -308,7 +311,8 @@ class TableSearch:
         statistics.frontier = 0
 
     def _sweep_round(self, number: int) -> None:
-        self._call("sweep", self._workers[number].address, ROUND)
+        is_patient = self._options.limits.patience is None or self._statistics.distinct > ROUND
+        self._call("sweep", self._workers[number].address, ROUND if is_patient else SHORT_ROUND)
 
     def _retire(self, states: int) -> None:
         """Free the current rank. Every worker gets a share, because each reuses only what it has freed."""

@@ -1,0 +1,208 @@
+"""Turn a row of the table into the parameters of a model.
+
+What is recognised in the source only narrows a column to the bounds that matter most. If no step computes a majority,
+every cluster counts as voters. If no step compares round numbers, every counter counts as the rounds.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import NamedTuple
+
+from ....models.language import Fifo, ModelError
+from ....models.language.protocol import explicit_parameters
+from ....models.semantics import System
+from ....models.semantics.cardinality import MAX_VALUES
+from ....models.semantics.shape import Shape
+from ...core import Parameters
+from ...engines.native.layout.ceiling import count_choices
+from ...engines.native.layout.pack import Packing
+from ...engines.native.layout.state import StateLayout
+from ...engines.native.running import SLOTS
+from ...ir.roles import ParameterRole, compared_literals
+from ..bounds.choices import Bounds
+
+Level = int | str
+"""A value: `3`, at least `"3+"`, at most `"3-"`, `"+1"` above the declared one, as declared `"."`, `HIGH` or `FIT`.
+
+With a star, the level applies to one bound at a time, and the others in its column are at least 1.
+"""
+
+HIGH = "hi"
+"""Fifteen, which fits four bits, or else well above every number that steps compute with."""
+
+FIT = "fit"
+"""As many events as the rounds and items of the row need."""
+
+MAX_OVERTAKEN = 64
+"""The highest number that a counter is raised above. A walk would need thousands of steps for more."""
+
+MAX_CHOICES, MAX_CHOICE_RATIO = 4096, 16
+"""The arguments and forged messages that raised bounds may have: this many, or this multiple of the declared ones."""
+
+MAX_WORDS = 48
+"""The size of a state above which long walks use shorter sequences, to fit more states in their archive."""
+
+
+class Corner(NamedTuple):
+    """The level of each kind of bound. `others` are the clusters that do not vote, and `ranges` all other ranges."""
+
+    voters: Level
+    others: Level
+    rounds: Level
+    items: Level
+    events: Level
+    ranges: Level
+    faults: Level
+    symbols: Level
+
+
+def _columns(bounds: Bounds, corner: Corner) -> Iterator[tuple[str, Level]]:
+    """Yield each bound with the level of its column. A counter may be in two."""
+    clusters = [name for name in bounds.clusters if name not in bounds.byzantine]
+    voters = [name for name in bounds.clusters if name in (*bounds.majorities, *bounds.byzantine)] or clusters
+    yield from ((name, corner.voters if name in voters else corner.others) for name in clusters)
+    rounds = [bounds.rounds] if bounds.rounds else [name for name in bounds.other_ranges if name in bounds.counters]
+    faults, symbols = map(bounds.names_with_role, (ParameterRole.FAULTS, ParameterRole.SYMBOLS))
+    columns = rounds, bounds.raisable_lengths, bounds.budgets, bounds.other_ranges, faults, symbols
+    for names, level in zip(columns, corner[2:], strict=True):
+        yield from ((name, level) for name in names)
+
+
+def list_starred(bounds: Bounds, corner: Corner) -> list[str]:
+    """Return the bounds that a row raises one at a time, or one empty name if it has no star."""
+    if not any(str(level).endswith("*") for level in corner):
+        return [""]
+    return list(dict.fromkeys(name for name, level in _columns(bounds, corner) if str(level).endswith("*")))
+
+
+def high_value(bounds: Bounds) -> int:
+    """Return the value of `HIGH`."""
+    numbers = [bounds.given[name] for name in (*bounds.thresholds, *bounds.computed)]
+    numbers += compared_literals(bounds.program)
+    return max([15, *(number + 6 for number in numbers if number <= MAX_OVERTAKEN)])
+
+
+def _value(bounds: Bounds, name: str, level: Level, starred: str) -> int:
+    declared: int = bounds.given[name]
+    if isinstance(level, int):
+        return level
+    if level.endswith("*"):
+        level = level.removesuffix("*") if name == starred else "1+"
+    if level == HIGH:
+        return max(high_value(bounds), declared + 6)
+    if level.startswith("+"):  # a range of 0 allows nothing, so it counts as 1
+        return max(declared, int(bounds.roles[name] is ParameterRole.BOUND)) + int(level)
+    if level.endswith("+"):
+        return max(declared, int(level[:-1]))
+    if level.endswith("-"):
+        return min(declared, int(level[:-1]))
+    return declared
+
+
+def _fit_events(bounds: Bounds, corner: Corner) -> Iterator[tuple[str, int]]:
+    """Yield the least budgets that let a run use up the rounds and items of a row.
+
+    Each change of leader may need an event, such as a timeout. Sequences of one item need an item more than one process
+    holds, so that two processes can differ. A budget of unknown purpose gets enough for both.
+    """
+    if not isinstance(corner.items, int):
+        return
+    changes = max(1, int(str(corner.rounds).removesuffix("+")) - 1)
+    items = corner.items if corner.items > 1 else len(bounds.raisable_lengths) + 1
+    for name in bounds.budgets:
+        least = 0 if isinstance(corner.rounds, int) else bounds.given[name]
+        if name in bounds.item_counts:
+            yield name, max(least, items)
+        elif corner.events == FIT:
+            yield name, max(least, changes if bounds.item_counts else max(changes, items))
+
+
+def resolve(bounds: Bounds, corner: Corner, starred: str = "") -> Parameters:
+    """Return the parameters of a row, as far as the model and the user allow them."""
+    wanted: dict[str, int] = {}
+    for name, level in _columns(bounds, corner):
+        wanted[name] = max(wanted.get(name, 0), _value(bounds, name, level, starred))
+    wanted.update(_fit_events(bounds, corner))
+    sizes, explicit = {}, explicit_parameters(bounds.protocol)
+    for name in bounds.clusters:
+        declared = bounds.given[name]
+        size = wanted.pop(name, declared)
+        if name in explicit:
+            size = min(max(size, declared), declared + 1)
+        elif name not in bounds.majorities and (corner.others != 1 or not bounds.resizable):
+            size = max(size, declared)  # only a majority shows that a model is meant for fewer processes
+        sizes[name] = size
+    parameters = _approach(bounds, bounds.with_sizes(bounds.given, sizes), sizes)
+    return _approach(bounds, bounds.set_to(parameters, wanted), wanted)
+
+
+def _approach(bounds: Bounds, current: Parameters, wanted: Mapping[str, int]) -> Parameters:
+    """Raise each bound whose wanted value the model rejects to the highest one that it accepts."""
+    for name, highest in wanted.items():
+        for value in range(highest, current[name], -1):
+            if (raised := bounds.resize(current, [name], value)) != current:
+                current = raised
+                break
+    return current
+
+
+def with_room(bounds: Bounds, parameters: Parameters, messages: int) -> Parameters:
+    """Return the parameters with the capacity that walks need, which is `messages` for each process unless queued."""
+    processes = sum(parameters[cluster.name] for cluster in bounds.program.clusters)
+    least = 0 if isinstance(bounds.program.network, Fifo) else messages * processes
+    room = {}
+    for name in bounds.names_with_role(ParameterRole.CAPACITY):
+        room[name] = max(least, parameters[name] + 2 * bounds.given[name])
+    return _approach(bounds, parameters, room)
+
+
+def is_costly(bounds: Bounds, parameters: Parameters) -> bool:
+    """Return whether a step has too many choices at these bounds. Listing them could take minutes and gigabytes."""
+    return _count_choices(bounds, parameters) > max(
+        MAX_CHOICES, MAX_CHOICE_RATIO * _count_choices(bounds, bounds.given)
+    )
+
+
+def lower_until_cheap(bounds: Bounds, parameters: Parameters) -> Parameters:
+    """Halve the raise of the bound that costs the most choices, until a step is cheap. Clusters go last."""
+    while is_costly(bounds, parameters):
+        candidates = []
+        for name in bounds.order:
+            excess = parameters[name] - bounds.given[name]
+            if (
+                excess > 0
+                and (lower := bounds.update(parameters, {name: bounds.given[name] + excess // 2})) != parameters
+            ):
+                candidates.append(((name in bounds.clusters, _count_choices(bounds, lower), -excess), lower))
+        if not candidates:
+            return bounds.given
+        current = _count_choices(bounds, parameters)
+        helpful = [(rank, lower) for rank, lower in candidates if rank[1] < current]
+        _, parameters = min(helpful or candidates, key=lambda candidate: candidate[0])
+    return parameters
+
+
+def shorten_until_small(bounds: Bounds, parameters: Parameters, most_words: float) -> Parameters:
+    """Shorten the raised sequences until the native engine has a layout, and a small one if two items allow that."""
+    for length in (MAX_OVERTAKEN * 2, 8, 5, 3, 2, 1):
+        lengths = {name: min(parameters[name], max(length, bounds.given[name])) for name in bounds.raisable_lengths}
+        parameters = bounds.update(parameters, lengths)
+        if not lengths:
+            break
+        try:
+            system = System(type(bounds.protocol)(**parameters))
+            words = Packing(StateLayout(system, bounds.program, SLOTS)).words
+        except ModelError:
+            continue
+        if words <= most_words or length <= 2:
+            break
+    return parameters
+
+
+def _count_choices(bounds: Bounds, parameters: Parameters) -> int:
+    try:
+        shape = Shape(type(bounds.protocol)(**parameters))
+    except ModelError as error:  # the run reports any other
+        return MAX_VALUES if error.code == "input-limit" else 0
+    return count_choices(shape, shape.resolver)
