@@ -1,6 +1,6 @@
 """Fixtures that keep the checker's time limits, and so the machine's load, out of test outcomes."""
 
-import math
+from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
@@ -58,21 +58,23 @@ def with_recovery(given_bounds, monkeypatch):
 @pytest.fixture
 def stop_after(until_decided, monkeypatch):
     """Return a function that shortens automatic bounds to a number of exhaustive searches and one batch of walks."""
-    monkeypatch.setattr(required, "WALKS", 4096)
-    monkeypatch.setattr(
-        driver, "plan_required", lambda *given: required.Required(required.plan_required(*given).walks[:1], (), ())
-    )
+
+    def one_batch(*given):
+        return required.Required([replace(required.plan_required(*given).walks[0], count=2048)], (), ())
+
+    monkeypatch.setattr(driver, "plan_required", one_batch)
+    monkeypatch.setattr(driver, "raise_bounds", nothing)
     monkeypatch.setattr(driver, "random_walks", lambda *_: ())
     monkeypatch.setattr(LongWalks, "pursue", nothing)
     for name in ("plan_exploration", "doubts", "warnings"):
         monkeypatch.setattr(LongWalks, name, lambda *_: ())
 
     def set_limit(searches):
-        def raise_bounds(bounds, start, budget=0, kept=(), earlier=()):
-            if not (kept or math.isinf(budget)):
-                yield from raising.raise_bounds(bounds, start, budget=(searches - 1) * raising.LEAST_CHARGE)
+        def search_by_cost(bounds, initial, earlier, is_timed):
+            if not is_timed:
+                yield from raising.raise_bounds(bounds, initial, budget=(searches - 1) * raising.LEAST_CHARGE)
 
-        monkeypatch.setattr(driver, "raise_bounds", raise_bounds)
+        monkeypatch.setattr(driver, "search_by_cost", search_by_cost)
 
     return set_limit
 

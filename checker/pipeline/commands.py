@@ -77,7 +77,7 @@ def to_arguments(request: CheckRequest, parameters: Mapping[str, object]) -> Ite
 
 def follow_up_arguments(plan: Plan, result: Result) -> tuple[str, ...]:
     """Return the arguments that reproduce a result's violations at fixed bounds, or else search for longer."""
-    given, parameters, request = plan.request, _parameters(plan, result), _same_question(plan, result)
+    given, parameters, request = plan.request, _parameters(plan, result), _same_question(plan.request, result.without)
     messages = set(message_parameters(plan.protocol))
     if not result.violations:
         # naming a message bound would switch the unbounded network off
@@ -102,25 +102,41 @@ def follow_up_arguments(plan: Plan, result: Result) -> tuple[str, ...]:
     return tuple(to_arguments(request, parameters))
 
 
+def repeating_arguments(plan: Plan, request: CheckRequest, result: Result) -> tuple[str, ...] | None:
+    """Return the arguments that repeat the whole check, if its walks found a violation that no search has confirmed.
+
+    A search at those bounds may never get that deep, while the same seed takes the same walks.
+    """
+    is_walked = result.coverage is not None and result.coverage.is_found_by_walks
+    if not is_walked or request.walks or request.expected or all(found.shortest for found in result.violations):
+        return None
+    parameters = _parameters(plan, replace(result, parameters=plan.protocol.parameters))
+    seconds = request.seconds
+    if parameters and seconds is None:  # with -p alone, the bounds would be fixed
+        seconds = LONGER_SECONDS
+    same = _same_question(request, request.without)
+    same = replace(same, seconds=seconds, keep_going=request.keep_going, cluster=request.cluster)
+    return *to_arguments(same, parameters), OPTIONS["seed"], str(request.seed)
+
+
 def passing_arguments(plan: Plan, result: Result) -> tuple[str, ...]:
     """Return the arguments for the lower bounds that a check exhausted, if the declared ones were too large."""
     lower = result.coverage.passes_with if result.coverage else None
     if lower is None or result.violations:
         return ()
-    request = _same_question(plan, result)
+    request = _same_question(plan.request, result.without)
     if result.bounded and ANY not in lower.values():
         request = replace(request, exactly=True, symmetry=True)
     return tuple(to_arguments(request, _parameters(plan, replace(result, parameters=lower))))
 
 
-def _same_question(plan: Plan, result: Result) -> CheckRequest:
-    given = plan.request
+def _same_question(given: CheckRequest, without: tuple[str, ...]) -> CheckRequest:
     return CheckRequest(
         properties=given.properties,
         waive=given.waive,
         waive_rules=given.waive_rules,
         never=given.never,
-        without=result.without or given.without,  # a run may have avoided a step that fails at its bounds
+        without=without or given.without,  # a run may have avoided a step that fails at its bounds
         deadlock=given.deadlock,
     )
 

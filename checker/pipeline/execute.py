@@ -42,7 +42,7 @@ from .assumptions import require_fair_assumptions
 from .budget import explicit_seconds
 from .caveats import list_caveats, list_literals
 from .combine import Ranking, combine
-from .commands import follow_up_arguments, passing_arguments
+from .commands import follow_up_arguments, passing_arguments, repeating_arguments
 from .diagnosis.explosion import diagnose
 from .fallbacks import with_fallbacks
 from .phases import Phase, PhaseKind, PhaseResult, is_due, list_phases, narrow
@@ -174,6 +174,8 @@ def _check_safety(
     warnings = (*result.warnings, *list_caveats(plan, compiled.program, result, widest))
     result = replace(result, warnings=warnings, literals=list_literals(compiled.program, result))
     result = replace(result, follow_up=follow_up_arguments(plan, result), passing=passing_arguments(plan, result))
+    if (repeating := repeating_arguments(plan, phase.request, result)) is not None:
+        result = replace(result, follow_up=repeating)
     return PhaseResult(phase, result, compiled)
 
 

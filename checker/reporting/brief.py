@@ -69,8 +69,7 @@ def _coverage_rows(result: Result) -> Rows:
     is_simulation = result.stop_reason is StopReason.WALKS and not result.exhaustive
     yield ("simulated", _describe_simulation(result)) if is_simulation else _search_row(result)
     if result.coverage and result.exhaustive:
-        if others := coverage_text.summarise_others(result.coverage):
-            yield "also", others
+        yield from (("also", search) for search in coverage_text.list_others(result.coverage))
         if lower := coverage_text.describe_lower(result.coverage):
             yield "up to", lower
     yield from (("faults", each) for each in result.faults)
@@ -124,10 +123,10 @@ def _describe_recovery(recovery: RecoveryResult, safety: Parameters) -> str:
 def _larger_bounds_rows(result: Result, coverage: Coverage) -> Rows:
     if coverage.complete:
         yield "bounds", "complete: raising them would add no states"
-    elif coverage.walked and (coverage.unraised or not coverage.is_final):
-        yield "simulated", f"{pluralise(coverage.walked, 'step')} at larger bounds (not exhaustive)"
-    if unraised := dict.fromkeys([*coverage.fixed, *coverage.unraised]):
-        yield "not raised", ", ".join(unraised)
+    elif coverage.walked_beyond or (coverage.walked and (coverage.unraised or not coverage.is_final)):
+        yield "simulated", coverage_text.describe_walks(coverage)
+    if coverage.reasons:
+        yield "not raised", coverage_text.describe_kept(coverage)
     if result.passing:
         yield "passes", coverage_text.command(replace(result, follow_up=result.passing))
     if result.verdict is not Verdict.HOLDS and not coverage.is_final:

@@ -4,11 +4,10 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from typing import Any
 
 from ...models.language.parameters import format_parameter_value
-from ...traces.show import format_bounds
-from ..core import ANY, Coverage, Result
+from ...traces.show import format_bounds, pluralise
+from ..core import ANY, Coverage, Parameters, Result
 from ..core.runs import is_within
 from ..loading.model import WITH
 
@@ -24,24 +23,40 @@ def format_coverage(coverage: Coverage, cut: Mapping[str, int]) -> str:
     return "\n".join(filter(None, [align_columns([HEADER, *_rows(coverage, cut)]), *others]))
 
 
-def summarise_others(coverage: Coverage) -> str:
-    """Name the largest other exhaustive searches by the bounds in which they exceed the main one."""
+def list_others(coverage: Coverage) -> list[str]:
+    """Describe the largest other exhaustive searches, each by all its bounds and its states."""
     seen = coverage.seen or coverage.given
-    bounds = [seen, *({**seen, **each.changed} for each in coverage.also_explored)]
-    largest = [
-        each
-        for each, own in zip(coverage.also_explored, bounds[1:], strict=True)
-        if not any(other is not own and is_within(own, other) for other in bounds)
-    ]
-    higher = [
-        {name: value for name, value in each.changed.items() if value is ANY or _exceeds(value, seen[name])}
-        for each in largest
-    ]
-    pairs = list(zip(higher, largest, strict=True))
-    named = [raised or each.changed for raised, each in pairs]
-    kept = (each for each in named if not any(each.items() < other.items() for other in named))
-    text = "; ".join(dict.fromkeys(map(format_bounds, kept)))
-    return text + " (with other bounds lower)" * any(raised and raised != each.changed for raised, each in pairs)
+    searches = [({**seen, **search.changed}, search.distinct_states) for search in coverage.also_explored]
+    bounds = [seen, *(parameters for parameters, _ in searches)]
+    lines = []
+    for parameters, states in searches:
+        if not any(other is not parameters and is_within(parameters, other) for other in bounds):
+            lines.append(f"{format_searched(parameters, coverage)}: {pluralise(states, 'state')}")
+    return lines
+
+
+def format_searched(parameters: Parameters, coverage: Coverage) -> str:
+    """Format the bounds of a search, without those on messages if its network was unbounded."""
+    ignored = [name for name in coverage.on_messages if parameters[name] is ANY]
+    return format_bounds({name: value for name, value in parameters.items() if name not in ignored})
+
+
+def describe_walks(coverage: Coverage) -> str:
+    """Say how far the walks went beyond the exhaustive searches, with the highest value that each bound had."""
+    if not coverage.walked_beyond:
+        return f"{pluralise(coverage.walked, 'step')}, all within these bounds"
+    highest = {name: value for name, value in coverage.widest.items() if type(value) is int}
+    raised = format_bounds({name: value for name, value in highest.items() if name not in coverage.reasons})
+    steps = pluralise(coverage.walked_beyond, "step")
+    return f"{steps} at other bounds, up to {raised or format_bounds(highest)} (not exhaustive)"
+
+
+def describe_kept(coverage: Coverage) -> str:
+    """Name the parameters that were not raised, grouped by their reasons."""
+    by_reason: dict[str, list[str]] = {}
+    for name, reason in coverage.reasons.items():
+        by_reason.setdefault(reason, []).append(name)
+    return "; ".join(f"{', '.join(names)} ({reason})" for reason, names in by_reason.items())
 
 
 def describe_lower(coverage: Coverage) -> str:
@@ -59,10 +74,6 @@ def format_runs(coverage: Coverage) -> str:
         bounds = f" ({format_bounds(changed)})" if changed else ""
         lines.append(f"{run.kind:6}  {run.purpose}{bounds}: {run.outcome}")
     return "\n".join(lines)
-
-
-def _exceeds(value: int, other: Any) -> bool:
-    return other is not ANY and value > other
 
 
 def label_raised(coverage: Coverage) -> str:

@@ -70,8 +70,8 @@ def describe_guarantees(guarantees: Result | None) -> str:
         return f"undecided: {guarantees.reason}"
     coverage = guarantees.coverage
     parts = [f"they hold at {format_bounds(guarantees.parameters)}".removesuffix(" at ")]
-    if coverage and (others := coverage_text.summarise_others(coverage)):
-        parts.append(f"also {others}")
+    if coverage:
+        parts += [f"also {search}" for search in coverage_text.list_others(coverage)]
     if coverage and coverage.walked:
         parts.append(f"no violation in {coverage.walked:,} random steps up to {format_bounds(coverage.widest)}")
     return "; ".join(parts)
@@ -241,8 +241,8 @@ def _automatic_bounds_rows(result: Result, coverage: Coverage) -> Iterator[tuple
         yield "continue", coverage_text.command(result)
     if coverage.up_to and not result.violations:
         yield "up to", coverage_text.describe_lower(coverage)
-    if coverage.fixed and not result.violations:
-        yield "fixed", f"{', '.join(coverage.fixed)} (not raised, because that would change the protocol)"
+    if coverage.reasons and not result.violations:
+        yield "not raised", coverage_text.describe_kept(coverage)
 
 
 def format_raised(result: Result, coverage: Coverage) -> str:

@@ -16,7 +16,6 @@ from quorate.checker.core.runs import Outcome
 from quorate.checker.engines.native.engine import NativeWalker
 from quorate.checker.frontend import compile_model
 from quorate.checker.reporting import brief, text
-from quorate.checker.strategies.auto_bounds import long_walks
 from quorate.checker.strategies.changes import Change
 from quorate.checker.strategies.exhaustive import run_on_engine
 from quorate.checker.strategies.problem import compile_problem
@@ -38,14 +37,14 @@ from quorate.models.language import (
 )
 from quorate.models.raft import AppendReply, Raft, Role, Server
 
-from ..strategies.plans import intercept, keep_only
+from ..strategies.plans import at_most_walks, intercept, keep_only
 
 
 @pytest.fixture
 def with_long_walks(monkeypatch):
     """Explore only the given bounds, so that whatever lies higher is left to the long walks."""
     keep_only(monkeypatch, lambda run: run.purpose == "wider bounds" and run.seed == 0, walks_far=True)
-    monkeypatch.setattr(long_walks, "LONG_WALKS", 4096)
+    at_most_walks(monkeypatch, 4096)
 
 
 class Ticker(Process):
@@ -308,7 +307,5 @@ class HeedsLateReplies(Server):
 
 def test_phased_walks_deliver_a_reply_after_two_changes_of_leader():
     protocol = Raft.with_process(HeedsLateReplies)(servers=5, terms=15, entries=3, requests=15, messages=25)
-    result = walk(
-        protocol, ["match_sound"], Focus(phased=True), walks=3 * long_walks.LONG_WALKS, steps=long_walks.LONG_STEPS
-    )
+    result = walk(protocol, ["match_sound"], Focus(phased=True), walks=3 * 32_768, steps=250)
     assert result.violation.name == "match_sound"

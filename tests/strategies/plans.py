@@ -1,10 +1,11 @@
 """Helpers that run a plan on prepared outcomes, or change what its workers do."""
 
 import math
+from dataclasses import replace
 from types import SimpleNamespace
 
 from quorate.checker.core import Options, Stop, StopReason
-from quorate.checker.core.runs import Outcome
+from quorate.checker.core.runs import Outcome, Walks
 from quorate.checker.frontend import compile_model
 from quorate.checker.strategies.auto_bounds import driver, required
 from quorate.checker.strategies.auto_bounds.budget import within
@@ -56,6 +57,13 @@ def intercept(monkeypatch, change):
     monkeypatch.setattr(driver, "perform", intercepted)
 
 
+def at_most_walks(monkeypatch, most):
+    """Limit the number of walks in each run of automatic bounds."""
+    intercept(
+        monkeypatch, lambda run, do: do(replace(run, count=min(run.count, most)) if isinstance(run, Walks) else run)
+    )
+
+
 def keep_only(monkeypatch, keep, *, walks_far=False):
     """Restrict automatic bounds to the initial search and the required runs that `keep` accepts."""
 
@@ -65,12 +73,14 @@ def keep_only(monkeypatch, keep, *, walks_far=False):
         def only(runs):
             return list(filter(keep, runs))
 
+        walks = [run for run in walks if (walks_far if run.focus else keep(run))]
         return required.Required(
-            only(walks), only(change), list(map(only, series)), only(together), list(map(only, combinations))
+            walks, only(change), list(map(only, series)), only(together), list(map(only, combinations))
         )
 
     monkeypatch.setattr(driver, "plan_required", kept)
     monkeypatch.setattr(driver, "raise_bounds", nothing)
+    monkeypatch.setattr(driver, "search_by_cost", nothing)
     if not walks_far:
         monkeypatch.setattr(LongWalks, "plan_exploration", lambda *_: [])
         monkeypatch.setattr(LongWalks, "pursue", nothing)

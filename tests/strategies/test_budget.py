@@ -199,8 +199,8 @@ def test_too_large_names_the_bounds_that_pass_and_the_way_on():
 
 def test_spare_time_repeats_every_kind_of_long_walk_with_new_seeds():
     automatic = driver.AutomaticCheck(query_of(Raft()), bounds_of(Raft()), 0)
-    runs = list(islice(automatic.endless_walks(7), 40))
-    assert {run.purpose for run in runs} == {"random bounds", "long walks", "combination", "by rounds"}
+    runs = list(islice(automatic.endless_walks(7), 48))
+    assert {run.purpose for run in runs} == {"random bounds", "long walks", "new values", "by rounds", "high bounds"}
     assert len({(run.purpose, run.seed) for run in runs}) == len(runs)
     assert not any(run.is_required for run in runs)
 

@@ -39,7 +39,7 @@ from quorate.models.paxos.multi_paxos import MultiPaxos, Replica
 from quorate.models.raft import Raft
 from quorate.models.semantics.retransmissions import takes_retransmissions
 
-from .plans import bounds_of, keep_only, plan
+from .plans import at_most_walks, bounds_of, keep_only, plan
 
 Count = Annotated[int, Range(0, "jobs")]
 
@@ -138,8 +138,7 @@ def test_a_guard_covers_no_lower_value_in_a_search_for_deadlocks():
 
 @pytest.mark.parametrize("model", [Wraps, Saturates, InProperty])
 def test_searches_keep_a_declared_value_while_the_others_rise(model, monkeypatch):
-    monkeypatch.setattr("quorate.checker.strategies.auto_bounds.required.WALKS", 0)
-    monkeypatch.setattr("quorate.checker.strategies.auto_bounds.long_walks.LONG_WALKS", 0)
+    at_most_walks(monkeypatch, 0)
     result = check_for(model(room=12))
     assert (result.verdict, result.parameters["room"]) == ("violated", 12)
 
@@ -270,10 +269,10 @@ class Certified(Protocol):
 
 def test_long_walks_take_fewer_rounds_if_a_message_is_too_wide_and_say_so(monkeypatch):
     keep_only(monkeypatch, lambda run: False, walks_far=True)
-    monkeypatch.setattr("quorate.checker.strategies.auto_bounds.long_walks.LONG_WALKS", 64)
+    at_most_walks(monkeypatch, 64)
     result = check_for(Certified())
     assert (result.verdict, result.coverage.widest["rounds"], result.fallbacks) == ("holds", 6, ())
-    assert "the long walks reached only voters=3 rounds=6" in " ".join(result.warnings)
+    assert "walks above voters=3 rounds=6" in " ".join(result.coverage.left_out)
 
 
 def test_only_an_invariant_that_reads_no_state_counts_as_constant():

@@ -8,17 +8,17 @@ import pytest
 from quorate.checker import Scale, check, check_for
 from quorate.checker.core import Stop, StopReason
 from quorate.checker.core.results.omissions import list_gaps
-from quorate.checker.core.runs import Log, Outcome, Search
+from quorate.checker.core.runs import Log, Outcome, Search, is_within
 from quorate.checker.reporting import brief
 from quorate.checker.reporting.result_json import as_data
 from quorate.checker.strategies.auto_bounds.combinations import search_affordable
-from quorate.checker.strategies.auto_bounds.series import Known, least_bounds
+from quorate.checker.strategies.auto_bounds.series import Known
 from quorate.checker.strategies.perform import perform
 
 from ..fuzz.plans.test_plans import source_of
 from ..fuzz.verdicts.work import counted_work
 from ..native.lowering import load
-from .plans import bounds_of, ended, intercept, keep_only, query_of, runs_of
+from .plans import bounds_of, ended, intercept, keep_only, plan, query_of, runs_of
 
 HEADER = "from __future__ import annotations\nfrom typing import Annotated\nfrom quorate.models.language import *\n"
 
@@ -103,7 +103,7 @@ class Model(Protocol):
 
 
 def test_a_counterexample_of_a_shrunk_cluster_gets_the_room_that_the_declared_one_needs(tmp_path, quickly):
-    run = Search({"callers": 1, "room": 1}, "", is_trial=True, stands_for={"callers": 2, "room": 1})
+    run = Search({"callers": 1, "room": 1}, "", stands_for={"callers": 2, "room": 1})
     outcome = perform(query_of(load(tmp_path, SHRUNK).Model()), run, math.inf)
     assert outcome.result.parameters == {"callers": 2, "room": 2}
 
@@ -143,7 +143,8 @@ def test_a_literal_capacity_prevents_complete_only_if_it_prunes(network, shown, 
 
 def test_a_parameter_that_steps_compute_with_is_never_lowered(variant):
     bounds = bounds_of(variant("window")())
-    assert bounds.lowest(0) == least_bounds(bounds, 1) == bounds.shorten(bounds.given, 1) == bounds.given
+    assert bounds.lowest(0) == bounds.given
+    assert all(is_within(bounds.given, run.parameters) for run in plan(bounds.protocol).runs)
 
 
 OVERFLOW = f"""{HEADER}
@@ -245,7 +246,7 @@ def test_a_pass_lists_the_lowest_searches_that_had_too_many_states(variant, monk
     def limit_epochs(run, do):
         return do(replace(run, limit=1)) if run.parameters["epochs"] > 2 or run.parameters["nodes"] > 4 else do()
 
-    keep_only(monkeypatch, lambda run: isinstance(run, Search) and run.purpose != "next sizes")
+    keep_only(monkeypatch, lambda run: isinstance(run, Search))
     intercept(monkeypatch, limit_epochs)
     result = check_for(variant("rounds", ("not self.has_old_answer", "True"))())
     assert result.coverage.left_out == ("exhaustive searches at epochs=3; nodes=5 epochs=2 (too large for this check)",)
@@ -255,7 +256,7 @@ def test_searches_that_a_lack_of_memory_ended_are_not_called_too_large(variant, 
     def run_out(run, do):
         return Outcome(run, stop=Stop("no memory", StopReason.MEMORY)) if run.parameters["epochs"] > 2 else do()
 
-    keep_only(monkeypatch, lambda run: isinstance(run, Search) and run.purpose != "next sizes")
+    keep_only(monkeypatch, lambda run: isinstance(run, Search))
     intercept(monkeypatch, run_out)
     result = check_for(variant("rounds", ("not self.has_old_answer", "True"))())
     assert result.verdict == "inconclusive"

@@ -220,5 +220,5 @@ class Anyone(Later):
     ("protocol", "expected"), [(Later(), {"crash"}), (Anyone(), set())], ids=lambda each: type(each).__name__
 )
 def test_automatic_bounds_report_a_fault_that_only_other_runs_allow(protocol, expected, monkeypatch):
-    keep_only(monkeypatch, lambda run: run.purpose == "next sizes")
+    keep_only(monkeypatch, lambda run: run.purpose == "bounds together")
     assert idle(run_check(protocol, CheckRequest())) == expected

@@ -9,7 +9,7 @@ import pytest
 
 from quorate.checker import check_for
 from quorate.checker.core.runs import Outcome, Search, Walks
-from quorate.checker.reporting.coverage_text import label_raised, summarise_others
+from quorate.checker.reporting.coverage_text import label_raised, list_others
 from quorate.checker.strategies import scheduler
 from quorate.checker.strategies.auto_bounds import driver
 from quorate.checker.strategies.auto_bounds.required import lowest_walks
@@ -119,7 +119,7 @@ def followed(reigns, answer):
 @pytest.fixture
 def searches_only(monkeypatch):
     """Run only the searches that any model gets."""
-    keep_only(monkeypatch, lambda run: isinstance(run, Search) and run.purpose != "next sizes")
+    keep_only(monkeypatch, lambda run: isinstance(run, Search))
     monkeypatch.setattr(driver, "lowest_walks", lambda *_: ())
 
 
@@ -174,7 +174,7 @@ def test_deep_bug_is_found_without_walks_or_time(model, name, value):
 def test_a_pass_names_the_other_bounds_that_it_covered():
     result = check_for(Realm())
     assert (result.verdict, result.parameters["reigns"], result.parameters["lines"]) == ("holds", 3, 2)
-    assert {"reigns=4", "lines=3", "barons=5"} <= set(summarise_others(result.coverage).replace(";", "").split())
+    assert {"reigns=4", "lines=3", "barons=5"} <= set(" ".join(list_others(result.coverage)).split())
     assert result.warnings == ()
 
 

@@ -7,6 +7,7 @@ from typing import Annotated
 import pytest
 
 from quorate.checker import check, check_for
+from quorate.checker.core.runs import Search
 from quorate.checker.frontend import compile_model
 from quorate.checker.strategies.bounds.choices import Bounds
 from quorate.models.language import (
@@ -167,8 +168,8 @@ class Unreached(Lift):
 FAULTY = [Argument, Guard, Branch, Keys, OnlyOneUp, Source, Constrained, Even, Coupled, Sum]
 
 
-def next_sizes(protocol):
-    return [run.parameters for run in plan(protocol).runs if run.purpose == "next sizes"]
+def searched_sizes(protocol):
+    return [run.parameters for run in plan(protocol).runs if isinstance(run, Search)]
 
 
 @pytest.mark.parametrize("model", FAULTY)
@@ -176,16 +177,16 @@ def test_a_required_search_has_the_bug(model):
     declared = check(model(), engine="reference", exactly=True)
     assert declared.verdict == "holds"
     assert Bounds.of(compile_model(model), model()).can_be_raised("floors", declared.cut)
-    assert any(check(model(**each), engine="reference").violations for each in next_sizes(model()))
+    assert any(check(model(**each), engine="reference").violations for each in searched_sizes(model()))
 
 
 def test_large_model_has_no_further_searches():
-    assert next_sizes(Raft()) == []
+    assert all(run.purpose != "next sizes" for run in plan(Raft()).runs)
 
 
 @pytest.mark.parametrize("model", [Argument, Source])
 def test_bug_is_found_without_time_or_random_walks(model, monkeypatch):
-    keep_only(monkeypatch, lambda run: run.purpose == "next sizes")
+    keep_only(monkeypatch, lambda run: isinstance(run, Search))
     result = check_for(model())
     assert (result.verdict, result.parameters) == ("violated", model(floors=4).parameters)
 

@@ -8,7 +8,7 @@ import pytest
 from quorate.checker.core.runs import Search, Walks
 from quorate.checker.frontend import compile_model
 from quorate.checker.ir import Assert, walk
-from quorate.checker.ir.size_assertions import is_size_assertion
+from quorate.checker.ir.size_failures import sizes_behind_assertion
 from quorate.checker.strategies.perform import perform
 
 from ..fuzz.verdicts.work import counted_work
@@ -80,12 +80,10 @@ def test_an_assertion_is_about_the_sizes_if_no_run_can_change_it(statements, exp
         (each.place for each in walk(*program.functions.values()) if isinstance(each, Assert)),
         key=lambda place: place.line,
     )
-    assert is_size_assertion(program, first) == expected
+    assert sizes_behind_assertion(program, first, excuses_rank=True) == ({"seats"} if expected else set())
 
 
-@pytest.mark.parametrize(
-    "run", [Search({"seats": 5}, "", is_trial=True), Walks({"seats": 5}, "", is_trial=True, count=8192)], ids=type
-)
+@pytest.mark.parametrize("run", [Search({"seats": 5}, ""), Walks({"seats": 5}, "", count=8192)], ids=type)
 @pytest.mark.parametrize(
     ("parts", "violated"),
     [
@@ -112,5 +110,5 @@ def test_a_size_is_skipped_only_for_what_cannot_run_there(parts, violated, run, 
 
 def test_machine_code_keeps_a_failing_step_where_it_succeeds(tmp_path):
     query = query_of(model(tmp_path, RAISES_SOMETIMES, space=FIVE_DUSTED)())
-    result = perform(query, Search({"seats": 5}, "", is_trial=True), math.inf).result
+    result = perform(query, Search({"seats": 5}, ""), math.inf).result
     assert (result.violation.name, result.engine) == ("has_space", "native")

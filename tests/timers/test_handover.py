@@ -11,7 +11,7 @@ from quorate.checker.core.focus import Focus
 from quorate.checker.core.runs import Outcome, Search
 from quorate.checker.strategies.auto_bounds.budget import within
 from quorate.checker.strategies.auto_bounds.driver import AutomaticCheck
-from quorate.checker.strategies.auto_bounds.long_walks import LONG_STEPS, LONG_WALKS, LongWalks
+from quorate.checker.strategies.auto_bounds.long_walks import HANDOVER, LongWalks
 from quorate.checker.strategies.scheduler import Scheduler, Work, is_violation
 from quorate.checker.strategies.traces import shrinking
 from quorate.models.mutants.raft_timed_lease import RestartForgetsPromise, ResumesAfterTransfer
@@ -72,5 +72,5 @@ class KeepsFirstPromise(TimedLeaseServer):
 
 def test_values_are_told_apart_by_the_timers_of_their_process():
     protocol = TimedLeaseRaft.with_process(KeepsFirstPromise)(servers=3, entries=2, requests=2, messages=9, crashes=1)
-    result = walk(protocol, ["read_current"], Focus(phased=True, seeks_values=True), LONG_WALKS, LONG_STEPS)
+    result = walk(protocol, ["read_current"], Focus(phased=True, seeks_values=True), HANDOVER.walks, 250)
     assert result.violation.name == "read_current"

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from ....traces.show import format_bounds
+from ..focus import ALL_STATES
 from ..runs import Frontier, Log, Outcome, Scope, Search, Walks, covers, is_within, reached_by
 from .coverage import ANY, Coverage, Parameters, PartialSearch, RunSummary
 from .omissions import list_left_out
@@ -51,6 +52,11 @@ def build_coverage(log: Log, scope: Scope) -> Coverage:
     replaced = (run.replaces for run, _ in walks if run.purpose == LEADER_CHANGE and run.replaces)
     passing = [each.parameters for each in explored if each.verdict is Verdict.HOLDS]
     others = _uncovered(explored, [] if main is None else [base], scope)
+    walked_beyond = 0
+    for run, result in walks:
+        if not any(covers(search.parameters, run.parameters, scope.only_pruning) for search in explored):
+            walked_beyond += result.generated_states
+    rejected = [name for name in frontier.unraised if name not in scope.reasons]
     return Coverage(
         given=scope.given,
         seen=None if main is None else base,
@@ -77,6 +83,10 @@ def build_coverage(log: Log, scope: Scope) -> Coverage:
         literals=() if main is None else scope.literals(main),
         left_out=tuple(list_left_out(log, scope, is_final=main is not None and not frontier.next)),
         passes_with=passing[-1] if main is None and passing else None,
+        walked_beyond=walked_beyond,
+        reasons={**scope.reasons, **dict.fromkeys(rejected, "the model does not support the next value")},
+        on_messages=tuple(scope.on_messages),
+        is_found_by_walks=any(isinstance(run, Walks) and result.violations for run, result in ran),
     )
 
 
@@ -171,13 +181,15 @@ def _summarise(outcome: Outcome) -> RunSummary:
     if outcome.lacks_native:
         ending = "the native engine has no code for these bounds"
     elif outcome.is_skipped:
-        ending = "the budget was used up"
+        ending = "a step has too many choices" if run.left_out and isinstance(run, Search) else "the budget was used up"
     elif result is None:
         ending = str(outcome.stop or outcome.invalid or f"needs a bounded network: {outcome.bounded}")
     elif result.violations:
         ending = f"{result.violations[0].name} is violated"
     elif outcome.unfinished:
         ending = str(outcome.unfinished)
+    elif ALL_STATES in result.reached:
+        ending = f"{result.generated_states:,} steps, then all {result.distinct_states:,} states"
     elif isinstance(run, Walks):
         ending = f"{result.generated_states:,} steps"
     else:

@@ -92,6 +92,14 @@ class Coverage:
     """The usual work of a default check that a limit, a fallback or a fixed parameter removed."""
     passes_with: Parameters | None = None
     """If the initial bounds are too large, the highest lower ones at which the properties hold."""
+    walked_beyond: int = 0
+    """The steps of those walks whose bounds no exhaustive search covers."""
+    reasons: Mapping[str, str] = field(default_factory=dict)
+    """The reason for which each parameter or cluster that is not raised keeps its value."""
+    on_messages: tuple[str, ...] = field(default=(), compare=False, repr=False)
+    """Internal: the parameters that only bound messages."""
+    is_found_by_walks: bool = field(default=False, compare=False, repr=False)
+    """Internal: whether random walks found a violation."""
 
     @property
     def complete(self) -> bool:

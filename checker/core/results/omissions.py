@@ -29,22 +29,27 @@ def list_fallbacks(log: Log) -> Iterator[str]:
 
 def list_gaps(log: Log) -> Iterator[str]:
     """Yield a warning for each part of the required work that did not run."""
-    skipped: dict[str, Outcome] = {}
+    skipped: dict[str, list[Outcome]] = {}
     for outcome in log.outcomes:
         if not outcome.invalid or _is_settled(outcome, log):
             continue
-        # Of the bounds that failed for one cause, the lowest say most.
+        # Of the bounds that failed for one cause, those nearest to the declared ones say most.
         cause = (isinstance(outcome.invalid, TaggedWarning) and outcome.invalid.subject) or outcome.invalid
-        if cause not in skipped or _height(outcome) < _height(skipped[cause]):
-            skipped[cause] = outcome
-    yield from (each.invalid for each in skipped.values())
+        skipped.setdefault(cause, []).append(outcome)
+    yield from (_nearest(outcomes, log).invalid for outcomes in skipped.values())
     if capped := [each.capped for each in log.outcomes if each.capped and not each.run.is_required]:
         yield f"{capped[0]} in {len(capped)} of the optional searches at higher bounds; they cover nothing"
     yield from (each.run.shortfall for each in log.outcomes if each.run.shortfall and not each.lacks_native)
 
 
-def _height(outcome: Outcome) -> int:
-    return sum(value for value in outcome.run.parameters.values() if type(value) is int)
+def _nearest(outcomes: Sequence[Outcome], log: Log) -> Outcome:
+    """Return the outcome whose bounds differ least from those of the first run."""
+    first = log.outcomes[0].run.parameters
+
+    def distance(outcome: Outcome) -> int:
+        return sum(abs(value - first[name]) for name, value in outcome.run.parameters.items() if type(value) is int)
+
+    return min(outcomes, key=distance)
 
 
 def list_unfinished(log: Log) -> Iterator[str]:
@@ -105,7 +110,7 @@ def list_left_out(log: Log, scope: Scope, *, is_final: bool) -> Iterator[str]:
     yield from scope.unplanned
     unrefuted = [outcome for number, outcome in enumerate(log.outcomes) if is_unrefuted(outcome, log.outcomes[number:])]
     if unrefuted:
-        lowest = min(unrefuted, key=_height)
+        lowest = _nearest(unrefuted, log)
         assert lowest.unconfirmed is not None
         yield (
             f"a search{format_changes(lowest.run.parameters, scope.given)}: {lowest.unconfirmed.violated or 'a step'} "
@@ -134,7 +139,9 @@ def _unexplored(log: Log, scope: Scope, explored: Sequence[Parameters]) -> list[
             for name, value in planned.items()
             if type(value) is int and value > scope.given[name] and name not in scope.on_messages
         }
-        if raised and planned not in skipped and not any(_reaches(each, raised) for each in explored):
+        alike = (other for other in skipped if all(other[name] == planned[name] for name in scope.clusters))
+        is_skipped = any(is_within(other, planned) for other in alike)
+        if raised and not is_skipped and not any(_reaches(each, raised) for each in explored):
             missing[format_bounds(raised)] = {**scope.given, **raised}
     lowest = []
     for text, bounds in missing.items():

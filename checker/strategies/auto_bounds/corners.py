@@ -7,15 +7,15 @@ every cluster counts as voters. If no step compares round numbers, every counter
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from math import prod
 from typing import NamedTuple
 
-from ....models.language import Fifo, ModelError
+from ....models.language import Byzantine, Fifo, ModelError
 from ....models.language.protocol import explicit_parameters
 from ....models.semantics import System
-from ....models.semantics.cardinality import MAX_VALUES
+from ....models.semantics.cardinality import MAX_VALUES, cardinality
 from ....models.semantics.shape import Shape
 from ...core import Parameters
-from ...engines.native.layout.ceiling import count_choices
 from ...engines.native.layout.pack import Packing
 from ...engines.native.layout.state import StateLayout
 from ...engines.native.running import SLOTS
@@ -201,8 +201,15 @@ def shorten_until_small(bounds: Bounds, parameters: Parameters, most_words: floa
 
 
 def _count_choices(bounds: Bounds, parameters: Parameters) -> int:
+    """Count the arguments of all steps and initial states, and the forged messages, without listing any."""
     try:
         shape = Shape(type(bounds.protocol)(**parameters))
     except ModelError as error:  # the run reports any other
         return MAX_VALUES if error.code == "input-limit" else 0
-    return count_choices(shape, shape.resolver)
+    signatures = [method.parameters for method in (*shape.actions, *shape.initials)]
+    forged = 0
+    for process in shape.shapes.values():
+        signatures += [process.restart_parameters, *(action.parameters for action in process.actions)]
+        if any(isinstance(fault, Byzantine) for fault in bounds.program.faults):
+            forged += sum(cardinality(handler.message) for handler in process.handlers.values())
+    return forged + sum(prod(cardinality(argument.domain) for argument in signature) for signature in signatures)

@@ -32,7 +32,7 @@ from .corners import (
     with_room,
 )
 from .series import search_bounded
-from .table import CORNER, DEEP, FIVE, PHASES, ROUNDS, STYLES, TOGETHER, WIDER, SearchRow, WalkRow
+from .table import CORNER, DEEP, FIVE, NEXT, PHASES, ROUNDS, STYLES, TOGETHER, WIDER, SearchRow, WalkRow
 
 COSTLY_LIMIT = 1_200_000
 """The highest limit of a search whose steps are costly."""
@@ -66,8 +66,8 @@ def plan_required(query: SearchQuery, bounds: Bounds, seed: int) -> Required:
     """Return the runs that a pass requires, each group by priority."""
     seeds = count(seed << 32)
     walks: dict[tuple[object, ...], Walks] = {}
-    for run in _walks(query, bounds):
-        walks.setdefault((run.focus, *run.parameters.values()), run)
+    for batch in _walks(query, bounds):
+        walks.setdefault((batch.focus, *batch.parameters.values()), batch)
     seeded_walks = [replace(run, seed=next(seeds)) for run in walks.values()]
     planned: list[Run] = []
     by_purpose: dict[str, list[list[Run]]] = {}
@@ -90,7 +90,7 @@ def _repeats(run: Run, earlier: Run) -> bool:
     """Return whether two rows come to the same run. The search for a change of leader may never be reached."""
     if type(run) is not type(earlier) or run.parameters != earlier.parameters:
         return False
-    if (run.purpose == LEADER_CHANGE) != (earlier.purpose == LEADER_CHANGE):
+    if run.purpose != earlier.purpose and earlier.purpose == LEADER_CHANGE:
         return False
     if isinstance(run, Search) and isinstance(earlier, Search):
         return run.limit <= earlier.limit and run.bounded_limit <= earlier.bounded_limit
@@ -106,6 +106,8 @@ def _series(query: SearchQuery, bounds: Bounds, rows: Sequence[SearchRow], starr
         has_leaders = bounds.rounds or any(name in bounds.majorities for name in bounds.clusters)
         if not has_leaders or is_within(resolve(bounds, rows[0].corner), bounds.given):
             return
+    if rows[0].purpose == NEXT and not is_small(query.program):  # a search this small is not worth compiling
+        return
     stand_ins = []
     for row in rows:
         parameters = resolve(bounds, row.corner, starred)
@@ -114,8 +116,9 @@ def _series(query: SearchQuery, bounds: Bounds, rows: Sequence[SearchRow], starr
         limit = 1000 * (row.unbounded if is_unbounded else row.bounded)
         run = Search(parameters, row.purpose, any_messages=is_unbounded, bounded_limit=1000 * row.bounded)
         run = replace(run, limit=min(limit, COSTLY_LIMIT) if has_costly_steps(query.program) else limit)
+        is_thorough = is_leader_change or row.purpose == NEXT
         is_main = is_leader_change or row.purpose == TOGETHER
-        run = replace(run, may_be_main=is_main, any_crashes=row.purpose == TOGETHER, is_thorough=is_leader_change)
+        run = replace(run, may_be_main=is_main, any_crashes=row.purpose == TOGETHER, is_thorough=is_thorough)
         # One proposer or client can often play the parts of several, with far fewer states.
         if row.corner.others == 1 and (declared := resolve(bounds, row.corner._replace(others="."))) != parameters:
             if query.options.deadlock or query.options.go_on:  # these say nothing about a larger cluster

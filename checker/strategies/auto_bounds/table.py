@@ -15,7 +15,8 @@ from ...core.focus import Focus
 from ...core.results.claims import LEADER_CHANGE
 from .corners import FIT, HIGH, Corner
 
-TOGETHER, ALONE, DEEP, FIVE = "bounds together", "one bound at a time", "rounds and items", "five voters"
+TOGETHER, ALONE, NEXT = "bounds together", "one bound at a time", "next sizes"
+DEEP, FIVE = "rounds and items", "five voters"
 WIDER, VALUES, PHASES, ROUNDS, CORNER = "wider bounds", "new values", "long walks", "by rounds", "high bounds"
 
 
@@ -47,7 +48,7 @@ SEARCHES = (
     [SearchRow(LEADER_CHANGE, Corner("3+",  ".",   "2+",  "2-",  "1+",  "1+",  ".",   "."),   1200, 9600, 8192),
      SearchRow(LEADER_CHANGE, Corner("3+",  ".",   "2+",  "1-",  "1+",  "1+",  0,     "."),   1200, 9600)],
     [SearchRow(TOGETHER,      Corner("3+",  ".",   "1+",  "1-",  ".",   ".",   "+1",  "."),   600,  300),
-     SearchRow(TOGETHER,      Corner("3+",  ".",   "2+",  2,     FIT,   "1+",  "1+",  "."),   5000, 1500),
+     SearchRow(TOGETHER,      Corner("3+",  ".",   "2+",  2,     FIT,   "1+",  "1+",  "."),   600,  1500),
      SearchRow(TOGETHER,      Corner("3+",  ".",   "3+",  2,     FIT,   "1+",  "1+",  "."),   10000, 300, 12288),
      SearchRow(TOGETHER,      Corner("3+",  ".",   2,     1,     FIT,   "1+",  "1+",  "."),   600,  300),
      SearchRow(TOGETHER,      Corner("3+",  ".",   2,     2,     FIT,   "1+",  0,     "."),   1800, 600),
@@ -62,6 +63,11 @@ SEARCHES = (
     [SearchRow(ALONE,         Corner("3+",  ".",   2,     2,     FIT,   "+1*", 0,     "."),   1800, 300),
      SearchRow(ALONE,         Corner("3+",  ".",   2,     1,     FIT,   "+2*", 0,     "."),   600,  300)],
     [SearchRow(ALONE,         Corner("3+",  ".",   3,     1,     FIT,   "1+",  0,     "2+"),  600,  300, 8192)],
+    [SearchRow(ALONE,         Corner("3+",  ".",   "2+",  2,     FIT,   "1+",  "1+",  "."),   5000, 1500)],
+    [SearchRow(ALONE,         Corner(".",   ".",   "+1",  ".",   ".",   ".",   ".",   "."),   1200, 300),
+     SearchRow(ALONE,         Corner(".",   ".",   "+2",  ".",   ".",   ".",   ".",   "."),   1200, 300)],
+    [SearchRow(NEXT,          Corner(".",   ".",   "+1",  "+1",  "+1",  "+1",  ".",   "."),   50,   400),
+     SearchRow(NEXT,          Corner(".",   ".",   "+2",  "+2",  "+2",  "+2",  ".",   "."),   50,   400)],
     [SearchRow(DEEP,          Corner("3+",  1,     3,     3,     FIT,   "1+",  0,     "."),   3000, 750),
      SearchRow(DEEP,          Corner("3+",  ".",   3,     3,     FIT,   "1+",  0,     "."),   3000, 750),
      SearchRow(DEEP,          Corner("3+",  ".",   3,     3,     FIT,   "1+",  "1+",  "."),   3000, 750)],

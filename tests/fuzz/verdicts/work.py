@@ -24,7 +24,7 @@ STATES, WALKS = 800, 4
 
 def _perform_briefly(query, run, end):
     if isinstance(run, Walks):
-        small = replace(run, count=math.ceil(WALKS * min(1, WALK_STEPS / run.steps)))
+        small = replace(run, count=math.ceil(WALKS * min(1, WALK_STEPS / run.steps)), needs_native=False)
     else:
         small = replace(run, limit=math.ceil(run.limit / 100))
         query = replace(query, options=replace(query.options, limits=replace(query.options.limits, states=STATES)))

@@ -55,7 +55,7 @@ def raise_to_ceiling(system: System, ceiling: Ceiling, room: Mapping[str, int]) 
     shape = system.shape
     highest = Resolver(_at_highest(system.protocol, spans).parameters, shape.members)
     try:
-        if count_choices(shape, highest) > max(MAX_CHOICES, MAX_CHOICE_RATIO * count_choices(shape, shape.resolver)):
+        if _count_choices(shape, highest) > max(MAX_CHOICES, MAX_CHOICE_RATIO * _count_choices(shape, shape.resolver)):
             return None
         wide = CeilingSystem(system, room, spans, ceiling.rules.limits)
         # A bound such as "5 - terms" falls as its parameter rises.
@@ -73,10 +73,10 @@ def _at_highest(protocol: Protocol, spans: Mapping[str, tuple[int, int]]) -> Pro
     return other
 
 
-def count_choices(shape: Shape, resolver: Resolver) -> int:
-    """Count the argument tuples of all steps and initial states, and the forged messages, by `resolver`."""
+def _count_choices(shape: Shape, resolver: Resolver) -> int:
+    """Count the argument tuples of all actions and restarts, and the forged messages, for the values of `resolver`."""
     model, processes = type(shape.protocol), shape.shapes.values()
-    methods: list[tuple[type, str]] = [(model, action.name) for action in (*shape.actions, *shape.initials)]
+    methods: list[tuple[type, str]] = [(model, action.name) for action in shape.actions]
     methods += [(each.cls, action.name) for each in processes for action in each.actions]
     methods += [(each.cls, each.restart) for each in processes if each.restart and each.restart_parameters]
     # The generated steps of timers are no methods, and their arguments depend on no bound.

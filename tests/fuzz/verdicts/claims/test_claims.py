@@ -9,7 +9,8 @@ from quorate.checker.pipeline import execute, plan
 from quorate.checker.reduction import crashes
 from quorate.checker.reduction.monotonicity import MonotonicityScope
 from quorate.checker.strategies import unbounded_network
-from quorate.checker.strategies.auto_bounds import driver, long_walks
+from quorate.checker.strategies.auto_bounds import raising
+from quorate.checker.strategies.bounds.choices import Bounds
 from quorate.checker.strategies.vacuity import progress as dead_candidates
 from quorate.models.semantics import lineage
 
@@ -36,8 +37,8 @@ def test_every_claim_matches_the_oracle(trap, tmp_path):
 
 def every_bound_only_prunes(patch):
     patch.setattr(ParameterUses, "only_pruning", lambda self, **_: {each.parameter for each in self.all})
-    patch.setattr(driver, "keep_declared", lambda *_: ())
-    patch.setattr(long_walks, "keep_declared", lambda *_: ())
+    patch.setattr(raising, "CHEAP_SECONDS", 0)
+    patch.setattr(Bounds, "computed", [])
 
 
 def any_crashes_as_requested(patch):
