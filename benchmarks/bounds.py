@@ -15,6 +15,9 @@ The bugs in `benchmarks/held_out` are for measuring the search, never for tuning
 them. Those of HotStuff, KurrentDB and EPaxos were used for tuning all the same, and no longer count as unseen.
 They have no rules, and their fixed twins count as controls.
 
+The kind `respelled` has the bugs in `benchmarks/deep`, as written and after each harmless rewrite in `spellings.py`.
+`--kind held-out respelled` rewrites the held-out bugs too.
+
 `--minimum` does only the required runs, without long walks, one at a time, stops at the first violation and does not
 shrink it. It takes a fraction of the time, and finds the same bugs on every machine. It also ignores a violation whose
 steps break the unchanged protocol too.
@@ -55,6 +58,7 @@ from quorate.traces.partial_replay import PartialReplayer
 
 from .peers.process import MeasuredProcess, last_line, run
 from .reported import CANDIDATES
+from .spellings import REWRITES, respell
 from .without_rules import delete_rules, load_arguments
 
 Row = dict[str, Any]
@@ -62,10 +66,10 @@ Row = dict[str, Any]
 Budget = float | str
 """Seconds for `--time`, or "default" or "minimum"."""
 
-KINDS = ("mutant", "candidate", "control", "unchanged")
+KINDS = ("mutant", "candidate", "respelled", "control", "unchanged")
 """The kinds of case that run by default."""
 
-BUG_KINDS = ("mutant", "candidate", "held-out")
+BUG_KINDS = ("mutant", "candidate", "respelled", "held-out")
 
 THRESHOLD_SECONDS = (3, 10, 30, 60, 300)
 """Wall times at which the summary counts the bugs found."""
@@ -96,6 +100,8 @@ GUARANTEES = Path(__file__).with_name("guarantees.txt")
 HELD_OUT = Path(__file__).with_name("held_out") / "traces.txt"
 """The same for each held-out bug."""
 
+DEEP = sorted(Path(__file__).with_name("deep").glob("[a-z]*.py"))
+
 COLUMNS = ("name", "rules", "verdict", "property", "length", "shortest", "seconds", "cpu")
 
 
@@ -110,6 +116,8 @@ class BoundsCase:
     shortest: int | None = None
     original: type[Protocol] | None = None
     rules: str = "kept"
+    source: str | None = None
+    """The text of a rewritten model, which takes the place of the arguments."""
 
 
 def cases() -> Iterator[BoundsCase]:
@@ -118,6 +126,9 @@ def cases() -> Iterator[BoundsCase]:
     for each in CANDIDATES:
         kind, breaks = ("candidate", [each.breaks]) if each.breaks else ("control", [])
         yield BoundsCase(each.name, kind, each.words, frozenset(breaks), each.length)
+    for file in DEEP:
+        case = BoundsCase(file.stem, "respelled", [str(file)])
+        yield from (case, *respelled_cases(case))
     for bundled in everything():
         if (
             not bundled.model.__module__.startswith(UNSAFE_MODULES)
@@ -143,6 +154,13 @@ def held_out_cases() -> Iterator[BoundsCase]:
     for name, guarantee, *_ in map(str.split, HELD_OUT.read_text().splitlines()):
         yield BoundsCase(name, "held-out", [str(HELD_OUT.with_name(f"{name}.py"))], frozenset([guarantee]))
         yield BoundsCase(f"{name}_fixed", "control", [str(HELD_OUT.with_name(f"{name}_fixed.py"))])
+
+
+def respelled_cases(case: BoundsCase) -> Iterator[BoundsCase]:
+    """Yield a bug in one file after each rewrite that applies to it."""
+    for rewrite in REWRITES:
+        if source := respell(Path(case.arguments[0]).read_text(), rewrite):
+            yield BoundsCase(f"{case.name}-{rewrite}", "respelled", (), source=source)
 
 
 def breaks_only_rules(case: BoundsCase) -> bool:
@@ -174,6 +192,10 @@ def measure(budget: Budget, case: BoundsCase) -> Row:
     """Run one case with an empty cache, and return its row."""
     labels = {"name": case.name, "kind": case.kind, "rules": case.rules, "time": budget, "shortest": case.shortest}
     with tempfile.TemporaryDirectory() as folder:
+        if case.source is not None:
+            file = Path(folder, "respelled.py")
+            file.write_text(case.source)
+            case = replace(case, arguments=[str(file)])
         if budget != "minimum":
             return labels | measure_command(case, budget, folder)
         # in a worker, because deleting the rules changes classes that other cases share
@@ -330,6 +352,8 @@ def main() -> None:
     budget = "minimum" if args.minimum else "default" if args.time is None else args.time
     wanted = [case for case in cases() if case.kind in args.kind]
     wanted += held_out_cases() if "held-out" in args.kind else ()
+    if "respelled" in args.kind:
+        wanted += [other for case in wanted if case.kind == "held-out" for other in respelled_cases(case)]
     kept = [case for case in wanted if any(fnmatchcase(case.name, pattern) for pattern in args.only)]
     chosen = {(case.name, case.rules): case for case in (*without_rules(kept), *kept) if case.rules in args.rules}
     table = [

@@ -236,7 +236,8 @@ class Hearing(Protocol):
 
     @invariant
     def heard_few(self) -> bool:
-        return all(listener.heard <= self.most for listener in self.listeners)
+        # Comparing the constant with their number fixes that number.
+        return len(self.listeners) >= self.most and all(listener.heard <= self.most for listener in self.listeners)
 
 
 class Shelved(Listening):

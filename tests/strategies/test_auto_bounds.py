@@ -118,7 +118,7 @@ def test_killed_run_is_retried_once_and_never_passes(monkeypatch, tmp_path, numb
             time.sleep(AMPLE_SECONDS)
         return do()
 
-    keep_only(monkeypatch, lambda run: run.purpose == "bounds together" and run.parameters["crashes"] == 1)
+    keep_only(monkeypatch, lambda run: run.purpose == "bounds together" and getattr(run, "limit", 0) == 300_000)
     intercept(monkeypatch, killed)
     result = check_for(Forgetful(), threads=2)
     assert (result.verdict, result.stop_reason) == (verdict, reason)

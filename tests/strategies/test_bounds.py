@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+from dataclasses import replace
 from itertools import islice
 from random import Random
 
@@ -11,7 +12,8 @@ import pytest
 from quorate.checker.core.runs import Outcome, Search, covers
 from quorate.checker.frontend import compile_model
 from quorate.checker.ir.roles import ParameterRole, classify_parameters
-from quorate.checker.strategies.auto_bounds.raising import TINY_SEARCH, raise_bounds
+from quorate.checker.runtime.meter import Cost
+from quorate.checker.strategies.auto_bounds.raising import TINY_SEARCH, raise_bounds, raise_while_cheap
 from quorate.checker.strategies.bounds.choices import Bounds
 from quorate.models.language import Protocol
 from quorate.models.paxos.flexible_paxos import FlexiblePaxos
@@ -39,9 +41,9 @@ def test_raft_parameter_roles() -> None:
     }
 
 
-def test_protocol_constants_and_unconstrained_clusters_are_fixed() -> None:
+def test_protocol_constants_are_fixed_but_not_a_cluster_that_they_do_not_count() -> None:
     assert make_bounds(Quorums()).fixed == ("quorum",)
-    assert set(make_bounds(Tuned()).fixed) == {"quorum", "weight", "voters"}
+    assert set(make_bounds(Tuned()).fixed) == {"quorum", "weight"}
 
 
 def test_untolerated_faults_are_not_raised() -> None:
@@ -106,7 +108,23 @@ def test_bounds_of_a_larger_search_rise_in_turn_until_the_budget_is_spent() -> N
         return ended(run, TINY_SEARCH, cut=run.parameters)
 
     assert raised(Ladders(), answer, budget=500_000) == [(4, 1), (4, 2), (5, 2), (5, 3)]
-    assert raised(Ladders(), answer, budget=250_000, kept=["height"]) == [(2, 2), (2, 3)]
+
+
+def cheaply_raised(names, seconds):
+    """Return the values in each search of a series by cost, if a search takes `seconds(parameters)`."""
+
+    def answer(run):
+        return replace(ended(run, TINY_SEARCH, cut=run.parameters), cost=Cost(seconds(**run.parameters)))
+
+    series = raise_while_cheap(make_bounds(Ladders()), answer(Search(Ladders().parameters, "")), names, ())
+    return [tuple(run.parameters.values()) for run in runs_of(series, answer)]
+
+
+def test_a_bound_rises_alone_until_the_measured_growth_predicts_a_costly_search() -> None:
+    assert cheaply_raised(["width"], lambda height, width: 0.01 * 3**width) == [(2, 2), (2, 3)]
+    assert cheaply_raised(["width"], lambda height, width: 0.01)[-1] == (2, 13)
+    assert cheaply_raised(["width"], lambda height, width: 1.0) == []
+    assert cheaply_raised(["height", "width"], lambda height, width: 0.1)[:3] == [(3, 1), (3, 2), (4, 2)]
 
 
 @pytest.mark.parametrize("fails", [lambda run: ended(run, exhaustive=False), lambda run: Outcome(run, invalid="no")])

@@ -1,5 +1,6 @@
 """A default check explores three voters and a second round, and lowers other bounds to afford them."""
 
+from dataclasses import replace
 from typing import Annotated
 
 import pytest
@@ -26,7 +27,7 @@ from quorate.models.language import (
 from quorate.models.raft.membership import MembershipRaft
 from quorate.models.zab.election import Election
 
-from .plans import NO_MEMORY, ended, keep_only, plan, runs_of
+from .plans import NO_MEMORY, ended, intercept, keep_only, plan, runs_of
 
 Era = Annotated[int, Range(0, "eras")]
 
@@ -144,7 +145,7 @@ def test_bug_in_the_second_round_is_found_without_walks_or_time():
 
 @pytest.mark.usefixtures("searches_only")
 def test_too_many_states_are_simulated_and_reported(monkeypatch):
-    monkeypatch.setattr(required, "LEADER_CHANGE_LIMIT", 8)
+    intercept(monkeypatch, lambda run, do: do(replace(run, limit=64)) if getattr(run, "limit", 0) else do())
     result = check_for(Vast())
     assert (result.verdict, result.parameters, result.coverage.minimum_met) == ("holds", Council().parameters, True)
     assert result.coverage.simulated_only == {"members": 3, "eras": 2, "pages": 3}

@@ -8,6 +8,7 @@ import pytest
 
 from quorate.checker import check, check_for
 from quorate.checker.core.runs import Outcome, Walks
+from quorate.checker.engines.native.engine import random_walks
 from quorate.checker.strategies.auto_bounds import driver, overtime
 from quorate.checker.strategies.perform import perform
 from quorate.models.language import Cluster, Process, Protocol, Range, action, cluster, durable, fits, invariant
@@ -88,14 +89,14 @@ class BreaksWhenEven(AssumesOdd):
 
 
 def test_walks_have_one_to_five_servers_with_faults_and_a_second_term():
-    walks = plan(MembershipRaft()).walks
+    walks = [run for run in plan(MembershipRaft()).walks if run.focus is None]
     assert all(run.count and run.parameters["terms"] > 1 for run in walks)
     assert {run.parameters["servers"] for run in walks if run.parameters["crashes"]} == {1, 2, 3, 4, 5}
 
 
 @pytest.mark.parametrize(
     ("protocol", "name", "sizes"),
-    [(NeverAlone(), "nodes", {2, 3}), (Alone(nodes=3), "nodes", {3}), (Forgetful(), "voters", {2, 3})],
+    [(NeverAlone(), "nodes", {2, 3}), (Alone(nodes=3), "nodes", {3}), (Forgetful(), "voters", {2, 3, 4, 5})],
     ids=["rejected", "explicit", "no majority"],
 )
 def test_cluster_sizes_respect_the_model_and_the_user(protocol, name, sizes):
@@ -125,10 +126,11 @@ def test_initial_violation_with_four_voters_does_not_hide_other_violations():
     assert walk_with(BreaksWhenEven, 4).result.violation.name == "low"
     skipped = walk_with(AssumesOdd, 4)
     assert not skipped.unfinished
-    assert {"odd", "nodes=4)"} <= set(skipped.invalid.split())
+    assert {"odd", "nodes=4);", "@fits"} <= set(skipped.invalid.split())
 
 
 def test_unfinished_required_run_is_inconclusive(monkeypatch):
+    monkeypatch.setattr(random_walks, "REVISITS", math.inf)  # or a search of the few states would finish the walks
     intercept(monkeypatch, lambda run, do: do(replace(run, count=10**9), 0.0) if isinstance(run, Walks) else do())
     result = check_for(Endless())
     assert (result.verdict, result.stop_reason, result.coverage.minimum_met) == ("inconclusive", "time", False)

@@ -200,10 +200,10 @@ def test_a_spare_worker_walks_while_the_initial_search_stalls(monkeypatch):
 
 
 def test_spare_walks_do_not_wait_for_every_required_batch(monkeypatch):
-    quick = plan(Stalls()).walks[: scheduler.STALLED_AFTER_RUNS]
+    quick = [run.seed for run in plan(Stalls()).walks[: scheduler.STALLED_AFTER_RUNS]]
 
     def stall(run, do):
-        if run in quick:
+        if isinstance(run, Walks) and run.seed in quick:
             return Outcome(run)
         if isinstance(run, Search) or not run.is_spare:
             signal.pause()

@@ -2,13 +2,16 @@
 
 import math
 from textwrap import indent
+from unittest.mock import patch
 
 import pytest
 
+from quorate.checker import ModelFailed
 from quorate.checker.core.runs import Search, Walks
 from quorate.checker.frontend import compile_model
 from quorate.checker.ir import Assert, walk
 from quorate.checker.ir.size_failures import sizes_behind_assertion
+from quorate.checker.strategies.bounds import unsupported
 from quorate.checker.strategies.perform import perform
 
 from ..fuzz.verdicts.work import counted_work
@@ -83,7 +86,7 @@ def test_an_assertion_is_about_the_sizes_if_no_run_can_change_it(statements, exp
     assert sizes_behind_assertion(program, first, excuses_rank=True) == ({"seats"} if expected else set())
 
 
-@pytest.mark.parametrize("run", [Search({"seats": 5}, ""), Walks({"seats": 5}, "", count=8192)], ids=type)
+@pytest.mark.parametrize("run", [Search({"seats": 5}, ""), Walks({"seats": 5}, "", count=512)], ids=type)
 @pytest.mark.parametrize(
     ("parts", "violated"),
     [
@@ -100,7 +103,7 @@ def test_an_assertion_is_about_the_sizes_if_no_run_can_change_it(statements, exp
     ],
 )
 def test_a_size_is_skipped_only_for_what_cannot_run_there(parts, violated, run, tmp_path):
-    with counted_work():
+    with counted_work(), patch.object(unsupported, "WALKS_PER_SEARCH", 512):
         outcome = perform(query_of(model(tmp_path, **parts)()), run, math.inf)
     if violated is None:
         assert (outcome.result, outcome.invalid.startswith("skipped these bounds")) == (None, True)
@@ -112,3 +115,99 @@ def test_machine_code_keeps_a_failing_step_where_it_succeeds(tmp_path):
     query = query_of(model(tmp_path, RAISES_SOMETIMES, space=FIVE_DUSTED)())
     result = perform(query, Search({"seats": 5}, ""), math.inf).result
     assert (result.violation.name, result.engine) == ("has_space", "native")
+
+
+def outcome_at(folder, seats, **parts):
+    with counted_work(), patch.object(unsupported, "WALKS_PER_SEARCH", 16):
+        return perform(query_of(model(folder, **parts)()), Search({"seats": seats}, ""), math.inf)
+
+
+@pytest.mark.parametrize(
+    "parts",
+    [
+        {"dust": ABOUT_SIZE},
+        {"dust": "assert rank(self.id) < 3"},
+        {"dust": "if len(self.peers) != 2:\n    raise ValueError('three seats')"},
+        {"dust": "if self.others() == 2:\n    return\nraise ValueError('three seats')"},
+        {"dust": "require(self.is_taken or (1, 2, 3)[rank(self.id)] > 0)"},
+        {"dust": "for peer in self.peers:\n    require({0: 1, 1: 1, 2: 1}[rank(peer)] > 0)"},
+        {"dust": "left, right = sorted(rank(peer) for peer in self.peers)\nrequire(left < right)"},
+        {"dust": "for peer in self.peers:\n    require(only(p for p in self.peers if p != peer) != peer)"},
+        {"dust": "require(1 // (3 - len(self.peers)) == 1)"},
+        {"room": "(1, 1, 1, 1)[len(self.seats)] == 1"},
+    ],
+)
+def test_a_failure_that_reads_only_sizes_skips_even_the_next_size(parts, tmp_path):
+    outcome = outcome_at(tmp_path, 4, **parts)
+    assert (outcome.result, "seats=4" in outcome.invalid, "@fits" in outcome.invalid) == (None, True, True)
+
+
+@pytest.mark.parametrize(
+    "dust",
+    [
+        "if self.is_taken and len(self.peers) > 3:\n    raise RuntimeError('unsafe')",
+        "if len(self.peers) > 3:\n    if self.is_taken:\n        raise RuntimeError('unsafe')",
+        "if not self.is_taken:\n    return\nif len(self.peers) < 4:\n    return\nraise RuntimeError('unsafe')",
+        "require((1, 1, 1, 1, 1)[len(self.peers) + self.is_taken] == 1)",
+        "require((1, 1, 1, 1, 1)[len(self.peers)] == (1, 1, 1, 1, 1)[len(self.peers) + is_thorough])",
+        "if len(self.peers) > 3:\n    require(only(p for p in self.peers if self.is_taken) != self.id)",
+    ],
+)
+def test_a_failure_that_reads_the_run_counts_at_any_larger_size(dust, tmp_path):
+    with pytest.raises(ModelFailed, match="seats=5"):
+        outcome_at(tmp_path, 5, dust=dust)
+
+
+def test_a_smaller_cluster_excuses_a_lookup_but_no_raise(tmp_path):
+    assert outcome_at(tmp_path, 1, dust="require(max(rank(p) + self.is_taken for p in self.peers) > 0)").invalid
+    with pytest.raises(ModelFailed, match="alone"):
+        outcome_at(tmp_path, 1, dust="if self.is_taken and not self.peers:\n    raise RuntimeError('alone')")
+
+
+def test_an_assertion_on_the_rank_of_a_declared_process_counts(tmp_path):
+    dust = "if self.is_taken and len(self.peers) > 2:\n    assert rank(self.id) > 0"
+    assert outcome_at(tmp_path, 4, dust=dust).result.violation.name == "assertion"
+
+
+COUNTER = """\
+from __future__ import annotations
+from typing import Annotated
+from quorate.models.language import *
+
+class Model(Protocol):
+    most: int = 1
+    count: Annotated[int, Range(0, "most")] = shared(0)
+    left: Annotated[int, Range(0, 2)] = shared(1)
+
+    @initial
+    def start(self, count: Annotated[int, Range(0, "most")]) -> None:
+        self.count = {start}
+
+    @action
+    def add(self) -> None:
+        require(self.count < self.most)
+        self.count += 1
+        self.left = {left}
+
+    @invariant
+    def is_low(self) -> bool:
+        return {claim}
+"""
+
+
+def counted(folder, start="0", left="1", claim="True"):
+    protocol = load(folder, COUNTER.format(start=start, left=left, claim=claim)).Model()
+    with counted_work(), patch.object(unsupported, "WALKS_PER_SEARCH", 16):
+        return perform(query_of(protocol), Search({"most": 2}, ""), math.inf)
+
+
+def test_an_underflow_counts_unless_only_a_size_causes_it(tmp_path):
+    with pytest.raises(ModelFailed, match="becomes -1"):
+        counted(tmp_path, left="self.left - 1")
+    assert "@fits" in counted(tmp_path, left="1 - self.most").invalid
+    assert "becomes 3" in counted(tmp_path, left="self.left + 1").invalid
+
+
+def test_a_bad_initial_state_counts_if_another_one_is_good(tmp_path):
+    assert counted(tmp_path, start="count", claim="self.count < 2").result.violation.length == 0
+    assert "every initial state" in counted(tmp_path, start="self.most", claim="self.count < 2").invalid

@@ -106,9 +106,18 @@ def test_skipped_and_weakened_runs_are_warnings():
 )
 def test_only_a_search_at_its_bounds_with_enough_room_refutes_a_counterexample(capacity, height, verdict):
     trace = check(Climb(height=6), engine="reference").violation.trace
-    spurious = Outcome(Search({"height": 3}, "", any_messages=True), bounded="spurious", unconfirmed=trace, needs=5)
+    spurious = Outcome(
+        Search({"height": 3}, "", any_messages=True, is_initial=True), bounded="spurious", unconfirmed=trace, needs=5
+    )
     result = decided(spurious, Outcome(Search({"height": height}, "", capacity=capacity), explored(height)))
     assert (result.verdict, result.unconfirmed is trace) == (verdict, verdict != "holds")
+
+
+def test_at_raised_bounds_such_a_counterexample_only_leaves_those_bounds_out():
+    trace = check(Climb(height=6), engine="reference").violation.trace
+    result = decided(Outcome(Search({"height": 3}, "", any_messages=True), bounded="spurious", unconfirmed=trace))
+    assert result.verdict == "holds"
+    assert result.coverage.left_out[0].startswith("a search (with height=3): low fails there if the network can repeat")
 
 
 def test_a_doubt_withdraws_every_property_and_stays():

@@ -133,6 +133,8 @@ def raise_bounds(
                 dropped.add(name)
                 continue
         outcome: Outcome = yield from search(on_network_of(start, run), bounds, too_large)
+        if outcome.is_skipped and not outcome.run.left_out:
+            break
         generated = outcome.result.generated_states if outcome.result is not None else 0
         budget -= max(min(generated, run.limit), LEAST_CHARGE)
         if outcome.is_exhaustive and is_main:

@@ -75,8 +75,7 @@ def plan_required(query: SearchQuery, bounds: Bounds, seed: int) -> Required:
         for starred in list_starred(bounds, rows[0].corner):
             series: list[Run] = []
             for run in _series(query, bounds, rows, starred):
-                is_needless = isinstance(run, Walks) and all(run.replaces != own.parameters for own in series)
-                if not is_needless and not any(_repeats(run, earlier) for earlier in planned):
+                if not any(_repeats(run, earlier, has_costly_steps(query.program)) for earlier in planned):
                     series.append(replace(run, seed=next(seeds)) if isinstance(run, Walks) else run)
                     planned.append(run)
             by_purpose.setdefault(rows[0].purpose, []).append(series)
@@ -86,13 +85,13 @@ def plan_required(query: SearchQuery, bounds: Bounds, seed: int) -> Required:
     return Required(seeded_walks, leader_change, others, together, combinations)
 
 
-def _repeats(run: Run, earlier: Run) -> bool:
+def _repeats(run: Run, earlier: Run, is_costly: bool) -> bool:
     """Return whether two rows come to the same run. The search for a change of leader may never be reached."""
     if type(run) is not type(earlier) or run.parameters != earlier.parameters:
         return False
     if run.purpose != earlier.purpose and earlier.purpose == LEADER_CHANGE:
         return False
-    if isinstance(run, Search) and isinstance(earlier, Search):
+    if isinstance(run, Search) and isinstance(earlier, Search) and not is_costly:  # worth a retry with a higher limit
         return run.limit <= earlier.limit and run.bounded_limit <= earlier.bounded_limit
     return True
 
@@ -126,6 +125,8 @@ def _series(query: SearchQuery, bounds: Bounds, rows: Sequence[SearchRow], starr
             run = replace(run, stands_for=declared)
         yield run
         if row.walks:
+            if is_leader_change:  # walks can afford the declared lengths
+                parameters = resolve(bounds, row.corner._replace(items="."))
             roomy = lower_until_cheap(bounds, with_room(bounds, parameters, 0))
             stand_ins.append(Walks(roomy, row.purpose, count=row.walks, replaces=parameters))
     yield from stand_ins

@@ -45,7 +45,13 @@ class Known(NamedTuple):
         return None
 
     def rules_out(self, run: Run) -> bool:
-        """Return whether a search on the unbounded network has a limit far below what a part of it needed."""
+        """Return whether a search on the unbounded network has a limit far below what a part of it needed.
+
+        Walks are needless if an exhaustive search on that network covers the one that they stand in for.
+        """
+        if isinstance(run, Walks) and run.replaces:
+            finished = [outcome.result for outcome in self.outcomes if outcome.is_exhaustive and _is_unbounded(outcome)]
+            return any(result and covers(result.parameters, run.replaces, self.only_pruning) for result in finished)
         if not isinstance(run, Search) or not run.any_messages or self.answer(run):
             return False
         # Another value of a parameter that does not only prune may show a bug within the first states.

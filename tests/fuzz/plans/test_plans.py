@@ -14,7 +14,7 @@ def source_of(trap):
 @pytest.mark.parametrize(
     ("trap", "expected"),
     [
-        ("voters", {"assertion: exit 1": 1, "never: exit 1": 1}),
+        ("voters", {"assertion: exit 1": 1, "never: exit 1": 1, "spelling: exit 1": 5}),
         ("rounds", {"timer: exit 1": 1, "property: exit 1": 1}),
         ("crashes", {"literal: passes, and shows its limit": 1}),
         ("queue", {"literal: passes, and shows its limit": 1}),

@@ -7,6 +7,7 @@ if the first does.
 import ast
 from typing import NamedTuple
 
+from ...models.guarantees import benchmark
 from ..verdicts.twins.syntax import classes, expression, fields, methods, parse, render, setting
 from .checking import Check
 
@@ -108,6 +109,13 @@ def add_timer(source, _):
         yield Pair(Check(source), Check(render(tree)))
 
 
+def rewrite(source, _):
+    """Spell the model in each other way that the benchmark of bounds knows."""
+    for name in ("constant", "subtraction", "helper", "outnumbering", "derived"):
+        if other := benchmark.respell(source, name):
+            yield Pair(Check(source), Check(other))
+
+
 def pause(source, _):
     """Stop the check for a while. That must change the verdict in neither direction."""
     paused = Check(source, ("--no-cache",), PAUSE_SECONDS)
@@ -121,5 +129,6 @@ TWINS = {
     "never": ask_never,
     "property": add_property,
     "timer": add_timer,
+    "spelling": rewrite,
     "pause": pause,
 }

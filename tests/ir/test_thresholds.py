@@ -1,0 +1,100 @@
+"""A constant fixes a cluster only if it is compared with a count of that cluster."""
+
+from textwrap import indent
+
+import pytest
+
+from ..native.lowering import load
+from ..strategies.plans import bounds_of
+
+SOURCE = """\
+from __future__ import annotations
+from typing import Annotated
+from quorate.models.language import *
+
+Small = Annotated[int, Range(0, 3)]
+
+@message
+class Ack:
+    number: Small
+
+class Client(Process):
+    @action
+    def ask(self) -> None:
+        self.broadcast(Ack(1), to=Node)
+
+def is_enough(have: int, want: int) -> bool:
+    return have >= want
+
+class Node(Process):
+    limit: int = parameter("limit")
+    twice: int = parameter("twice")
+    voters: set[Ref[Node]] = durable(set())
+    match: Map[Ref[Node], Small] = durable(every(0))
+    replies: Annotated[list[Small], AtMost(3)] = durable([])
+    number: Small = durable(0)
+    term: Annotated[int, Range(0, "terms")] = durable(0)
+    is_done: bool = durable(False)
+
+    @action
+    def act(self) -> None:
+{act}
+
+    @receive
+    def on_ack(self, m: Ack) -> None:
+{receive}
+
+class Model(Protocol):
+    nodes: Cluster[Node] = cluster(3)
+    clients: Cluster[Client] = cluster(2)
+    limit: int = 2
+    twice: int = derived("2 * limit")
+    terms: int = 1
+    network = MessageSet()
+
+    @invariant
+    def is_safe(self) -> bool:
+        return {claim}
+"""
+
+DONE = "sum(node.is_done for node in self.nodes)"
+
+
+def bounds(folder, act="pass", receive="pass", claim="True"):
+    source = SOURCE.format(act=indent(act, 8 * " "), receive=indent(receive, 8 * " "), claim=claim)
+    return bounds_of(load(folder, source).Model())
+
+
+@pytest.mark.parametrize(
+    ("parts", "fixed"),
+    [
+        ({"act": "require(len(self.voters) >= self.limit)"}, {"nodes"}),
+        ({"act": "require(len(self.voters) + 1 == self.twice)"}, {"nodes"}),
+        ({"act": "require(is_enough(len(self.voters), self.limit))"}, {"nodes"}),
+        ({"act": "require(sum(1 for peer in self.peers if self.match[peer] > 0) >= self.limit)"}, {"nodes"}),
+        ({"act": "require(len([n for n in self.match.values() if n > 0]) >= self.limit)"}, {"nodes"}),
+        ({"act": "self.number = sorted(self.match.values())[-self.limit]"}, {"nodes"}),
+        ({"act": "n = 0\nfor peer in self.voters:\n    n += 1\nrequire(n >= self.limit)"}, {"nodes"}),
+        ({"act": "self.number = self.limit", "receive": "require(len(self.voters) >= self.number)"}, {"nodes"}),
+        ({"act": "require(rank(self.id) == self.term % self.limit)"}, {"nodes"}),
+        ({"receive": "self.number += 1\nself.is_done = self.number >= self.limit"}, {"clients"}),
+        ({"act": "self.number = self.limit", "receive": "self.number -= 1\nrequire(self.number == 0)"}, {"clients"}),
+        ({"receive": "self.replies.append(m.number)\nself.is_done = len(self.replies) >= self.limit"}, {"clients"}),
+        ({"claim": f"{DONE} < self.limit or all(node.term == 0 for node in self.nodes)"}, {"nodes"}),
+        ({"claim": f"{DONE} >= self.limit"}, {"nodes"}),
+        ({}, set()),
+        ({"act": "self.number += 1\nrequire(self.number < self.limit and self.is_quorum(self.voters))"}, set()),
+        ({"act": "require(2 * sum(self.match[peer] < self.limit for peer in self.peers) > len(self.peers))"}, set()),
+        ({"receive": "self.term += 1\nself.is_done = self.term % self.limit == 0"}, set()),
+        ({"act": "require(rank(self.id) == self.limit)"}, set()),
+        ({"claim": f"{DONE} <= self.limit"}, set()),
+    ],
+)
+def test_only_a_count_of_a_cluster_ties_it_to_a_constant(parts, fixed, tmp_path):
+    assert set(bounds(tmp_path, **parts).fixed) - {"limit", "twice"} == fixed
+
+
+def test_the_reason_names_the_line_and_the_constant(tmp_path):
+    reasons = bounds(tmp_path, "require(len(self.voters) >= self.twice)").scope().reasons
+    assert reasons["nodes"].endswith(".py:31 compares a count of them with the constant limit")
+    assert reasons["limit"] == "a constant"
