@@ -1,5 +1,6 @@
 """Fixtures that keep the checker's time limits, and so the machine's load, out of test outcomes."""
 
+from contextlib import suppress
 from dataclasses import replace
 from types import SimpleNamespace
 
@@ -71,8 +72,10 @@ def stop_after(until_decided, monkeypatch):
 
     def set_limit(searches):
         def search_by_cost(bounds, initial, earlier, is_timed):
-            if not is_timed:
-                yield from raising.raise_bounds(bounds, initial, budget=(searches - 1) * raising.LEAST_CHARGE)
+            series, outcome = raising.raise_bounds(bounds, initial, raising.MAIN_SECONDS), None
+            with suppress(StopIteration):
+                for _ in range(0 if is_timed else searches - 1):
+                    outcome = yield series.send(outcome)
 
         monkeypatch.setattr(driver, "search_by_cost", search_by_cost)
 

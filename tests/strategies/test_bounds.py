@@ -13,7 +13,7 @@ from quorate.checker.core.runs import Outcome, Search, covers
 from quorate.checker.frontend import compile_model
 from quorate.checker.ir.roles import ParameterRole, classify_parameters
 from quorate.checker.runtime.meter import Cost
-from quorate.checker.strategies.auto_bounds.raising import TINY_SEARCH, raise_bounds, raise_while_cheap
+from quorate.checker.strategies.auto_bounds.raising import CHEAP_SECONDS, TINY_SEARCH, raise_bounds
 from quorate.checker.strategies.bounds.choices import Bounds
 from quorate.models.language import Protocol
 from quorate.models.paxos.flexible_paxos import FlexiblePaxos
@@ -92,10 +92,10 @@ def test_even_widening_is_skipped_without_clusters() -> None:
     assert [parameters["height"] for parameters in islice(bounds.widenings(Random(0)), 2)] == [3, 4]
 
 
-def raised(protocol, answer, **options):
+def raised(protocol, answer, seconds=2.0):
     """Return the values of the parameters in each search that raises a bound."""
     start = ended(Search(protocol.parameters, ""), cut=protocol.parameters)
-    runs = runs_of(raise_bounds(make_bounds(protocol), start, **options), answer)
+    runs = runs_of(raise_bounds(make_bounds(protocol), start, seconds), answer)
     return [tuple(run.parameters.values()) for run in runs]
 
 
@@ -107,7 +107,7 @@ def test_bounds_of_a_larger_search_rise_in_turn_until_the_budget_is_spent() -> N
     def answer(run):
         return ended(run, TINY_SEARCH, cut=run.parameters)
 
-    assert raised(Ladders(), answer, budget=500_000) == [(4, 1), (4, 2), (5, 2), (5, 3)]
+    assert raised(Ladders(), answer, seconds=0.21) == [(4, 1), (4, 2), (5, 2), (5, 3)]
 
 
 def cheaply_raised(names, seconds):
@@ -116,7 +116,7 @@ def cheaply_raised(names, seconds):
     def answer(run):
         return replace(ended(run, TINY_SEARCH, cut=run.parameters), cost=Cost(seconds(**run.parameters)))
 
-    series = raise_while_cheap(make_bounds(Ladders()), answer(Search(Ladders().parameters, "")), names, ())
+    series = raise_bounds(make_bounds(Ladders()), answer(Search(Ladders().parameters, "")), CHEAP_SECONDS, (), names)
     return [tuple(run.parameters.values()) for run in runs_of(series, answer)]
 
 
@@ -140,7 +140,7 @@ def test_only_the_users_time_buys_an_even_cluster_and_only_once() -> None:
         return ended(run, exhaustive=not run.parameters["crashes"])
 
     assert raised(Forgetful(voters=3), answer) == [(3, 1)]
-    assert raised(Forgetful(voters=3), answer, budget=math.inf) == [(3, 1), (4, 0)]
+    assert raised(Forgetful(voters=3), answer, seconds=math.inf) == [(3, 1), (4, 0)]
 
 
 def test_a_larger_cluster_covers_no_smaller_one() -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import shlex
 from dataclasses import replace
 from typing import Annotated
@@ -13,7 +14,7 @@ from quorate.checker.core.results.claims import build_coverage
 from quorate.checker.core.runs import Log, Search, Walks
 from quorate.checker.reporting import brief, coverage_text, result_json
 from quorate.checker.strategies.auto_bounds.corners import is_costly
-from quorate.checker.strategies.auto_bounds.series import search
+from quorate.checker.strategies.auto_bounds.driver import AutomaticCheck
 from quorate.checker.strategies.traces import shrinking
 from quorate.models.language import (
     AtMost,
@@ -34,7 +35,7 @@ from quorate.models.language import (
 )
 
 from .models import Climb, Endless
-from .plans import bounds_of, ended, keep_only, plan, runs_of
+from .plans import bounds_of, ended, keep_only, plan, query_of
 
 Serial = Annotated[int, Range(0, "serials")]
 
@@ -134,9 +135,9 @@ def test_only_the_bound_that_makes_a_step_costly_is_lowered():
 
 
 def test_a_search_with_costly_steps_does_not_start():
-    bounds = bounds_of(RECALLS())
-    [run] = runs_of(search(Search(RECALLS(serials=15).parameters, "", limit=10), bounds), ended)
-    assert (run.allowance, "too many choices" in run.left_out) == (0, True)
+    check = AutomaticCheck(query_of(RECALLS()), bounds_of(RECALLS()), 0)
+    [outcome] = check.perform(Search(RECALLS(serials=15).parameters, "", limit=10), math.inf)
+    assert (outcome.is_skipped, "too many choices" in outcome.run.left_out) == (True, True)
 
 
 def test_the_summary_has_the_highest_bounds_of_the_walks_and_the_reason_for_each_fixed_one(monkeypatch):
@@ -159,7 +160,7 @@ def test_walks_within_an_exhaustive_search_do_not_count_as_beyond_it(monkeypatch
     coverage = build_coverage(Log([searched, *walked]), bounds_of(Endless()).scope())
     assert (coverage.walked, coverage.walked_beyond) == (20, 10)
     inside = build_coverage(Log([searched, walked[0]]), bounds_of(Endless()).scope())
-    assert coverage_text.describe_walks(inside) == "10 steps, all within these bounds"
+    assert coverage_text.describe_walks(inside).startswith("10 steps within the exhaustive bounds, up to height=")
 
 
 @pytest.mark.parametrize(("is_confirmed", "rerun"), [(False, "--seed 3"), (True, "-p height=6 --property low")])

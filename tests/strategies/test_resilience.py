@@ -10,7 +10,6 @@ from quorate.checker import check
 from quorate.checker.core.runs import Search, Walks
 from quorate.checker.pipeline.execute import run_check
 from quorate.checker.pipeline.request import CheckRequest
-from quorate.checker.strategies.auto_bounds.long_walks import LongWalks
 from quorate.checker.strategies.auto_bounds.series import follow
 from quorate.checker.workflows.cost.bounds import CostBounds
 from quorate.models.byzantine.tendermint import Tendermint
@@ -36,7 +35,7 @@ from quorate.models.language import (
     require,
 )
 
-from .plans import bounds_of, ended, keep_only, plan, query_of, runs_of
+from .plans import bounds_of, ended, keep_only, plan, runs_of
 
 
 @message
@@ -165,7 +164,6 @@ def test_required_runs_have_only_sizes_that_the_thresholds_are_meant_for(protoco
     tried = [run.parameters for run in plan(protocol).runs] + [bounds.widen(2), bounds.widen_to_even()]
     tried += [bounds.increase(bounds.given, name) for name in bounds.order]
     tried += islice(bounds.widenings(Random(0)), 20)
-    tried += [LongWalks(query_of(protocol), bounds, 0)._with_sizes_of(each) for each in tried]
     assert {(each["voters"], each["f"]) for each in tried} == expected
     assert "f" not in bounds.scope().only_pruning
 

@@ -86,8 +86,6 @@ def total_cost(outcomes: Iterable[Outcome]) -> float:
 
 
 def _allow(run: Run, left: float) -> Run:
-    if run.allowance == 0:
-        return run
     if isinstance(run, Search) and (run.is_decisive or not run.limit):  # the latter is limited by the user's time
         return run
     usual = usual_allowance(run)

@@ -26,10 +26,10 @@ def search_affordable(attempts: Sequence[Run], bounds: Bounds, known: Known) -> 
                 run = on_network_of(each, run)
         if known.answer(run) or spent + predict_states(run, bounds, earlier) >= run.limit:
             continue
-        outcome: Outcome = yield from search(replace(run, limit=run.limit - spent), bounds)
+        outcome: Outcome = yield from search(replace(run, limit=run.limit - spent))
         if outcome.needs_declared and run.stands_for is not None:
             declared = replace(run, parameters=run.stands_for, stands_for=None)
-            outcome = yield from search(confirming(declared), bounds)
+            outcome = yield from search(confirming(declared))
         if outcome.result is not None:
             if not outcome.is_exhaustive:
                 return

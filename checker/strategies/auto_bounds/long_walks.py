@@ -13,8 +13,6 @@ from functools import cached_property
 from itertools import count, cycle
 from random import Random
 
-from ....models.language.faults import byzantine_parameters
-from ....models.language.parameters import without_derived
 from ....models.semantics import System
 from ....models.semantics.properties import properties
 from ....traces import Trace
@@ -82,12 +80,7 @@ class LongWalks:
     def plan_exploration(self, planned: Sequence[Walks], earlier: Sequence[Outcome]) -> list[Part]:
         """Return the `planned` long walks, and those that the model or the `earlier` short walks give reason for."""
         reached = reached_by(earlier)
-        broken = [self._with_sizes_of(reached[name]) for name in self._guides if name in reached]
-        runs = [*planned, *self._after_broken_rule()]
-        for run in (plan_walks(self._bounds, HARM_WITH_FAULTS, base=sizes) for sizes in broken):
-            if all(run.parameters != other.parameters for other in runs):
-                runs.append(run)
-        parts = self._together(runs, reached)
+        parts = self._together([*planned, *self._after_broken_rule()], reached)
         for run in MANY_ROUND_SERIES * list(self._many_rounds()):
             batches = [self._steer(run, reached) for _ in range(MANY_ROUND_RUNS)]
             parts.append(weigh(batches, self._while_fruitful(batches)))
@@ -226,11 +219,6 @@ class LongWalks:
         if self._query.without:  # the omitted steps may be the only way to others
             return []
         return [each for each in (*self._change.added_steps, *sorted(self._change.branches)) if each not in reached]
-
-    def _with_sizes_of(self, other: Parameters) -> Parameters:
-        bounds, model = self._bounds, type(self._bounds.protocol)
-        faulty = byzantine_parameters(model).intersection(without_derived(model, other))
-        return bounds.update(bounds.given, {name: other[name] for name in (*bounds.clusters, *faulty)})
 
     def _with_larger_clusters(self) -> Parameters:
         bounds, larger = self._bounds, self._bounds.given

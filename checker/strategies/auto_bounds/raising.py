@@ -10,22 +10,19 @@ from random import Random
 
 from ...core import Parameters
 from ...core.results.claims import main_search
-from ...core.runs import Outcome, Search, Walks
+from ...core.runs import Outcome, Search, Walks, covers
 from ...ir.roles import ParameterRole
 from ..bounds.choices import Bounds
-from .budget import SECONDS_PER_STATE, Part, Series, usual_allowance
+from .budget import SECONDS_PER_STATE, Part, Series
 from .corners import lower_until_cheap
 from .required import count_nodes
 from .series import GROWTH, Known, on_network_of, search
 
-STATE_BUDGET = 2_000_000
-"""The generated states for raising the bounds of the main search. It allows 16 searches at most."""
+MAIN_SECONDS, CHEAP_SECONDS = 2.0, 0.75
+"""The nominal seconds for raising the bounds of the main search, and for each series that raises only some."""
 
-LEAST_CHARGE = 125_000
-"""The least charge in states for a search, which has to be set up and cross-checked however small it is."""
-
-CHEAP_SECONDS, SECONDS_PER_NODE = 0.75, 300e-6
-"""The nominal seconds of a series that raises only some bounds, and those to compile an IR node for one search."""
+SETUP_SECONDS, SECONDS_PER_NODE = 0.05, 300e-6
+"""The least charge for a search and, in a series of the second kind, the charge for compiling each IR node."""
 
 TINY_SEARCH = 5_000
 """The generated states up to which a bound that only prunes is doubled. A step of one would be mostly compilation."""
@@ -34,7 +31,7 @@ MAX_DOUBLED, MAX_MEMBERS = 32, 5
 """The highest range, and the most processes or symbols. Beyond them, layouts and permutations cost uncounted time."""
 
 PATIENCE_FACTOR, LEAST_PATIENCE = 4, 0.25
-"""A search that has stalled gives up after this multiple of the work of the one below it, or these nominal seconds."""
+"""A search that has stalled gives up after these nominal seconds. A main one has this multiple of the one below it."""
 
 TIME_SHARE = 0.35
 """The part of the remaining time for one search, so that one bound that is too large leaves time for the others."""
@@ -47,110 +44,73 @@ def search_by_cost(bounds: Bounds, initial: Outcome, earlier: Sequence[Outcome],
     """Raise all bounds of the highest search so far. Then raise each alone from the declared ones, and then groups."""
     known = list(earlier)
     if not is_timed:  # the user's time goes to the same series later
-        known += yield [Part(1, raise_bounds(bounds, highest_outcome(known), earlier=known))]
-    known += yield [Part(1, raise_while_cheap(bounds, initial, [name], known)) for name in bounds.order]
+        known += yield [Part(1, raise_bounds(bounds, highest_outcome(known), MAIN_SECONDS, known))]
+    known += yield [Part(1, raise_bounds(bounds, initial, CHEAP_SECONDS, known, [name])) for name in bounds.order]
     members = [name for name in bounds.order if bounds.roles[name] in (ParameterRole.CLUSTER, ParameterRole.SYMBOLS)]
     others = [name for name in bounds.order if name not in members]
-    # The main search has left the declared value of a bound that covers no lower one, such as the size of a ring.
+    # The main search may have left a declared value that no higher one covers, such as the size of a ring.
     pruning = [name for name in others if name in bounds.only_pruning]
-    if pruning != others:
-        yield from raise_while_cheap(bounds, initial, pruning, known)
-    largest = yield from raise_while_cheap(bounds, initial, members, known)
+    if not covers(highest_outcome(known).run.parameters, bounds.given, bounds.only_pruning):
+        yield from raise_bounds(bounds, initial, CHEAP_SECONDS, known, pruning)
+    largest = yield from raise_bounds(bounds, initial, CHEAP_SECONDS, known, members)
     if largest is not initial:
-        yield from raise_while_cheap(bounds, largest, others, known)
-
-
-def raise_while_cheap(bounds: Bounds, start: Outcome, names: Sequence[str], earlier: Sequence[Outcome]) -> Series:
-    """Raise some bounds of an exhaustive search in turn, and return the outcome of the highest one that finished."""
-    assert start.result is not None
-    current, seconds, growth = bounds.of_search(start.result), CHEAP_SECONDS, 2.0
-    setup = max(0.05, SECONDS_PER_NODE * count_nodes(bounds.program))
-    waiting, may_double = list(names), True
-    while waiting and setup + growth * start.cost.seconds < seconds:
-        name = waiting.pop(0)
-        assert start.result is not None
-        parameters = _next_bounds(bounds, current, name, may_double and start.result.generated_states < TINY_SEARCH)
-        if name not in bounds.frontier(start.result).next or not _is_allowed(bounds, current, parameters, name):
-            continue
-        limit = int(2 * seconds / SECONDS_PER_STATE)
-        run = Search(parameters, "higher bounds", any_messages=True, limit=limit, bounded_limit=limit, raises=name)
-        run = on_network_of(start, replace(run, patience=LEAST_PATIENCE))
-        # A search that is higher in other bounds too says little about the cost of the next value.
-        alike = [outcome for outcome in earlier if _is_alike(bounds, outcome.run.parameters, parameters, name)]
-        outcome = Known(alike, bounds.only_pruning).answer(run)
-        if outcome is None:
-            outcome = yield from search(run, bounds)
-            seconds -= setup
-        else:
-            parameters = bounds.raise_to(parameters, {name: outcome.run.parameters[name]})
-        seconds -= outcome.cost.seconds
-        if outcome.is_exhaustive:
-            growth = max(1.0, outcome.cost.seconds / start.cost.seconds) if start.cost.seconds else growth
-            start = outcome
-        elif parameters != bounds.increase(current, name) and not outcome.has_checked_rest:
-            waiting.append(name)
-            may_double = False
-            continue
-        # A property that fails initially must not hide a bug of the others.
-        if outcome.is_exhaustive or (outcome.has_checked_rest and name not in bounds.clusters):
-            current = parameters
-            waiting.append(name)
-    return start
+        yield from raise_bounds(bounds, largest, CHEAP_SECONDS, known, others)
 
 
 def raise_bounds(
-    bounds: Bounds, start: Outcome, budget: float = STATE_BUDGET, earlier: Collection[Outcome] = ()
+    bounds: Bounds, start: Outcome, seconds: float, earlier: Sequence[Outcome] = (), names: Sequence[str] | None = None
 ) -> Series:
-    """Raise each bound of the main search in turn, and repeat no `earlier` search that gave up.
+    """Raise the bounds of an exhaustive search in turn, and return the outcome of the highest one that finished.
 
-    With an infinite `budget`, the searches are optional and limited by time.
+    With `names`, only those rise, and no search is the main one. With infinite `seconds`, the searches are optional
+    and limited by the user's time.
     """
-    is_timed = math.isinf(budget)
-    too_large = Known([each for each in earlier if not each.is_exhaustive])
-    dropped, careful = set[str](), set[str]()
-    growth: dict[str, float] = {}  # the factor on the work of each bound's last raise by one step
+    assert start.result is not None
+    result, current = start.result, bounds.of_search(start.result)
+    is_main, is_timed = names is None, math.isinf(seconds)
+    setup = SETUP_SECONDS if is_main else max(SETUP_SECONDS, SECONDS_PER_NODE * count_nodes(bounds.program))
+    rising, careful = set(bounds.order if names is None else names), set[str]()
+    growth = dict.fromkeys(rising, 1.0)  # the factor on the work of each bound's last raise by one step
     for name in cycle(bounds.order):
-        result = start.result
-        assert result is not None
-        wanted = bounds.frontier(result).next.keys() - dropped
-        if not wanted or budget < max(1, GROWTH * result.generated_states):
+        wanted, affordable = bounds.frontier(result).next.keys() & rising, seconds / SECONDS_PER_STATE
+        if not wanted or seconds < setup or GROWTH * result.generated_states > 4 * affordable:
             break
         if name not in wanted:
             continue
-        current = bounds.of_search(result)
-        step = bounds.increase(current, name)
-        parameters = _next_bounds(bounds, current, name, name not in careful and result.generated_states < TINY_SEARCH)
-        is_main = keeps_majorities(bounds, current, parameters)
-        run = Search(parameters, "higher bounds", not is_timed, raises=name)
-        run = replace(run, any_messages=True, any_crashes=True, may_be_main=is_main)
-        if is_timed:
-            run = replace(run, share=TIME_SHARE)
-        else:  # one bound that is too large must not use up the budget
-            patience = max(LEAST_PATIENCE, PATIENCE_FACTOR * start.cost.seconds)
-            run = replace(run, limit=int(budget / 2), bounded_limit=int(budget / 2), patience=patience)
-            is_hopeless = growth.get(name, 0) * start.cost.seconds > usual_allowance(run)
-            if is_hopeless or not is_main or not _is_allowed(bounds, current, parameters, name):
-                dropped.add(name)
+        parameters = step = bounds.increase(current, name)
+        may_double = name in bounds.only_pruning and bounds.roles[name] is not ParameterRole.SYMBOLS
+        if may_double and name not in careful and result.generated_states < TINY_SEARCH:
+            parameters = bounds.raise_to(step, {name: min(2 * current[name], MAX_DOUBLED)})
+        may_go_on = not is_main or keeps_majorities(bounds, current, parameters)
+        run = Search(parameters, "higher bounds", not is_timed, any_messages=True, any_crashes=is_main, raises=name)
+        run = replace(run, may_be_main=is_main and may_go_on, share=TIME_SHARE if is_timed else 1.0)
+        if not is_timed:
+            is_cheap = setup + growth[name] * start.cost.seconds < seconds
+            if not (is_cheap and may_go_on and current[name] < parameters[name] <= _highest(bounds, name)):
+                rising.remove(name)
                 continue
-        outcome: Outcome = yield from search(on_network_of(start, run), bounds, too_large)
+            patience = max(LEAST_PATIENCE, PATIENCE_FACTOR * start.cost.seconds if is_main else 0)
+            run = replace(run, limit=int(2 * affordable), bounded_limit=int(2 * affordable), patience=patience)
+        # A search that is higher in other bounds too says little about the cost of the next value.
+        alike = [known for known in earlier if _is_alike(bounds, known.run.parameters, parameters, name)]
+        usable = [known for known in alike if not (is_main and known.is_exhaustive)]
+        outcome: Outcome = yield from search(on_network_of(start, run), Known(usable, bounds.only_pruning))
         if outcome.is_skipped and not outcome.run.left_out:
             break
-        generated = outcome.result.generated_states if outcome.result is not None else 0
-        budget -= max(min(generated, run.limit), LEAST_CHARGE)
-        if outcome.is_exhaustive and is_main:
-            growth[name] = outcome.cost.seconds / start.cost.seconds if parameters == step and start.cost.seconds else 0
-            start = outcome
-        elif parameters != step:
+        seconds -= outcome.cost.seconds + (0 if any(outcome is known for known in usable) else setup)
+        if outcome.result is not None and outcome.is_exhaustive and may_go_on:
+            if parameters == step and start.cost.seconds:
+                growth[name] = outcome.cost.seconds / start.cost.seconds
+            start, result = outcome, outcome.result
+            reached = bounds.of_search(result)
+            current = reached if is_main else bounds.raise_to(parameters, {name: reached[name]})
+        elif outcome.has_checked_rest and not is_main and name not in bounds.clusters:
+            current = parameters  # a property that fails initially must not hide a bug of the others
+        elif parameters != step and outcome.cost.seconds < (run.patience or math.inf):
             careful.add(name)
         else:
-            dropped.add(name)
-
-
-def _next_bounds(bounds: Bounds, current: Parameters, name: str, may_double: bool) -> Parameters:
-    step = bounds.increase(current, name)
-    if may_double and name in bounds.only_pruning and bounds.roles[name] is not ParameterRole.SYMBOLS:
-        return bounds.raise_to(step, {name: min(2 * current[name], MAX_DOUBLED)})
-    return step
+            rising.remove(name)
+    return start
 
 
 def _is_alike(bounds: Bounds, one: Parameters, other: Parameters, raised: str) -> bool:
@@ -158,13 +118,11 @@ def _is_alike(bounds: Bounds, one: Parameters, other: Parameters, raised: str) -
     return all(one[name] == other[name] for name in one if name not in ignored)
 
 
-def _is_allowed(bounds: Bounds, current: Parameters, higher: Parameters, name: str) -> bool:
-    """Return whether the model accepts a raise, and a default check goes that high."""
-    is_group = bounds.roles[name] in (ParameterRole.CLUSTER, ParameterRole.SYMBOLS)
-    most: int = max(
-        MAX_MEMBERS if is_group else MAX_DOUBLED, bounds.given[name] + (1 if name in bounds.clusters else 2)
-    )
-    return higher != current and higher[name] <= most
+def _highest(bounds: Bounds, name: str) -> int:
+    declared: int = bounds.given[name]
+    if name in bounds.clusters:
+        return max(MAX_MEMBERS, declared + 1)
+    return max(MAX_MEMBERS if bounds.roles[name] is ParameterRole.SYMBOLS else MAX_DOUBLED, declared + 2)
 
 
 def keeps_majorities(bounds: Bounds, lower: Parameters, higher: Parameters) -> bool:

@@ -101,10 +101,11 @@ def _series(query: SearchQuery, bounds: Bounds, rows: Sequence[SearchRow], starr
     is_unbounded = query.any_messages and has_messages(query.program) and not isinstance(query.program.network, Fifo)
     ignored = {name: bounds.given[name] for name in bounds.on_messages if is_unbounded}
     is_leader_change = rows[0].purpose == LEADER_CHANGE
-    if is_leader_change:
-        has_leaders = bounds.rounds or any(name in bounds.majorities for name in bounds.clusters)
-        if not has_leaders or is_within(resolve(bounds, rows[0].corner), bounds.given):
-            return
+    has_voters = any(name in bounds.majorities for name in bounds.clusters)
+    if is_leader_change and (
+        not (bounds.rounds or has_voters) or is_within(resolve(bounds, rows[0].corner), bounds.given)
+    ):
+        return
     if rows[0].purpose == NEXT and not is_small(query.program):  # a search this small is not worth compiling
         return
     stand_ins = []
@@ -128,7 +129,9 @@ def _series(query: SearchQuery, bounds: Bounds, rows: Sequence[SearchRow], starr
             if is_leader_change:  # walks can afford the declared lengths
                 parameters = resolve(bounds, row.corner._replace(items="."))
             roomy = lower_until_cheap(bounds, with_room(bounds, parameters, 0))
-            stand_ins.append(Walks(roomy, row.purpose, count=row.walks, replaces=parameters))
+            # They bring a warning that no search had a second leader, which a model without voters may not have at all.
+            purpose = TOGETHER if is_leader_change and not has_voters else row.purpose
+            stand_ins.append(Walks(roomy, purpose, count=row.walks, replaces=parameters))
     yield from stand_ins
 
 
@@ -193,7 +196,9 @@ def change_leader(attempts: Sequence[Run]) -> Series:
     """Try each way to cover a change of leader until one does. Only the last search is worth a bounded network."""
     for number, run in enumerate(attempts):
         outcome: Outcome = yield run
-        if outcome.unconfirmed or (outcome.bounded and isinstance(attempts[number + 1], Walks)):
+        if outcome.unconfirmed or (
+            outcome.bounded and not any(isinstance(later, Search) for later in attempts[number + 1 :])
+        ):
             outcome = yield from search_bounded(outcome)
         if outcome.unfinished or (outcome.is_exhaustive and not (outcome.result is None or outcome.result.doubts)):
             return

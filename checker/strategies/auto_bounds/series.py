@@ -10,7 +10,6 @@ from ...core.runs import Outcome, Run, Search, Walks, covers, is_within
 from ..bounds.choices import Bounds
 from ..unbounded_network import CAPACITY_FACTOR
 from .budget import Series
-from .corners import is_costly
 from .overtime import persist
 
 R = TypeVar("R", bound=Run)
@@ -63,12 +62,10 @@ class Known(NamedTuple):
 NOTHING_KNOWN = Known()
 
 
-def search(run: Search, bounds: Bounds, known: Known = NOTHING_KNOWN) -> Series:
+def search(run: Search, known: Known = NOTHING_KNOWN) -> Series:
     """Run a search, on a bounded network if the unbounded one cannot decide it. Return the last outcome."""
     if earlier := known.answer(run):
         return earlier
-    if is_costly(bounds, run.parameters):
-        run = replace(run, left_out="some searches at higher bounds, whose steps have too many choices", allowance=0)
     outcome: Outcome = yield run
     if outcome.bounded:
         outcome = yield from search_bounded(outcome)
@@ -105,7 +102,7 @@ def follow(runs: Sequence[Run], bounds: Bounds, earlier: Outcome | None = None, 
     only_pruning, rest = bounds.only_pruning, [each for each in runs if not known.rules_out(each)]
     while rest := [each for each in rest if earlier is None or _is_open(each, earlier, only_pruning)]:
         run = rest.pop(0)
-        earlier = (yield from search(run, bounds, known)) if isinstance(run, Search) else (yield run)
+        earlier = (yield from search(run, known)) if isinstance(run, Search) else (yield run)
         if isinstance(run, Search) and run.any_messages and not _is_unbounded(earlier):
             rest = [
                 on_network_of(earlier, each) if is_within(run.parameters, each.parameters) else each for each in rest

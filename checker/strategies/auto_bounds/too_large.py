@@ -28,14 +28,14 @@ def search_below(bounds: Bounds, initial: Search) -> Series:
     names = [name for name in bounds.order if best[name] < bounds.given[name]]
     names.sort(key=lambda name: bounds.roles[name] is ParameterRole.FAULTS)
     run = Search(best, "lower bounds", any_messages=initial.any_messages, limit=LOWER_LIMIT, bounded_limit=LOWER_LIMIT)
-    if not names or not (yield from search(run, bounds)).is_exhaustive:
+    if not names or not (yield from search(run)).is_exhaustive:
         return
     while names:
         name = names.pop(0)
         higher = bounds.raise_to(best, {name: min(2 * best[name] or 1, bounds.given[name])})
         if higher in (best, bounds.given):
             continue
-        outcome: Outcome = yield from search(replace(run, parameters=higher), bounds)
+        outcome: Outcome = yield from search(replace(run, parameters=higher))
         if outcome.is_exhaustive:
             best = higher
             names.append(name)

@@ -267,7 +267,7 @@ class Bounds:
             if name in self.reasons:
                 yield name, self.reasons[name]
             elif name in self.times:
-                yield name, "it sets a duration"
+                yield name, "timing"
             elif name not in without_derived(type(self.protocol), self.given):
                 yield name, "derived"
             else:
