@@ -14,6 +14,8 @@ from itertools import accumulate, islice
 from pathlib import Path
 from typing import NamedTuple
 
+from ...models.language import ModelError
+
 MAX_BYTES = 256 << 20
 LISTINGS = 64
 """The mean number of checks of a cache's size while as much is written as it holds. Each reads thousands of files."""
@@ -37,9 +39,9 @@ class Cache:
     other user can write it. The folder may hold other files too: they are never deleted and do not count.
     """
 
-    def __init__(self, folder: Path | None, most: int = MAX_BYTES) -> None:
+    def __init__(self, folder: Path | None, most: int | None = None) -> None:
         self.folder = folder
-        self.most = most
+        self.most = default_limit() if most is None else most
 
     def get(self, key: str) -> bytes | None:
         """Return an entry, or None. Delete a damaged entry."""
@@ -197,6 +199,17 @@ def default_folder() -> Path | None:
         base = os.environ.get("XDG_CACHE_HOME") if sys.platform != "darwin" else None
         return (Path(base) if base else Path.home() / caches) / "quorate"
     return None
+
+
+def default_limit() -> int:
+    """Return the bytes that the cache may take. Raises: `ModelError` if $QUORATE_CACHE_MIB is no positive number."""
+    chosen = os.environ.get("QUORATE_CACHE_MIB", "").strip()
+    if not chosen:
+        return MAX_BYTES
+    if not chosen.isdecimal() or int(chosen) == 0:
+        what = f"QUORATE_CACHE_MIB is {chosen!r}, which is not a positive whole number"
+        raise ModelError("bad-option", what, instead="give the size of the cache in MiB, such as 1024, or unset it")
+    return int(chosen) << 20
 
 
 @once

@@ -16,6 +16,7 @@ from quorate.checker.engines.native.dialect import backend
 from quorate.checker.engines.native.dialect import cache as caches
 from quorate.checker.engines.native.dialect.cache import Cache, default_folder, key_of
 from quorate.checker.runtime import cache as storage
+from quorate.models.language import ModelError
 
 
 def only_file(folder: Path) -> Path:
@@ -191,6 +192,14 @@ def test_two_processes_share_a_folder(tmp_path: Path) -> None:
     assert [p.wait() for p in processes] == [0, 0]
     assert all(Cache(tmp_path).get(f"k{n}") for n in range(5))
     assert len(list(tmp_path.iterdir())) == 5
+
+
+def test_the_environment_sets_the_size(tmp_path, monkeypatch) -> None:
+    monkeypatch.setenv("QUORATE_CACHE_MIB", "3")
+    assert Cache(tmp_path).most == 3 << 20
+    monkeypatch.setenv("QUORATE_CACHE_MIB", "1G")
+    with pytest.raises(ModelError, match="QUORATE_CACHE_MIB"):
+        Cache(tmp_path)
 
 
 def test_a_key_depends_on_every_part() -> None:

@@ -107,6 +107,11 @@ def test_it_gets_every_style_of_walk_but_no_smaller_cluster():
     assert min(run.parameters["makers"] for run in walks) == 2
 
 
+def test_rows_that_come_to_the_same_bounds_keep_the_most_walks():
+    [high] = (run for run in plan(Climb()).walks if run.parameters["height"] == 15 and not run.focus.seeks_values)
+    assert high.count == 32_768
+
+
 class Limited(Factory):
     @fits
     def is_supported(self) -> bool:

@@ -49,7 +49,7 @@ MANY_ROUNDS, MANY_ROUND_WALKS = 4, 16_384
 MANY_ROUND_SERIES, MANY_ROUND_RUNS = 2, 5
 """The series of those runs, and the runs in each. One in four finds a fork in HotStuff."""
 
-LOWER_PARTS = (2 / 3, 1 / 3, 1 / 6, 0)
+LOWER_PARTS = (2 / 3, 1 / 3, 1 / 6, 1 / 16)
 """The parts of the raise to try if a set of values is too wide for the native engine. Each try costs a compilation."""
 
 

@@ -67,7 +67,9 @@ def plan_required(query: SearchQuery, bounds: Bounds, seed: int) -> Required:
     seeds = count(seed << 32)
     walks: dict[tuple[object, ...], Walks] = {}
     for batch in _walks(query, bounds):
-        walks.setdefault((batch.focus, *batch.parameters.values()), batch)
+        key = batch.focus, *batch.parameters.values()
+        if key not in walks or walks[key].count < batch.count:
+            walks[key] = batch
     seeded_walks = [replace(run, seed=next(seeds)) for run in walks.values()]
     planned: list[Run] = []
     by_purpose: dict[str, list[list[Run]]] = {}
@@ -102,9 +104,9 @@ def _series(query: SearchQuery, bounds: Bounds, rows: Sequence[SearchRow], starr
     ignored = {name: bounds.given[name] for name in bounds.on_messages if is_unbounded}
     is_leader_change = rows[0].purpose == LEADER_CHANGE
     has_voters = any(name in bounds.majorities for name in bounds.clusters)
-    if is_leader_change and (
-        not (bounds.rounds or has_voters) or is_within(resolve(bounds, rows[0].corner), bounds.given)
-    ):
+    if is_leader_change and not (bounds.rounds or has_voters):
+        return
+    if is_leader_change and is_within(resolve(bounds, rows[0].corner), bounds.given):
         return
     if rows[0].purpose == NEXT and not is_small(query.program):  # a search this small is not worth compiling
         return
@@ -159,16 +161,15 @@ def plan_walks(bounds: Bounds, row: WalkRow, starred: str = "", base: Parameters
     """Return the walks of a row, as high as their steps stay cheap. `base` has the cluster sizes, if not the row."""
     style, parameters = STYLES[row.purpose], resolve(bounds, row.corner, starred)
     if base is not None:
-        parameters = bounds.raise_to(
-            base, {name: parameters[name] for name in bounds.order if name not in bounds.clusters}
-        )
+        others = [name for name in bounds.order if name not in bounds.clusters]
+        parameters = bounds.raise_to(base, {name: parameters[name] for name in others})
     elif row.corner.faults != ".":
         for name in bounds.all_correct:
             parameters = bounds.increase(parameters, name)
     wanted = with_room(bounds, parameters, style.messages)
     parameters = lower_until_cheap(bounds, wanted)
     lowered = [name for name in bounds.order if parameters[name] < wanted[name]]
-    shortfall = f"some walks at higher {', '.join(lowered)}, whose steps have too many choices" if lowered else ""
+    left_out = f"some walks at higher {', '.join(lowered)}, whose steps have too many choices" if lowered else ""
     steps, walks = style.steps, row.walks
     if row.purpose in (PHASES, CORNER):
         parameters = shorten_until_small(bounds, parameters, MAX_WORDS if row.purpose == PHASES else math.inf)
@@ -177,7 +178,7 @@ def plan_walks(bounds: Bounds, row: WalkRow, starred: str = "", base: Parameters
     # No timer expires within a round, so a model with timers gains more from its handovers.
     if row.purpose == ROUNDS and row.corner.faults == "." and bounds.program.timing is not None:
         walks //= 8
-    return Walks(parameters, row.purpose, count=walks, steps=steps, focus=style.focus, left_out=shortfall)
+    return Walks(parameters, row.purpose, count=walks, steps=steps, focus=style.focus, left_out=left_out)
 
 
 def list_unplanned(query: SearchQuery, bounds: Bounds) -> Iterator[str]:
@@ -196,9 +197,8 @@ def change_leader(attempts: Sequence[Run]) -> Series:
     """Try each way to cover a change of leader until one does. Only the last search is worth a bounded network."""
     for number, run in enumerate(attempts):
         outcome: Outcome = yield run
-        if outcome.unconfirmed or (
-            outcome.bounded and not any(isinstance(later, Search) for later in attempts[number + 1 :])
-        ):
+        is_last_search = not any(isinstance(later, Search) for later in attempts[number + 1 :])
+        if outcome.unconfirmed or (outcome.bounded and is_last_search):
             outcome = yield from search_bounded(outcome)
         if outcome.unfinished or (outcome.is_exhaustive and not (outcome.result is None or outcome.result.doubts)):
             return

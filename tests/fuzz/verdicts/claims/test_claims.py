@@ -9,8 +9,8 @@ from quorate.checker.pipeline import execute, plan
 from quorate.checker.reduction import crashes
 from quorate.checker.reduction.monotonicity import MonotonicityScope
 from quorate.checker.strategies import unbounded_network
-from quorate.checker.strategies.auto_bounds import raising
-from quorate.checker.strategies.bounds.choices import Bounds
+from quorate.checker.strategies.auto_bounds import driver, raising, table
+from quorate.checker.strategies.auto_bounds.required import Required
 from quorate.checker.strategies.vacuity import progress as dead_candidates
 from quorate.models.semantics import lineage
 
@@ -35,10 +35,16 @@ def test_every_claim_matches_the_oracle(trap, tmp_path):
     assert_mostly_decided(counts, "subclass", 0.3)
 
 
+def without_depth(patch):
+    """Drop the runs that would find the bug anyway, and so leave no pass whose claim could be untrue."""
+    patch.setattr(raising, "CHEAP_SECONDS", 0)
+    patch.setattr(table, "WALKS", table.WALKS[:3])
+
+
 def every_bound_only_prunes(patch):
     patch.setattr(ParameterUses, "only_pruning", lambda self, **_: {each.parameter for each in self.all})
-    patch.setattr(raising, "CHEAP_SECONDS", 0)
-    patch.setattr(Bounds, "computed", [])
+    patch.setattr(driver, "plan_required", lambda *_: Required((), (), ()))
+    without_depth(patch)
 
 
 def any_crashes_as_requested(patch):
@@ -48,6 +54,7 @@ def any_crashes_as_requested(patch):
         return replace(result, parameters=unbounded_network.with_any(result.parameters, names))
 
     patch.setattr("quorate.checker.strategies.perform.check_unbounded", check)
+    without_depth(patch)
 
 
 def assertions_are_alike(patch):
