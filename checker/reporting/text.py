@@ -242,7 +242,7 @@ def _automatic_bounds_rows(result: Result, coverage: Coverage) -> Iterator[tuple
     if coverage.up_to and not result.violations:
         yield "up to", coverage_text.describe_lower(coverage)
     if coverage.reasons and not result.violations:
-        yield "not raised", coverage_text.describe_kept(coverage)
+        yield "fixed", coverage_text.describe_kept(coverage)
 
 
 def format_raised(result: Result, coverage: Coverage) -> str:

@@ -12,7 +12,7 @@ import pytest
 from quorate.checker import check_for
 from quorate.checker.core.results.claims import build_coverage
 from quorate.checker.core.runs import Log, Search, Walks
-from quorate.checker.reporting import brief, coverage_text, result_json
+from quorate.checker.reporting import brief, coverage_text, result_json, text
 from quorate.checker.strategies.auto_bounds.corners import is_costly
 from quorate.checker.strategies.auto_bounds.driver import AutomaticCheck
 from quorate.checker.strategies.traces import shrinking
@@ -139,6 +139,20 @@ def test_only_the_bound_that_makes_a_step_costly_is_lowered():
     assert any((run.parameters["shifts"], "serials" in run.left_out) == (15, True) for run in walks)
 
 
+class Brancher(Maker):
+    @action
+    def branch(self, serial: Serial, ancestors: frozenset[Annotated[int, Range(1, "serials")]]) -> None:
+        self.serial = min(serial, len(ancestors))
+
+
+@pytest.mark.parametrize(("declared", "walked", "is_lowered"), [(5, 9, False), (6, 8, True)])
+def test_walks_of_many_rounds_reach_nine_with_a_set_of_rounds_and_say_if_they_stay_lower(declared, walked, is_lowered):
+    protocol = Factory.with_process(Brancher)(serials=declared)
+    check = AutomaticCheck(query_of(protocol), bounds_of(protocol), 0)
+    run = next(each for each in check.endless_walks(0) if each.purpose == "many rounds")
+    assert (run.parameters["serials"], "serials" in run.left_out) == (walked, is_lowered)
+
+
 def test_a_search_with_costly_steps_does_not_start():
     check = AutomaticCheck(query_of(RECALLS()), bounds_of(RECALLS()), 0)
     [outcome] = check.perform(Search(RECALLS(serials=15).parameters, "", limit=10), math.inf)
@@ -149,9 +163,10 @@ def test_the_summary_has_the_highest_bounds_of_the_walks_and_the_reason_for_each
     keep_only(monkeypatch, lambda run: run.parameters["makers"] == 3 and isinstance(run, Search), walks_far=True)
     result = check_for(Factory(), recovery=False)
     rows = [line.partition("  ") for line in brief.report(result, str).splitlines()]
-    lines = {label: text.strip() for label, _, text in rows}
+    lines = {label: content.strip() for label, _, content in rows}
     assert "up to buyers=5 makers=5 serials=15 shifts=15 colours=5 crashes=15 (" in lines["simulated"]
     assert lines["not raised"] == "unused (a constant)"
+    assert "fixed     unused (a constant)" in text.report(result).splitlines()
     assert all(f"{name}=" in lines["also"] for name in Factory().parameters)
     assert result_json.as_data(result)["coverage"]["reasons"] == {"unused": "a constant"}
 

@@ -37,8 +37,11 @@ FIT = "fit"
 MAX_OVERTAKEN = 64
 """The highest number that a counter is raised above. A walk would need thousands of steps for more."""
 
-MAX_CHOICES, MAX_CHOICE_RATIO = 4096, 16
-"""The arguments and forged messages that raised bounds may have: this many, or this multiple of the declared ones."""
+MAX_CHOICES, MAX_CHOICE_RATIO = 8192, 16
+"""The arguments and forged messages that raised bounds may have: this many, or this multiple of the declared ones.
+
+A fork in HotStuff takes nine views. If a block is the set of its ancestors' views, those have 6,144.
+"""
 
 MAX_WORDS = 48
 """The size of a state above which long walks use shorter sequences, to fit more states in their archive."""

@@ -27,8 +27,8 @@ from ..changes import Change
 from ..query import SearchQuery
 from ..unbounded_network import has_messages
 from .budget import Part, Series, usual_allowance, weigh
-from .corners import FIT, HIGH, Corner, lower_until_cheap, with_room
-from .required import plan_walks
+from .corners import FIT, HIGH, Corner
+from .required import afford, plan_walks
 from .table import CORNER, PHASES, ROUNDS, STYLES, VALUES, WalkRow
 
 HARM = WalkRow(PHASES, Corner("5+", ".", "15+", "5+", "15+", ".", ".", "."), 32_768)
@@ -157,9 +157,9 @@ class LongWalks:
         names = [name for name in (bounds.rounds, *bounds.other_ranges) if name and given[name] >= MANY_ROUNDS]
         raised = bounds.raise_to(given, {name: min(2 * given[name] - 1, 15) for name in names})
         if has_messages(self._query.program) and raised != given and style.focus:
-            parameters = lower_until_cheap(bounds, with_room(bounds, raised, style.messages))
-            focus = replace(style.focus, is_frugal=True)
-            yield Walks(parameters, "many rounds", count=MANY_ROUND_WALKS, steps=style.steps, focus=focus)
+            parameters, left_out = afford(bounds, raised, style.messages)
+            run = Walks(parameters, "many rounds", count=MANY_ROUND_WALKS, steps=style.steps, left_out=left_out)
+            yield replace(run, focus=replace(style.focus, is_frugal=True))
 
     def _after_broken_rule(self) -> Iterator[Walks]:
         if self._broken_rule is not None and self._broken_rule.moments[-1].state is not None:

@@ -154,7 +154,16 @@ def _walks(query: SearchQuery, bounds: Bounds) -> Iterator[Walks]:
     usual = resolve(bounds, table.WALKS[1].corner._replace(voters="."))
     for name in filter(bounds.byzantine.__contains__, bounds.clusters):
         for larger in (bounds.byzantine[name].padded(type(bounds.protocol), usual), bounds.increase(usual, name)):
-            yield Walks(lower_until_cheap(bounds, with_room(bounds, larger, 0)), WIDER, count=table.WALKS[0].walks)
+            parameters, left_out = afford(bounds, larger, 0)
+            yield Walks(parameters, WIDER, count=table.WALKS[0].walks, left_out=left_out)
+
+
+def afford(bounds: Bounds, parameters: Parameters, messages: int) -> tuple[Parameters, str]:
+    """Return the parameters for walks with cheap steps and room for `messages` each, and what that leaves out."""
+    wanted = with_room(bounds, parameters, messages)
+    cheap = lower_until_cheap(bounds, wanted)
+    lowered = [name for name in bounds.order if cheap[name] < wanted[name]]
+    return cheap, f"some walks at higher {', '.join(lowered)}, whose steps have too many choices" if lowered else ""
 
 
 def plan_walks(bounds: Bounds, row: WalkRow, starred: str = "", base: Parameters | None = None) -> Walks:
@@ -166,10 +175,7 @@ def plan_walks(bounds: Bounds, row: WalkRow, starred: str = "", base: Parameters
     elif row.corner.faults != ".":
         for name in bounds.all_correct:
             parameters = bounds.increase(parameters, name)
-    wanted = with_room(bounds, parameters, style.messages)
-    parameters = lower_until_cheap(bounds, wanted)
-    lowered = [name for name in bounds.order if parameters[name] < wanted[name]]
-    left_out = f"some walks at higher {', '.join(lowered)}, whose steps have too many choices" if lowered else ""
+    parameters, left_out = afford(bounds, parameters, style.messages)
     steps, walks = style.steps, row.walks
     if row.purpose in (PHASES, CORNER):
         parameters = shorten_until_small(bounds, parameters, MAX_WORDS if row.purpose == PHASES else math.inf)
