@@ -1,4 +1,4 @@
-"""How a model is spelled does not decide whether the default check finds its bug."""
+"""Tests that the default check still finds a bug after harmless rewrites of the model's source."""
 
 import pytest
 

@@ -75,7 +75,7 @@ class Bounds:
     fixed_rounds: str | None = None
     """The bound on the round number, if it counts as a protocol constant."""
     reasons: Mapping[str, str] = field(default_factory=dict)
-    """Why some of the clusters and bounds count as protocol constants."""
+    """The reason, printed in the summary, for each cluster size or bound that is treated as a protocol constant."""
     deadlock: bool = False
     """Whether deadlocks are checked, so that even a guard's limit does more than prune."""
 
