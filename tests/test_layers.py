@@ -31,7 +31,14 @@ ENGINE_IMPORTS = {
     "native": [],
     "native/dialect": [],
     "native/layout": [],
-    "native/lower": ["native/contract", "native/isolation", "native/step_notes", "native/dialect", "native/layout"],
+    "native/lower": [
+        "native/contract",
+        "native/isolation",
+        "native/step_notes",
+        "native/recovery_notes",
+        "native/dialect",
+        "native/layout",
+    ],
     "native/engine": ["native/contract", "native/isolation", "native/step_notes", "native/dialect", "native/tiering"],
 }
 

@@ -8,6 +8,7 @@ import inspect
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import lru_cache
+from importlib import import_module
 from pathlib import Path
 
 from ..models.language import ModelError, heard
@@ -18,14 +19,20 @@ from ..models.language.recovery import recovery_goals
 from ..models.semantics import Property, State, Step, System
 from ..models.semantics.inbox import Inbox
 from ..models.semantics.recovery import RecoveryChecker, RecoveryScope, Stuck
+from ..models.semantics.recovery.stall import Stall, find_stall
 from ..models.semantics.timers.timing import declared_only, is_generated_file
-from .formatting import format_encoded
+from .formatting import format_encoded, format_encoded_step
 from .moments import Reason
 from .show import format_source_path, show
+from .steps import encode_step
 from .values import encode
 from .why import StopSite, explain, explain_guard
 
 MAX_GUARDS = 5
+MAX_STALL_STEPS = 16
+
+PROVIDER = "..checker.strategies.recovery.machine_code"
+"""The module whose `MachineSearches` continue in machine code where the reference engine would be too slow."""
 
 _MODELS = Path(__file__).parent.parent / "models"
 
@@ -37,24 +44,31 @@ def recovery_checker(system: System, name: str, scope: RecoveryScope) -> Recover
     if name not in goals:
         what = f"{type(system.protocol).__name__} has no recovery goal {name}"
         raise ModelError("unknown-property", what, instead=suggest_names(name, list(goals)))
-    return RecoveryChecker(system, goals[name], scope)
+    searches = import_module(PROVIDER, __package__).MachineSearches(system.protocol)
+    return RecoveryChecker(system, goals[name], scope, searches.make)
 
 
 def explain_stuck(system: System, name: str, scope: RecoveryScope, state: State) -> tuple[Reason, ...]:
     """Explain under which conditions a state is stuck, which part of the goal stays false, and what blocks it."""
-    stuck = recovery_checker(system, name, scope).find_stuck(state)
+    checker = recovery_checker(system, name, scope)
+    stuck = checker.find_stuck(state)
     if stuck is None:
         return ()
-    return _summarise(stuck), _describe_dead_end(stuck), *_explain_goal(stuck), *_list_guards(stuck)
+    has_lost_messages = bool(system.under_way(state)) and not stuck.search.system.keeps_messages
+    summary = _summarise(stuck, needs_loss=has_lost_messages and not checker.is_stuck_with_messages(state, stuck.down))
+    stall = find_stall(stuck.search, stuck.start)
+    return summary, *_describe_stall(stuck, stall), *_explain_goal(stuck, stall), *_list_guards(stuck, stall)
 
 
-def _summarise(stuck: Stuck) -> Reason:
+def _summarise(stuck: Stuck, *, needs_loss: bool) -> Reason:
+    recovery = stuck.search.system
     conditions = [f"{ref} stays down" for ref in stuck.down]
-    faulty = stuck.system.system.faulty(stuck.system.decode(stuck.dead_end[0]))
-    conditions += [f"the faulty {ref} stays silent" for ref in stuck.system.system.refs if ref in faulty]
-    conditions += [] if stuck.system.keeps_messages else ["the messages in flight are lost"]
+    faulty = recovery.system.faulty(recovery.decode(stuck.start[0]))
+    conditions += [f"the faulty {ref} stays silent" for ref in recovery.system.refs if ref in faulty]
+    if needs_loss:
+        conditions.append("the messages in flight are lost")
     provided = f" if {' and '.join(conditions)}" if conditions else ""
-    provided += f", without {' and '.join(stuck.system.system.without)}" if stuck.system.system.without else ""
+    provided += f", without {' and '.join(recovery.system.without)}" if recovery.system.without else ""
     return Reason(f"no recovery is possible after the last step{provided} ({_describe_certainty(stuck)})", "", 0)
 
 
@@ -66,9 +80,19 @@ def _describe_certainty(stuck: Stuck) -> str:
     return f"suspected: {'; '.join(doubts) or 'a bound may have limited the search'}"
 
 
-def _describe_dead_end(stuck: Stuck) -> Reason:
-    bindings = list_changed_fields(stuck.system.system, stuck.system.decode(stuck.dead_end[0]), stuck.down)
-    return Reason("recovery stalls in a state such as this", "", 0, bindings)
+def _describe_stall(stuck: Stuck, stall: Stall) -> Iterator[Reason]:
+    system = stuck.search.system.system
+    fields = list_changed_fields(system, stuck.search.system.decode(stall.ends[0]), stuck.down)
+    if not stall.steps:
+        yield Reason("recovery stalls in this state", "", 0, fields)
+        return
+    steps = [format_encoded_step(encode_step(system, step)) for step in stall.steps]
+    rows = [(f"+{number}", step) for number, step in enumerate(steps, 1)]
+    if len(rows) > MAX_STALL_STEPS:
+        half = MAX_STALL_STEPS // 2
+        rows[half:-half] = [(f"+{half + 1} to +{len(rows) - half}", "...")]
+    yield Reason("the attempt that gets furthest takes these steps", "", 0, tuple(rows))
+    yield Reason("it stalls in this state", "", 0, fields)
 
 
 def list_changed_fields(system: System, state: State, down: Sequence[object]) -> tuple[tuple[str, str], ...]:
@@ -88,8 +112,8 @@ def list_changed_fields(system: System, state: State, down: Sequence[object]) ->
     return tuple((name, text or "its initial state") for name, text in changed.items() if text or name != "shared")
 
 
-def _explain_goal(stuck: Stuck) -> Iterator[Reason]:
-    system, node = stuck.system, stuck.dead_end[0]
+def _explain_goal(stuck: Stuck, stall: Stall) -> Iterator[Reason]:
+    system, node = stuck.search.system, stall.ends[0]
     if system.lacks_probe(node):
         yield Reason("no process accepts a new request", "", 0)
     else:
@@ -97,12 +121,12 @@ def _explain_goal(stuck: Stuck) -> Iterator[Reason]:
         yield from explain(Property(system.goal.name, system.goal.method, lambda each: each.protocol), view)
 
 
-def _list_guards(stuck: Stuck) -> Iterator[Reason]:
+def _list_guards(stuck: Stuck, stall: Stall) -> Iterator[Reason]:
     """Yield the failing guards in the user's code or, failing that, those of actions that no process can take.
 
     Each action has one: that of the process and the arguments that get furthest.
     """
-    system, node = stuck.system, stuck.dead_end[0]
+    system, node = stuck.search.system, stall.ends[0]
     state, reset = system.decode(node), []
     blocked: dict[tuple[str, bool], tuple[Step, StopSite]] = {}
     enabled: set[str] = set()

@@ -1,20 +1,16 @@
-"""The options of the recovery check: its goals, the search for start states, and the bounds to sample."""
+"""The options of the recovery check: its goals, the search for start states, and its schedule."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from dataclasses import replace
 
 from ...models.language import ModelError, Protocol
 from ...models.language.recovery import RecoveryGoal, goal_functions, recovery_goals
-from ..core import Parameters
-from ..ir import Program
+from ..core import Ceiling
 from ..ir.changes import changed_classes, unchanged_protocols
-from ..ir.roles import ParameterRole
 from ..runtime.deadline import Deadline
-from ..strategies.auto_bounds.required import is_small
 from ..strategies.bounds.choices import Bounds
-from ..strategies.recovery.search import RecoveryBudget
+from ..strategies.recovery.schedule import RecoverySchedule
 from .budget import share_seconds
 from .plan import Plan, choose_bounds, plan_searches
 from .request import BoundsMode, CheckRequest
@@ -84,25 +80,10 @@ def plan_enumeration(protocol: Protocol, request: CheckRequest, goal: RecoveryGo
     return replace(planned, properties=(), request=request, main=main, safety=None)
 
 
-def plan_budget(protocol: Protocol, program: Program, request: CheckRequest, share: float) -> RecoveryBudget:
-    """Return the effort for one goal: exhaustive with fixed bounds, and otherwise limited and with sampling."""
+def plan_schedule(plan: Plan, ceiling: Ceiling, request: CheckRequest, share: float) -> RecoverySchedule | None:
+    """Return the runs of one goal with automatic bounds, or None if it has only one search."""
     if choose_bounds(request) is BoundsMode.FIXED or request.begin:
-        return RecoveryBudget(None, None, request.seed)
+        return None
     seconds = share_seconds(request, share)
-    wider = {tuple(each.items()): type(protocol)(**each) for each in _widen(protocol, program, is_long=bool(seconds))}
-    return RecoveryBudget(list(wider.values()), None if seconds is None else Deadline.after(seconds), request.seed)
-
-
-def _widen(protocol: Protocol, program: Program, *, is_long: bool) -> Iterator[Parameters]:
-    """Yield wider bounds, each also with two voters, whose states are far cheaper to check."""
-    bounds = Bounds.of(program, protocol)
-    symbols = {name: bounds.given[name] for name, role in bounds.roles.items() if role is ParameterRole.SYMBOLS}
-    increases = [1]
-    if is_long:
-        increases.append(2)
-    for by in increases:
-        wide = bounds.update(bounds.widen(by), symbols)
-        yield from (bounds.resize(wide, bounds.resizable, 2), wide)
-    if is_small(program):  # its safety search gets far above the initial bounds
-        ranges = [name for name in bounds.order if not bounds.is_size(name)]
-        yield from (bounds.extend(ranges, by) for by in (2, 4) if ranges)
+    bounds = Bounds.of(ceiling.program, plan.protocol)
+    return RecoverySchedule(bounds, ceiling, request.seed, None if seconds is None else Deadline.after(seconds))

@@ -113,10 +113,21 @@ def _describe_simulation(result: Result) -> str:
 def _describe_recovery(recovery: RecoveryResult, safety: Parameters) -> str:
     """Describe a recovery check, naming only the bounds that differ from those of the safety check."""
     other = {name: value for name, value in recovery.parameters.items() if value != safety.get(name)}
-    scope = f"{recovery.goal}, with {format_bounds(other)}" if other else recovery.goal
+    lower = [
+        name for name, value in other.items() if type(value) is type(safety.get(name)) is int and value < safety[name]
+    ]
+    scope = recovery.goal
+    if other:
+        scope += f", {'only up to' if lower else 'with'} {format_bounds(other)}"
     parts = [f"{'all' if recovery.exhaustive else 'only the first'} {pluralise(recovery.states, 'state')}"]
-    parts += [f"{recovery.sampled:,} more sampled"] * bool(recovery.sampled)
-    parts += [f"{recovery.undecided:,} undecided"] * bool(recovery.undecided)
+    if recovery.sampled:
+        sampled = recovery.sampled_parameters.items()
+        higher = {name: value for name, value in sampled if recovery.parameters[name] not in (value, ANY)}
+        parts.append(f"{recovery.sampled:,} more sampled" + (f" up to {format_bounds(higher)}" if higher else ""))
+    if recovery.undecided:
+        parts.append(f"{recovery.undecided:,} undecided")
+    if recovery.fallback:
+        parts.append(f"on the reference engine because {recovery.fallback}")
     return f"{scope}: {', '.join(parts)}"
 
 

@@ -9,6 +9,7 @@ from typing import Any
 from ...traces import write
 from ...traces.moments import find_sentence
 from ..core import Coverage, Parameters, PartialSearch, Result, StartState, Violation
+from ..core.results.recovery import RecoveryResult
 from ..core.results.temporal import TemporalCoverage
 from ..loading.parameters import parameter_to_json
 
@@ -63,7 +64,7 @@ def _verdicts(result: Result) -> dict[str, Any]:
         "violation": violations[0] if violations else None,
         "violations": violations,
         "unconfirmed": result.unconfirmed and json.loads(write(result.unconfirmed)),
-        "recovery": [asdict(each) | {"parameters": _plain(each.parameters)} for each in result.recovery],
+        "recovery": [_describe_recovery(each) for each in result.recovery],
         "unchecked_goals": list(result.unchecked_goals),
         "temporal": result.temporal and _temporal(result.temporal),
         "warnings": list(result.warnings),
@@ -125,6 +126,11 @@ def _coverage(coverage: Coverage) -> dict[str, Any]:
 
 def _search(search: PartialSearch) -> dict[str, Any]:
     return {"changed": _plain(search.changed), "distinct_states": search.distinct_states, "depth": search.depth}
+
+
+def _describe_recovery(report: RecoveryResult) -> dict[str, Any]:
+    bounds = {"parameters": _plain(report.parameters), "sampled_parameters": _plain(report.sampled_parameters)}
+    return asdict(report) | bounds
 
 
 def _plain(parameters: Parameters) -> dict[str, bool | int | str]:

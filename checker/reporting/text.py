@@ -310,6 +310,8 @@ def format_unconfirmed(result: Result, render: Callable[[Trace], str] = EXPORTER
     if result.unconfirmed is None:
         return ""
     why = "without real times" if result.unconfirmed.is_impossible else "on a network that may repeat any message"
+    if result.unconfirmed.kind == "run":
+        why = "to a state from which no recovery was found"
     title = click.style(f"unconfirmed counterexample, {why}", bold=True)
     return f"{title}\n\n{render(result.unconfirmed).rstrip()}"
 

@@ -31,10 +31,10 @@ class FieldDeclaration:
 
     if not TYPE_CHECKING:  # mypy would take every attribute of this type for a descriptor
 
-        def __get__(self, instance: object, owner: type) -> FieldDeclaration:
-            """Report the read of a field that an instance lacks, if it was made to find out what a method reads."""
-            if report := getattr(instance, "_read_absent", None):
-                report(self)
+        def __get__(self, instance: object, owner: type) -> object:
+            """Ask for a field that an instance lacks, if it was made to find out what a method reads."""
+            if read := getattr(instance, "_read_absent", None):
+                return read(self)
             return self
 
     def __set_name__(self, owner: type, name: str) -> None:

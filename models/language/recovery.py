@@ -57,9 +57,9 @@ def recovery_goal(
     """Declare a protocol method as a goal that stays reachable from every state, once faults stop.
 
     `when(protocol)` is the precondition: states in which it is false need not recover. Up to `down` processes may stay
-    down for good; use `is_down` in the precondition to say which. With `probe`, each process is offered one new request
-    through its `@from_client` action, and the goal counts only after one has changed a field. With `idle`, no
-    such action is taken, so the goal must be reachable without a new request.
+    down for good: any of them, unless the precondition uses `is_down` to say which. With `probe`, each process is
+    offered one new request through its `@from_client` action, and the goal counts only after one has changed a field.
+    With `idle`, no such action is taken, so the goal must be reachable without a new request.
 
     Bounds that prune a step are raised during recovery. So are those in a guard or in the range of an argument, with a
     warning unless `headroom` names them. `resets_timer(protocol, process, senders)` disables the `@timer` actions of a
@@ -189,8 +189,8 @@ def _validate(goal: RecoveryGoal, cls: Any) -> RecoveryGoal:
     bounds = [name for name, value in cls._defaults.items() if parameter_type(value) is int]
     if not isinstance(goal.headroom, tuple) or not set(goal.headroom) <= set(bounds):
         raise reject(f"has headroom={goal.headroom!r}", f"give a tuple of integer parameters: {tuple(bounds)!r}")
-    if type(goal.down) is not int or goal.down < 0 or (goal.down and goal.when is None):
-        raise reject(f"has down={goal.down!r}", "give a number of processes, and say with when=... which may be down")
+    if type(goal.down) is not int or goal.down < 0:
+        raise reject(f"has down={goal.down!r}", "give the number of processes that may stay down, such as down=1")
     if goal.probe and goal.idle:
         raise reject("has both probe=True and idle=True", "keep one: probe offers a new request, and idle forbids it")
     return goal

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from ....traces.show import format_bounds
 from .coverage import ANY, Parameters
@@ -15,13 +15,13 @@ class RecoveryResult:
     goal: str
     """The name of the goal."""
     parameters: Parameters
-    """The bounds within which start states were enumerated, or those of the counterexample."""
+    """The highest bounds within which all start states were enumerated, or those of the counterexample."""
     states: int = 0
     """The start states within these bounds that met the precondition and were checked."""
     exhaustive: bool = False
     """Whether every reachable state within these bounds can recover."""
     sampled: int = 0
-    """The further start states, taken from random walks at wider bounds."""
+    """The further start states, taken from random walks and unfinished searches at higher bounds."""
     undecided: int = 0
     """The start states whose search ran out of budget."""
     certain: bool | None = None
@@ -30,6 +30,10 @@ class RecoveryResult:
     """The amount by which bounds were raised before a state counted as stuck."""
     down: tuple[str, ...] = ()
     """The processes that stay down in the counterexample."""
+    sampled_parameters: Parameters = field(default_factory=dict)
+    """The highest value of each bound among the sampled states."""
+    fallback: str = ""
+    """The reason that some states were checked on the slower reference engine, if machine code was wanted."""
 
     def __str__(self) -> str:
         if self.certain:
@@ -41,6 +45,8 @@ class RecoveryResult:
         if bounds:
             scope += f" ({bounds})"
         if self.sampled:
-            scope += f", and {self.sampled:,} sampled at wider bounds"
+            scope += f", and {self.sampled:,} sampled at higher bounds"
+        if self.fallback:
+            scope += f", on the reference engine because {self.fallback}"
         outcome = f"undecided in {self.undecided:,} of" if self.undecided else "reachable from"
         return f"{self.goal}: {outcome} {scope}"

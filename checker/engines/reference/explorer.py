@@ -24,6 +24,7 @@ from ...core import (
     unbounded_network,
 )
 from ...core.limits import charge_state
+from ...core.stored_state import PlainReader, StoredState
 from ...runtime.resources import available_memory, memory_used
 
 
@@ -39,6 +40,7 @@ class ReferenceExplorer:
         self._evaluator = problem.evaluator
         self._symmetry = problem.symmetry
         self._options = options
+        self._reader = PlainReader(problem.system)
         self._limits = replace(options.limits, memory=options.limits.memory or memory_used() + available_memory())
         self._findings = Findings(go_on=options.go_on, known_assertion=options.known_assertion)
         self._found: State | None = None
@@ -93,7 +95,7 @@ class ReferenceExplorer:
             charge_state(self._system, self.statistics.generated - generated)
 
     def _test_target(self, state: State) -> None:
-        if self._options.is_target and self._options.is_target(state):
+        if self._options.is_target and self._options.is_target(StoredState(self._reader, state)):
             self._report(Finding("run", "run", state))
 
     def _check(self, state: State) -> None:

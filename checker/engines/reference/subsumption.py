@@ -11,6 +11,7 @@ from typing import NamedTuple
 from ....models.semantics import Envelope, Outcome, State, Step, StepFailed, Tried
 from ....models.semantics.state import Locals
 from ...core import Finding, Options, Problem, Reduction, is_send_only, require_stuttering, without_messages
+from ...core.stored_state import StoredState
 from ...runtime.meter import STEP_SECONDS, charge
 from .explorer import ReferenceExplorer
 
@@ -105,7 +106,7 @@ class SubsumptionExplorer(ReferenceExplorer):
                 yield state
 
     def _test_target(self, state: State) -> None:
-        if self._options.is_target and self._options.is_target(self._decode(state)):
+        if self._options.is_target and self._options.is_target(StoredState(self._reader, self._decode(state))):
             self._report(Finding("run", "run", state))
 
     def _check(self, state: State) -> None:

@@ -23,6 +23,7 @@ from ...core import (
 )
 from ...core.counterexamples.finding import is_known_failure, name_by_place
 from ...core.limits import charge_state
+from ...core.stored_state import PlainReader, StoredState
 
 Choice = tuple[Step, State]
 """A step and its successor state."""
@@ -38,6 +39,7 @@ class Walker:
     def __init__(self, problem: Problem, options: Options, walks: WalkOptions) -> None:
         self._problem = problem
         self._options = options
+        self._reader = PlainReader(problem.system)
         self._walks = walks
         self._random = random.Random(walks.seed)
         self._visited: set[State] = set()
@@ -87,7 +89,7 @@ class Walker:
         if choices:
             weights = [self._weights[step.title] for step, _ in choices]
             self._enter(*self._random.choices(choices, weights)[0])
-        return bool(choices) and finding is None
+        return bool(choices) and self._found is None
 
     def _with_path(self, finding: Finding) -> Finding:
         named = name_by_place(finding, self._options.known_assertion)
@@ -119,8 +121,9 @@ class Walker:
     def _enter(self, step: Step, state: State) -> None:
         self._path.append(state)
         self._visited.add(state)
-        if self._options.is_target:
-            self._options.is_target(state)
+        is_target = self._options.is_target
+        if is_target and self._found is None and is_target(StoredState(self._reader, state)):
+            self._found = self._with_path(Finding("run", "run", state))
         self.statistics.distinct = len(self._visited)
         self.statistics.generated += 1
         if len(self._path) > 1:

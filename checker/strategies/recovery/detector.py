@@ -1,60 +1,134 @@
-"""The test of start states, and its budget, for one phase of the recovery check."""
+"""The test of the start states that one run offers."""
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from collections.abc import Callable, Hashable
+from typing import TYPE_CHECKING
 
 from ....models.semantics import PropertyFailed, State
 from ....models.semantics.recovery import RecoveryChecker, Undecided
+from ....models.semantics.recovery.search import Effort
 from ...core import LimitExceeded, Stop, StopReason
-from ...runtime.deadline import Deadline
+from ...core.stored_state import StateReader, StoredState
+from ...runtime.meter import charge, work_done
+from .machine_code import SwitchingSearch
 from .undecided import describe_state
 
-SHORT_RUN = 20
-"""The divisor of the minimum work for a time budget that is too short for it."""
+if TYPE_CHECKING:
+    from ...engines.native.recovery.starts import StartStates
 
-MAX_UNDECIDED = 3
-"""Start states that may use up their budget before a phase gives up."""
+SECONDS_PER_OFFER = 3e-6
+SECONDS_PER_STEP = 100e-6
+"""The nominal prices of looking at a state, and of a unit of `RecoverySearch.work`."""
 
+SAMPLE_INTERVAL = 8
+"""One in this many states of a walk is checked, besides those with a new local state."""
 
-@dataclass(frozen=True)
-class Effort:
-    """The `minimum` number of steps of a phase or, if the user gave a budget, its deadline."""
+THOROUGH_UNDECIDED, MAX_UNDECIDED = 3, 16
+"""The undecided states after which others get no large search, and after which a run gives up.
 
-    minimum: int
-    deadline: Deadline | None
-
-    def is_spent(self, work: int) -> bool:
-        """Return whether the phase may end after this many steps."""
-        if self.deadline is None:
-            return work >= self.minimum
-        return work >= self.minimum // SHORT_RUN and self.deadline.is_over
+It goes on in between because a later state of the same stall is often easier to confirm.
+"""
 
 
 class StuckDetector:
-    """A test of states that remembers the undecided ones, and an error in the goal."""
+    """The `is_target` of a run, which ends it once it `is_spent`. With `is_sample`, it may pass over states.
 
-    def __init__(self) -> None:
+    `states` counts those that met the precondition. States that differ only in what recovery ignores count as one.
+    """
+
+    def __init__(self, checker: RecoveryChecker, is_spent: Callable[[], bool], *, is_sample: bool) -> None:
+        self.checker, self._is_spent, self._is_sample = checker, is_spent, is_sample
+        self._reads_network = checker.reads_network
+        self.states = self.offered = 0
+        self.has_run_out = False
         self.undecided: set[tuple[object, ...]] = set()
-        self.example = ""
-        """The first undecided state, as text."""
+        self.example, self.example_number = "", 0
+        """The first undecided state as text, and its number among those offered."""
         self.failure: PropertyFailed | None = None
+        self._reader: StateReader | None = None
+        self._checked: set[Hashable] = set()
+        self._local_states: list[set[Hashable]] = []
+        self._starts: dict[int, StartStates] = {}
 
     @property
     def has_given_up(self) -> bool:
         """Whether too many states are undecided."""
         return len(self.undecided) >= MAX_UNDECIDED
 
-    def is_stuck(self, checker: RecoveryChecker, state: State) -> bool:
+    def is_stuck(self, state: StoredState) -> bool:
         """Return whether a state is stuck, or the goal raises an error in it. Raises: `LimitExceeded` to give up."""
+        self.offered += 1
+        charge(SECONDS_PER_OFFER)
+        if state.reader is not self._reader:  # the search has started again
+            self._reader, self.states, self._checked, self._starts = state.reader, 0, set(), {}
+            self._local_states = [set() for _ in state.reader.parts(state.stored)]
+        if self._is_sample and not self._has_new_local_state(state) and self.offered % SAMPLE_INTERVAL:
+            return False
+        key = state.reader.identify(state.stored, with_messages=self._reads_network)
+        if key in self._checked:
+            return False
+        if self._is_spent():
+            self.has_run_out = True
+            raise LimitExceeded(Stop("the recovery check used up its budget", StopReason.STATES))
+        self._checked.add(key)
+        return not self._is_cleared_by_dives(state) and self._examine(state.decode())
+
+    def _has_new_local_state(self, state: StoredState) -> bool:
+        is_new = False
+        for known, part in zip(self._local_states, state.reader.parts(state.stored), strict=True):
+            if part not in known:
+                known.add(part)
+                is_new = True
+        return is_new
+
+    def _is_cleared_by_dives(self, state: StoredState) -> bool:
+        """Return whether machine code shows that a state recovers, or need not."""
+        first = None
+        for number, search in enumerate(self.checker.list_first_searches()):
+            starts = self._starts_for(number, search, state.reader) if isinstance(search, SwitchingSearch) else None
+            dived = starts.check(state) if starts else None
+            if dived is None:
+                return False
+            first = first or dived
+            # Higher bounds could change the precondition.
+            if dived.recovers and dived.choices == first.choices:
+                self.states += dived.choices != 0
+                return True
+        return False
+
+    def _starts_for(self, number: int, search: SwitchingSearch, reader: StateReader) -> StartStates | None:
+        machine, starts = search.machine, self._starts.get(number)
+        if machine is None:
+            return None
+        if starts is None or starts.machine is not machine:
+            from ...engines.native.recovery.starts import StartStates  # a small model never needs it
+
+            starts = StartStates(machine, reader, self.checker.system, self.checker.list_choices_of_down)
+            self._starts[number] = starts
+        return starts
+
+    def _examine(self, state: State) -> bool:
+        checker = self.checker
+        applied, work, seconds = checker.applied, checker.work, work_done()
         try:
-            return checker.find_stuck(state) is not None
+            is_stuck = checker.find_stuck(state) is not None
+            charge(SECONDS_PER_STEP * (2 + checker.work - work))
         except PropertyFailed as failed:
-            self.failure = failed
-            return True
+            self.failure, is_stuck = failed, True
         except Undecided as undecided:
-            self.example = self.example or describe_state(checker.system, state, undecided.down)
-            self.undecided.add(state.processes)
+            self._note_undecided(state, undecided)
+            charge(seconds - work_done())  # MAX_UNDECIDED limits this work, which must not crowd out the other states
+            is_stuck = False
+        self.states += checker.applied - applied
         if self.has_given_up:
             raise LimitExceeded(Stop("too many states are undecided", StopReason.STATES))
-        return False
+        return is_stuck
+
+    def _note_undecided(self, state: State, undecided: Undecided) -> None:
+        if not self.undecided:
+            self.example = describe_state(self.checker.system, state, undecided.down)
+            self.example_number = self.offered
+        self.undecided.add((state.shared, state.processes, state.network if self._reads_network else None))
+        if len(self.undecided) >= THOROUGH_UNDECIDED:
+            self.checker.efforts = Effort.SMALL, Effort.SEPARATE

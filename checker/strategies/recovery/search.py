@@ -1,26 +1,16 @@
-"""The search for a stuck state: in all states within the given bounds and, on another worker, at wider ones."""
+"""The check of one recovery goal: its schedule, and the verdict that follows from its runs."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass, replace
-from typing import NamedTuple
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
-from ....models.language import Protocol
-from ....models.language.recovery import RecoveryGoal
-from ....models.semantics import State, System
-from ....models.semantics.recovery import RecoveryChecker, RecoveryScope
 from ....traces.recovery import recovery_checker
 from ....traces.show import pluralise
 from ...core import (
     COMPLETED,
     Doubt,
     FinishedRun,
-    LimitExceeded,
-    ModelFailed,
-    Options,
-    Parameters,
-    Problem,
     Result,
     Statistics,
     Stop,
@@ -35,186 +25,137 @@ from ...core.results.recovery import RecoveryResult
 from ...core.results.verdict import as_sample
 from ...core.results.warning import ENGINE_FALLBACKS, select_warnings
 from ...core.runs import Log, Outcome, Run, Search, Walks
-from ...runtime.deadline import Deadline
-from ..scheduler import Schedule, alone
-from .detector import Effort, StuckDetector
-from .sampling import Sample, Sampler
-from .undecided import advise
-
-EXHAUSTIVE_WORK = 30_000
-"""Recovery steps after which automatic bounds stop enumerating start states. A count makes the result reproducible."""
-
-SAMPLING_WORK = 10_000
-"""Recovery and walk steps that a pass requires at wider bounds. An idle goal, whose searches are short, gets half."""
-
-GUARDED_SAMPLING_WORK = 80_000
-"""The same for a model whose guards count as steps, so that it still samples hundreds of states."""
+from ..scheduler import Schedule, is_violation
+from .runs import Checked, GoalRunner
+from .undecided import ADVICE
 
 _SHORT_WARNING = "the time budget cut the recovery check short, so it covers less than in a default check"
 
-Explore = Callable[[Options], Result]
-"""Explore the state space within the given bounds."""
-
-
-@dataclass(frozen=True)
-class RecoveryBudget:
-    """The effort for one goal. Without `wider`, every reachable state is checked, however long that takes.
-
-    The enumeration and the sampling each do a fixed amount of work, or continue to the `deadline` if there is one.
-    """
-
-    wider: Sequence[Protocol] | None
-    deadline: Deadline | None
-    seed: int
-
-
-class _Enumerated(NamedTuple):
-    """The statistics of the enumeration. `answer` is its stuck state or stop reason, which cancels the sampling."""
-
-    answer: Sample | None
-    checked: Sample = Sample()
-    is_spent: bool = False
-
 
 class StuckSearch:
-    """The check of one goal: a schedule of two runs, and its result."""
+    """The schedule of a goal, and its result."""
 
-    def __init__(
-        self,
-        problem: Problem,
-        goal: RecoveryGoal,
-        scope: RecoveryScope,
-        budget: RecoveryBudget,
-        options: Options,
-        explore: Explore,
-    ) -> None:
-        self._problem, self._goal, self._budget, self._options, self._explore = problem, goal, budget, options, explore
-        self._given = RecoveryChecker(System(problem.system.protocol), goal, scope)
-        self._detector = StuckDetector()
-        self._is_spent = False
+    def __init__(self, runner: GoalRunner) -> None:
+        self._runner, self._name = runner, runner.goal.name
 
     def schedule(self) -> Schedule:
-        """Yield the enumeration and, beside it, the sampling."""
-        runs: list[Run] = [Search(self._problem.system.protocol.parameters, self._goal.name, is_initial=True)]
-        if self._budget.wider:
-            runs.append(Walks(highest([each.parameters for each in self._budget.wider]), self._goal.name))
-        yield list(map(alone, runs))
+        """Yield the runs."""
+        if self._runner.schedule is None:
+            yield Search(self._runner.query.protocol.parameters, self._name, is_initial=True)
+        else:
+            yield from self._runner.schedule.schedule(self._name)
 
     def perform(self, run: Run, end: float) -> Iterator[Outcome]:
         """Do one of the runs. Raises: `ModelError`."""
-        options = replace(self._options, limits=self._options.limits.begun())
-        if isinstance(run, Search):
-            # a state limit makes the native engine record paths in its first pass
-            limits = replace(options.limits, states=options.limits.states or 2**62)
-            result = self._explore(replace(options, limits=limits, is_target=self._is_target, brief=True))
-            yield Outcome(run, result, detail=self._summarise(result))
-            return
-        work = (GUARDED_SAMPLING_WORK if self._given.counts_guards else SAMPLING_WORK) // (1 + self._goal.idle)
-        effort, wider = Effort(work, self._budget.deadline), self._budget.wider or ()
-        declared, scope = self._problem.system.protocol, self._given.scope
-        try:
-            sample = Sampler(declared, wider, self._goal, scope, effort, options.limits, self._budget.seed).run()
-        except ModelFailed as error:  # the enumeration takes precedence, whichever of the two is faster
-            yield Outcome(run, detail=error)
-        else:
-            yield Outcome(
-                run, stop=sample.stop if sample.stop.reason is StopReason.INTERRUPTED else COMPLETED, detail=sample
-            )
-
-    def _is_target(self, state: State) -> bool:
-        if self._budget.wider is not None and Effort(EXHAUSTIVE_WORK, self._budget.deadline).is_spent(self._given.work):
-            self._is_spent = True
-            raise LimitExceeded(Stop("the enumeration used up its budget", StopReason.STATES))
-        return self._detector.is_stuck(self._given, state)
-
-    def _summarise(self, enumeration: Result) -> _Enumerated:
-        given, is_short = self._given, self._is_spent and self._given.work < EXHAUSTIVE_WORK
-        checked = Sample(None, given.applied, len(self._detector.undecided), is_short, needed=frozenset(given.needed))
-        checked = checked._replace(example=self._detector.example)
-        return _Enumerated(self._outcome_of(enumeration), checked, self._is_spent)
-
-    def _outcome_of(self, enumeration: Result) -> Sample | None:
-        """Return the stuck state or the limit that ended the enumeration, if one did. Raises: `ModelFailed`."""
-        trace = enumeration.violations[0].found if enumeration.violations else None
-        if self._detector.failure is not None:
-            raise ModelFailed(trace, self._detector.failure.cause, self._goal.name)
-        if enumeration.violations:
-            untraced = Stop("the search stopped before it had the trace to a stuck state", enumeration.stop_reason)
-            return Sample(trace, stop=COMPLETED if trace else untraced)
-        # If the states are undecided, a smaller cluster may still give an answer.
-        goes_on = enumeration.exhaustive or self._is_spent or self._detector.has_given_up
-        return None if goes_on else Sample(stop=Stop(enumeration.reason, enumeration.stop_reason))
+        assert isinstance(run, Search | Walks)
+        yield self._runner.perform(run)
 
     def result(self, log: Log) -> Result:
-        """Return the result of the enumeration, with the verdict on the goal. Raises: `ModelFailed`."""
-        first, *others = log.outcomes or [Outcome(Search({}, ""), stop=log.stop)]
-        result, enumerated = first.result, first.detail
-        if result is None:
-            result = FinishedRun("native", self._problem, Statistics(), (), first.stop).result()
-            enumerated = _Enumerated(Sample(stop=first.stop))
-        if result.violations and result.violations[0].kind != "run":
-            return result  # an assertion fails
-        sample = enumerated.answer or next((each.detail or Sample(stop=each.stop) for each in others), Sample())
-        if isinstance(sample, ModelFailed):
-            raise sample
-        return self._conclude(result, enumerated, sample)
+        """Return the result of the search at the initial bounds, with the verdict on the goal. Raises: `ModelFailed`."""
+        query = self._runner.query
+        outcomes = log.outcomes or [Outcome(Search({}, ""), stop=log.stop)]
+        initial = outcomes[0].result
+        if initial is None:
+            problem = query.problem_at(query.protocol.parameters).problem
+            initial = FinishedRun("native", problem, Statistics(), (), outcomes[0].stop).result()
+        for outcome in filter(is_violation, outcomes):
+            assert outcome.result is not None
+            if outcome.result.violations[0].kind != "run":
+                return outcome.result  # an assertion fails
+            if outcome.detail.error is not None:
+                raise outcome.detail.error
+            if outcome.detail.found is not None:
+                return self._report_stuck(initial, outcomes, outcome)
+        return self._conclude(initial, outcomes, log)
 
-    def _conclude(self, result: Result, enumerated: _Enumerated, sample: Sample) -> Result:
-        name, stop, states = self._goal.name, sample.stop, enumerated.checked.states
-        undecided = enumerated.checked.undecided + sample.undecided
-        is_exhaustive = result.exhaustive and not undecided
-        report = RecoveryResult(name, result.parameters, states, is_exhaustive, sample.states, undecided)
-        is_shortest = bool(result.violations) and result.violations[0].shortest
-        fallbacks = tuple(select_warnings(result.warnings, *ENGINE_FALLBACKS))
-        result = replace(as_sample(result), warnings=fallbacks, recovery=(report,))
+    def _summarise(self, initial: Result, outcomes: Sequence[Outcome]) -> Result:
+        """Return the initial result with the coverage of all runs, and no verdict."""
+        best = next((each for each in reversed(outcomes) if each.is_exhaustive), outcomes[0])
+        others = [each for each in outcomes if each.result is not None and not each.is_exhaustive and each is not best]
+        undecided = sum(_checked(outcome).undecided for outcome in outcomes)
+        is_exhaustive = best.is_exhaustive and not _checked(best).undecided
+        sampled = [each.run.parameters for each in others if _checked(each).states]
+        report = RecoveryResult(
+            self._name,
+            (best.result or initial).parameters,
+            _checked(best).states,
+            is_exhaustive,
+            sum(_checked(outcome).states for outcome in others),
+            undecided,
+            sampled_parameters=highest(sampled) if sampled else {},
+            fallback=next(filter(None, (_checked(outcome).obstacle for outcome in outcomes)), ""),
+        )
+        fallbacks = tuple(select_warnings(initial.warnings, *ENGINE_FALLBACKS))
+        return replace(as_sample(initial), warnings=fallbacks, recovery=(report,))
+
+    def _report_stuck(self, initial: Result, outcomes: Sequence[Outcome], found: Outcome) -> Result:
+        name, trace = self._name, found.detail.found
+        assert found.result is not None
+        is_shortest = found is outcomes[0] and found.result.violations[0].shortest
+        trace = verify_and_explain(replace(trace, kind="stuck", violated=name, recovery=self._runner.scope))
+        result = self._summarise(initial, outcomes)
+        result = replace(result, parameters=dict(trace.system.protocol.parameters), reason=f"{name} is violated")
+        result = replace(result, properties={}, stop_reason=StopReason.VIOLATION, interrupted=False)
+        return decide(result.with_violations([Violation(name, "stuck", trace, is_shortest)]))
+
+    def _conclude(self, initial: Result, outcomes: Sequence[Outcome], log: Log) -> Result:
+        name, stop = self._name, _find_stop(outcomes, log)
+        result = replace(self._summarise(initial, outcomes), properties={name: Verdict.HOLDS})
         result = replace(result, stop_reason=stop.reason, interrupted=stop.reason is StopReason.INTERRUPTED)
-        if sample.found is not None:
-            trace = verify_and_explain(replace(sample.found, kind="stuck", violated=name, recovery=self._given.scope))
-            result = replace(result, parameters=dict(trace.system.protocol.parameters), reason=f"{name} is violated")
-            result = replace(result, properties={}, stop_reason=StopReason.VIOLATION, interrupted=False)
-            result = replace(result, warnings=(*fallbacks, *self._describe_shrunk(result.parameters)))
-            return decide(result.with_violations([Violation(name, "stuck", trace, is_shortest)]))
-        result = replace(result, properties={name: Verdict.HOLDS})
-        if undecided:
-            reason = f"no recovery to {name} was found in {pluralise(undecided, 'state')}, nor could it be ruled out"
-            advice = advise(self._problem.system.protocol, is_sampled=not enumerated.checked.undecided)
-            example = enumerated.checked.example or sample.example
-            return decide(replace(result, warnings=(*fallbacks, example)), [Doubt(f"{reason}; {advice}")])
+        (report,) = result.recovery
+        if report.undecided:
+            first = next(checked for checked in map(_checked, outcomes) if checked.undecided)
+            states = pluralise(report.undecided, "state")
+            reason = f"no recovery to {name} was found in {states}, nor could it be ruled out; {ADVICE}"
+            doubt = Doubt(reason, trace=first.example_trace)
+            return decide(replace(result, warnings=(*result.warnings, first.example)), [doubt])
         if stop:
             return decide(result, [Doubt(f"{stop} before the recovery check finished")])
-        if not (states or sample.states):
+        if not (report.states or report.sampled):
             return decide(result, [Doubt(f"no reachable state meets the precondition of {name}", lacks_progress=True)])
-        warnings = (*fallbacks, *self._list_caveats(enumerated, sample))
-        result = replace(result, reason=str(report), exhaustive=is_exhaustive, warnings=warnings)
-        return decide(result, passes_on_sample=self._budget.wider is not None)
+        warnings = (*result.warnings, *self._list_caveats(outcomes))
+        result = replace(result, reason=str(report), exhaustive=initial.exhaustive, warnings=warnings)
+        return decide(result, passes_on_sample=self._runner.schedule is not None)
 
-    def _describe_shrunk(self, found: Parameters) -> Iterator[str]:
-        """Yield a warning if a stuck state could be neither confirmed nor refuted on the declared clusters."""
-        declared = self._problem.system.protocol
-        for name in declared._clusters:
-            if found[name] < declared.parameters[name]:
-                yield f"the stuck state has {name}={found[name]}; with the declared size, the same steps are undecided"
-
-    def _list_caveats(self, enumerated: _Enumerated, sample: Sample) -> Iterator[str]:
+    def _list_caveats(self, outcomes: Sequence[Outcome]) -> Iterator[str]:
         """Yield the warnings for a pass."""
-        name, checked = self._goal.name, enumerated.checked
-        if sample.is_short or checked.is_short:
+        name, schedule, initial = self._name, self._runner.schedule, _checked(outcomes[0])
+        if schedule is not None and schedule.is_cut_short(outcomes):
             yield _SHORT_WARNING
-        elif enumerated.is_spent:
+        elif initial.has_run_out:
             yield (
-                f"{name} was checked in only the first {checked.states:,} states within the initial bounds; "
-                "to check all, add --exactly --symmetry --recovery, give a longer --time, or lower the bounds"
+                f"{name} was checked in only the first {initial.states:,} states within the initial bounds; "
+                "to check all, add --exactly --symmetry --recovery, or give a longer --time"
             )
-        if needed := tuple(sorted(checked.needed | sample.needed)):
+        if needed := tuple(sorted({name for outcome in outcomes for name in _checked(outcome).needed})):
             yield (
                 f"some states reached {name} only with a higher {' or '.join(needed)}; if the protocol itself has that "
                 f"limit they are stuck, and if only the search does, declare headroom={needed!r} in @recovery_goal"
             )
 
 
+def _checked(outcome: Outcome) -> Checked:
+    """Return the detail of an outcome. A run whose worker was stopped has none."""
+    checked: Checked = outcome.detail or Checked(stop=outcome.stop)
+    return checked
+
+
+def _find_stop(outcomes: Sequence[Outcome], log: Log) -> Stop:
+    """Return the reason that the check is unfinished, if it is."""
+    for outcome in outcomes:
+        stop = _checked(outcome).stop
+        # Bounds that need too much memory are just not claimed.
+        if stop and not (
+            stop.reason is StopReason.MEMORY and isinstance(outcome.run, Search) and outcome is not outcomes[0]
+        ):
+            return stop
+    return log.stop if log.is_partial else COMPLETED
+
+
 def is_answer(outcome: Outcome) -> bool:
-    """Return whether an outcome of the schedule makes the other run needless."""
-    return isinstance(outcome.detail, _Enumerated) and outcome.detail.answer is not None
+    """Return whether an outcome of the schedule makes the other runs needless."""
+    is_initial = isinstance(outcome.run, Search) and outcome.run.is_initial
+    return is_violation(outcome) or (is_initial and bool(_checked(outcome).stop))
 
 
 def describe_stuck(result: Result) -> Result:

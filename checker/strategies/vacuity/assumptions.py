@@ -20,7 +20,7 @@ from ....models.semantics.walks import advance, candidate_steps
 from ....traces import Moment
 from ....traces.show import format_source_path
 from ...ir.changes import unchanged_protocols
-from ..recovery.walks import take_walk
+from .walks import take_walk
 
 WALKS = 60
 """The number of walks in the changed protocol. The unchanged one gets more, since a miss there is a false alarm."""

@@ -22,6 +22,7 @@ from ...core import (
     UnsoundReduction,
     WalkOptions,
 )
+from ...core.stored_state import StoredState
 from ...engines.native.engine import NativeExplorer, NativeWalker
 from ...engines.reference import Walker
 from ...runtime.meter import work_done
@@ -62,9 +63,9 @@ class Targets:
     def __bool__(self) -> bool:
         return bool(self.steps or self.witnesses or self.condition)
 
-    def observe(self, state: State) -> bool:
+    def observe(self, state: StoredState) -> bool:
         """Test the condition in a state. Return False, since no path to the state is needed."""
-        if self.condition and self.condition(state):
+        if self.condition and self.condition(state.decode()):
             self.condition = None
         return False
 

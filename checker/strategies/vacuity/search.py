@@ -21,10 +21,10 @@ from ...core import ModelFailed, Result
 from ...core.results.vacuity import describe_vacuous
 from ...ir import Program
 from ..bounds.choices import Bounds
-from ..recovery.walks import list_initial_moments, take_walk
 from .derivation import Assignments, DerivedWitness, Slot, derive_witnesses
 from .expressions import never_any
 from .relevance import Relevance
+from .walks import list_initial_moments, take_walk
 
 FIRST_WALKS = 4
 """The walks at the given bounds, and then at wider ones, before the properties are sampled."""

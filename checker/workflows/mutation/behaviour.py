@@ -18,7 +18,7 @@ from ....traces.formatting import format_whole_step
 from ....traces.steps import encode_step
 from ...ir import Program
 from ...strategies.bounds.choices import Bounds
-from ...strategies.recovery.walks import list_initial_moments, take_walk
+from ...strategies.vacuity.walks import list_initial_moments, take_walk
 
 NEAREST_STATES = 300
 """The states that are taken in breadth-first order, so that the runs to early differences are shortest."""

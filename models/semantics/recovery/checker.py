@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Callable, Collection, Iterator
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from itertools import combinations, islice
 
-from ...language import Byzantine, ModelError, Protocol
+from ...language import ModelError, Protocol
 from ...language.faults import byzantine_parameters
 from ...language.parameters import Derived, parameter_type
 from ...language.recovery import RecoveryGoal
@@ -16,17 +16,11 @@ from ..state import State
 from ..system import System
 from .predicates import Down
 from .scope import UNRESTRICTED, RecoveryScope
-from .search import Point, RecoverySearch, Undecided
-from .system import RecoverySystem
+from .search import Effort, RecoverySearch, Undecided
+from .system import Point, RecoverySystem
 
 HEADROOM = 3
 """The amount by which bounds are raised. A state counts as stuck only if twice this amount does not help."""
-
-BUDGETS = (1_500, 20_000)
-"""States in one complete search. Every choice of processes that stay down gets the small budget first."""
-
-STEPS_PER_START = 4
-"""The work of decoding a start state and finding what can be heard in it."""
 
 LATER_STATES = 30
 """The number of later states that are tried in order to rule out a bound as the cause."""
@@ -37,8 +31,8 @@ class Stuck:
     """Evidence that a goal is unreachable from a state while the processes in `down` stay down.
 
     It is `certain` if the state leads to a closed set of states that no bound limits. Otherwise, raising `bounds` by
-    `headroom` did not help, and `doubts` names the other limits that were not ruled out. `dead_end` is a state of
-    `system` at which recovery stalls.
+    `headroom` did not help, and `doubts` names the other limits that were not ruled out. `start` is the state of
+    `search` at which recovery starts.
     """
 
     down: Down
@@ -46,8 +40,8 @@ class Stuck:
     headroom: int
     bounds: tuple[str, ...]
     doubts: tuple[str, ...]
-    system: RecoverySystem = field(compare=False, repr=False)
-    dead_end: Point = field(compare=False, repr=False)
+    search: RecoverySearch = field(compare=False, repr=False)
+    start: Point = field(compare=False, repr=False)
 
 
 class RecoveryChecker:
@@ -55,71 +49,90 @@ class RecoveryChecker:
 
     The goal's `headroom` and the bounds that prune a step are raised in every search. Silent bounds are raised only for
     a state that does not recover otherwise, since a larger instance is slower and can behave differently. `needed`
-    collects those with which such a state did recover.
+    collects those with which such a state did recover. `efforts` are the means that a complete search may use.
     """
 
-    def __init__(self, system: System, goal: RecoveryGoal, scope: RecoveryScope = UNRESTRICTED) -> None:
+    def __init__(
+        self,
+        system: System,
+        goal: RecoveryGoal,
+        scope: RecoveryScope = UNRESTRICTED,
+        make_search: Callable[[RecoverySystem], RecoverySearch] = RecoverySearch,
+    ) -> None:
         self.goal = goal
         self.scope = scope
         self.applied = 0
         self.system = system
+        self.efforts = tuple(Effort)
+        self._make_search = make_search
         self._kept = byzantine_parameters(type(system.protocol)).union(scope.bounds.thresholds if scope.bounds else ())
         self._raised = set(goal.headroom) - self._kept
         self.needed: set[str] = set()
         self._searches: dict[tuple[int, frozenset[str]], RecoverySearch] = {}
         self._earlier_work = 0
-        self.counts_guards = system.shape.hears or any(isinstance(f, Byzantine) for f in system.faults)
         self._known: dict[tuple[object, ...], Stuck | None] = {}
 
     @property
     def work(self) -> int:
-        """The number of recovery steps taken so far.
+        """The `work` of all searches so far."""
+        return self._earlier_work + sum(search.work for search in self._searches.values())
 
-        With `heard` or forged messages, guards and start states cost more than those steps, so they count too.
-        """
-        own = _guard_work(self.system) + STEPS_PER_START * len(self._known) if self.counts_guards else 0
-        return own + self._search_work()
+    @property
+    def reads_network(self) -> bool:
+        """Whether recovery depends on the messages of a state."""
+        return self._search_with(HEADROOM).system.keeps_messages or self.goal.forwarded is not None
 
-    def _search_work(self) -> int:
-        searches = self._searches.values()
-        guards = sum(_guard_work(each.system.system) for each in searches) if self.counts_guards else 0
-        return self._earlier_work + guards + sum(each.work for each in searches)
+    def list_first_searches(self) -> list[RecoverySearch]:
+        """Return the searches that `find_stuck` tries first. A state recovers if it does so in any of them."""
+        searches = [self._search_with(HEADROOM)]
+        if self.needed:
+            searches.append(self._search_with(HEADROOM, self.needed))
+        return searches
 
     def find_stuck(self, state: State) -> Stuck | None:
         """Return evidence that the state is stuck, or None if it recovers. Raises: `Undecided`, `PropertyFailed`."""
         near = self._search_with(HEADROOM)
-        needs_network = near.system.keeps_messages or self.goal.forwarded
-        key = state.shared, state.processes, state.faults, state.network if needs_network else None
+        key = state.shared, state.processes, state.faults, state.network if self.reads_network else None
         if key not in self._known:
-            starts = near.system.starts(state, self._choices_of_down(state))
+            starts = near.system.starts(state, self.list_choices_of_down(state))
             self.applied += bool(starts)
             suspects = [down for down, start in starts.items() if not near.finds_goal_quickly(start)]
             if self.needed:  # the usual reason for a suspect by now, and cheaper than a complete search
-                suspects = [down for down in suspects if not self._recovers_with(self.needed, state, down, 0)]
+                suspects = [down for down in suspects if not self._recovers_with(self.needed, state, down)]
             self._known[key] = self._examine(state, suspects)
         return self._known[key]
 
-    def _choices_of_down(self, state: State) -> Iterator[Down]:
+    def list_choices_of_down(self, state: State) -> Iterator[Down]:
+        """Yield each set of processes that may stay down, whatever the precondition says."""
         already = tuple(ref for ref in self.system.refs if self.system.is_down(state, ref))
         others = [ref for ref in self.system.refs if self.system.takes_steps(state, ref)]
         for count in range(max(0, self.goal.down - len(already)) + 1):
             yield from ((*already, *more) for more in combinations(others, count))
 
+    def is_stuck_with_messages(self, state: State, down: Down) -> bool:
+        """Return whether a state is certain to stay stuck if the messages in flight are not lost."""
+        other = RecoveryChecker(self.system, replace(self.goal, reliable=True), self.scope, self._make_search)
+        other.efforts = Effort.SMALL, Effort.SEPARATE
+        try:
+            return other._examine(state, [down]) is not None
+        except (Undecided, PropertyFailed):
+            return False
+
     def _examine(self, state: State, suspects: list[Down]) -> Stuck | None:
-        for budget in BUDGETS:
+        for effort in self.efforts:
             undecided = []
             for down in suspects:
                 try:
-                    if stuck := self._confirm(state, down, budget):
+                    if stuck := self._confirm(state, down, effort):
                         return stuck
                 except Undecided:
                     undecided.append(down)
-            suspects = undecided[::-1]  # fewer live processes have fewer states
+            suspects = sorted(undecided, key=len, reverse=True)  # fewer live processes have fewer states
         if suspects:
             raise Undecided(suspects[0])
         return None
 
-    def _confirm(self, state: State, down: Down, budget: int) -> Stuck | None:
+    def _confirm(self, state: State, down: Down, effort: Effort) -> Stuck | None:
         """Search completely at both headrooms, after adding any bound that prunes a step to those raised."""
         near, far = self._search_with(HEADROOM), self._search_with(2 * HEADROOM)
         near_start, far_start = near.system.start(state, down), far.system.start(state, down)
@@ -127,22 +140,22 @@ class RecoveryChecker:
             return None
         for search, start in ((near, near_start), (far, far_start)):
             try:
-                if search.can_recover(start, budget):
+                if search.can_recover(start, effort):
                     return None
             except Undecided:
                 if self._raise_also(search.system.pruned):
-                    return self._confirm(state, down, budget)
-                if self._recovers_with(self._silent_bounds(near), state, down, 0):
+                    return self._confirm(state, down, effort)
+                if self._recovers_with(self._silent_bounds(near), state, down):
                     return None
                 raise
             if self._raise_also(search.system.pruned):
-                return self._confirm(state, down, budget)
+                return self._confirm(state, down, effort)
         silent, raised = self._silent_bounds(near), set(self._raised)
-        recovers = self._recovers_with(silent, state, down, BUDGETS[0])
+        recovers = self._recovers_with(silent, state, down, is_thorough=True)
         if recovers:
             return None
         if raised != self._raised:
-            return self._confirm(state, down, budget)
+            return self._confirm(state, down, effort)
         widest = self._search_with(2 * HEADROOM, silent) if recovers is False else far
         return self._build_evidence(down, near_start, widest)
 
@@ -156,7 +169,7 @@ class RecoveryChecker:
         tried = {name for name in limits if name in given and highest[name] >= given[name] + 2 * HEADROOM}
         is_certain = trap is not None and known is not None and not limits
         names = tuple(sorted(tried)), tuple(sorted(limits - tried))
-        return Stuck(down, is_certain, 2 * HEADROOM, *names, near.system, near.dead_end(trap or start))
+        return Stuck(down, is_certain, 2 * HEADROOM, *names, near, start)
 
     def _silent_bounds(self, search: RecoverySearch) -> frozenset[str]:
         """Return the bounds that a search may have used up without pruning a step, and that are not raised yet."""
@@ -168,8 +181,13 @@ class RecoveryChecker:
         # a request may have no effect only because every value is stored already
         return (counters | known.symbols if search.system.has_idle_request else counters) - self._raised
 
-    def _recovers_with(self, silent: Collection[str], state: State, down: Down, budget: int) -> bool | None:
-        """Return whether a state recovers with these bounds raised too, or None if the budget does not decide that."""
+    def _recovers_with(
+        self, silent: Collection[str], state: State, down: Down, *, is_thorough: bool = False
+    ) -> bool | None:
+        """Return whether a state recovers with these bounds raised too, or None if that stays undecided.
+
+        Unless it `is_thorough`, it only dives.
+        """
         if not silent:
             return False
         answer: bool | None = False
@@ -180,12 +198,14 @@ class RecoveryChecker:
                 if start is None:
                     answer = None
                     continue
-                is_thorough = budget > 0 and answer is False
-                if search.finds_goal_quickly(start) or (is_thorough and search.can_recover(start, budget)):
+                recovers = search.finds_goal_quickly(start)
+                if not recovers and is_thorough and answer is False:
+                    recovers = _can_recover_cheaply(search, start)
+                    if not recovers and self._raise_also(search.system.pruned):
+                        return None
+                if recovers:
                     self.needed.update(silent)
                     return True
-                if is_thorough and self._raise_also(search.system.pruned):
-                    return None
             except (Undecided, ModelError, PropertyFailed):  # the model need not support the larger instance
                 answer = None
         return answer
@@ -207,30 +227,32 @@ class RecoveryChecker:
         new = {name for name in names if parameter_type(defaults.get(name)) is int} - self._raised - self._kept
         if new:
             self._raised |= new
-            self._earlier_work, self._searches = self._search_work(), {}
+            self._earlier_work, self._searches = self.work, {}
         return bool(new)
 
     def _search_with(self, headroom: int, silent: Collection[str] = ()) -> RecoverySearch:
         key = headroom, frozenset(silent)
         if key not in self._searches:
-            protocol = _raise_bounds(self.system.protocol, sorted(self._raised.union(silent)), headroom)
-            self._searches[key] = RecoverySearch(RecoverySystem(protocol, self.goal, self.scope.without))
+            protocol = raise_bounds(self.system.protocol, sorted(self._raised.union(silent)), headroom)
+            self._searches[key] = self._make_search(RecoverySystem(protocol, self.goal, self.scope.without))
         return self._searches[key]
 
 
-def _guard_work(system: System) -> int:
-    """Return the number of recovery steps that take about as long as the guards that a system has tried."""
-    return system.moves.runs // 3 + system.moves.lookups // 16
+def _can_recover_cheaply(search: RecoverySearch, start: Point) -> bool:
+    try:
+        return search.can_recover(start, Effort.SMALL)
+    except Undecided:
+        return search.can_recover(start, Effort.SEPARATE)
 
 
 def _is_closed(search: RecoverySearch, point: Point) -> bool:
     try:
-        return not search.can_recover(point, BUDGETS[0]) and not search.system.pruned
+        return not search.can_recover(point, Effort.SMALL) and not search.system.pruned
     except Undecided:
         return False
 
 
-def _raise_bounds(protocol: Protocol, names: list[str], headroom: int) -> Protocol:
+def raise_bounds(protocol: Protocol, names: list[str], headroom: int) -> Protocol:
     """Raise the bounds by at least `headroom`. Derived ones come last, since their rule may raise them further."""
     wanted = {name: protocol.parameters[name] + headroom for name in names}
     plain = _set_all(protocol, {n: wanted[n] for n in names if not isinstance(protocol._defaults[n], Derived)})

@@ -14,6 +14,7 @@ from ..properties import PropertyFailed, evaluate_predicate
 from ..state import State, freeze_value
 from ..system import System
 from ..views import View
+from .watched_view import Read, WatchedView
 
 Down = tuple[Ref[Any], ...]
 """The processes that stay down."""
@@ -22,12 +23,12 @@ Down = tuple[Ref[Any], ...]
 class GoalPredicates:
     """The predicates of a goal. Each takes a state and the processes that stay down. Raises: `PropertyFailed`."""
 
-    def __init__(self, system: System, goal: RecoveryGoal) -> None:
+    def __init__(self, system: System, goal: RecoveryGoal, view: type[View] = View) -> None:
         cls = type(system.protocol)
         self.ghosts = frozenset(name for name, field in cls._declared.items() if field.keeping is StorageClass.GHOST)
         self._goal = goal
         self._down: Collection[Ref[Any]] = ()
-        self._view = View(system.shape, system.sent, system.under_way, lambda _, ref: ref in self._down, system.faulty)
+        self._view = view(system.shape, system.sent, system.under_way, lambda _, ref: ref in self._down, system.faulty)
         self._shape = system.shape
         self._view.protocol.__class__ = _hide_history(cls, self.ghosts)
 
@@ -69,6 +70,18 @@ class GoalPredicates:
 
     def _evaluate(self, function: Callable[..., bool], *arguments: object) -> bool:
         return evaluate_predicate(self._goal.name, _call_strictly, function, *arguments)
+
+
+class WatchedPredicates(GoalPredicates):
+    """The predicates of a goal, which also tell what they have read."""
+
+    def __init__(self, system: System, goal: RecoveryGoal) -> None:
+        super().__init__(system, goal, WatchedView)
+
+    def take_reads(self) -> list[Read]:
+        """Return the fields that were read since the last call, in order and with repetitions."""
+        assert isinstance(self._view, WatchedView)
+        return self._view.take_reads()
 
 
 def _call_strictly(function: Callable[..., object], *arguments: object) -> bool:

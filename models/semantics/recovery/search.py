@@ -4,20 +4,31 @@ from __future__ import annotations
 
 from collections import OrderedDict
 from collections.abc import Callable, Iterable, Iterator
+from enum import Enum, auto
 from random import Random
 
 from ..traversal import BreadthFirst
 from .predicates import Down
-from .system import Move, Node, Queue, RecoverySystem
-
-Point = tuple[Node, Queue]
-"""A state during recovery."""
+from .separate import rules_out_separately
+from .system import Move, Node, Point, RecoverySystem
 
 MAX_DELIVERIES = 100
 """Deliveries after one action. A request and its rejection may alternate forever."""
 
 DIVES = 3
 DIVE_STEPS = 150
+
+SMALL_BUDGET, LARGE_BUDGET = 1_500, 20_000
+"""The states in one complete search."""
+
+
+class Effort(Enum):
+    """The means of a complete search. Each is tried only if the one before has left a state undecided."""
+
+    SMALL = auto()
+    SEPARATE = auto()
+    """The local states of each process on its own, which can only show that a state is stuck."""
+    LARGE = auto()
 
 
 class Undecided(Exception):
@@ -31,30 +42,48 @@ class Undecided(Exception):
 class RecoverySearch:
     """Searches in one recovery system, which share the states known to recover.
 
-    `work` counts the steps taken. `closure` is the size of the last complete search that found no goal.
+    `closure` is the size of the last complete search that found no goal.
     """
 
     def __init__(self, system: RecoverySystem) -> None:
         self.system = system
-        self.work = 0
         self.closure = 0
+        self._steps = 0
         self._recovering: set[Point] = set()
+
+    @property
+    def work(self) -> int:
+        """The time spent in Python, in steps of recovery. Three calls of model code take about as long as one."""
+        moves = self.system.system.moves
+        return self._steps + moves.runs // 3 + moves.lookups // 16
+
+    def _count_step(self) -> None:
+        self._steps += 1
 
     def finds_goal_quickly(self, start: Point) -> bool:
         """Try a few synchronous executions, which suffices for almost all states that can recover."""
-        self.work += 1
+        self._count_step()
         if start not in self._recovering:
             first = self._drain(start)
             if any(self._dive(first, Random(attempt) if attempt else None) for attempt in range(DIVES)):
                 self._recovering.add(start)
         return start in self._recovering
 
-    def can_recover(self, start: Point, budget: int) -> bool:
-        """Decide whether any interleaving reaches the goal, visiting up to `budget` states. Raises: `Undecided`.
+    def can_recover(self, start: Point, effort: Effort) -> bool:
+        """Decide whether any interleaving reaches the goal. Raises: `Undecided`.
 
         After a negative answer, `system.pruned` has the bounds that limited the search.
         """
         self.system.pruned.clear()
+        if effort is not Effort.SEPARATE:
+            return self._search_completely(start, effort)
+        self.closure = rules_out_separately(self.system, start)
+        if not self.closure:
+            raise Undecided
+        return False
+
+    def _search_completely(self, start: Point, effort: Effort) -> bool:
+        budget = SMALL_BUDGET if effort is Effort.SMALL else LARGE_BUDGET
         try:
             if not self.system.is_ordered and not self._may_recover(start, budget):
                 return False
@@ -71,14 +100,6 @@ class RecoverySearch:
     def later_points(self, start: Point) -> Iterator[Point]:
         """Yield the states that synchronous steps reach, nearest first."""
         yield from BreadthFirst([self._drain(start)], self._synchronous)
-
-    def dead_end(self, start: Point) -> Point:
-        """Return the state at which a synchronous execution stops making progress."""
-        point = self._drain(start)
-        seen = {point}
-        while len(seen) < DIVE_STEPS and (new := [each for each in self._synchronous(point) if each not in seen]):
-            seen.add(point := new[0])
-        return point
 
     def _is_done(self, point: Point) -> bool:
         return point in self._recovering or self.system.is_goal(point[0])
@@ -106,21 +127,28 @@ class RecoverySearch:
         if random is not None:
             moves = sorted(moves, key=lambda _: random.random())
         for move in moves:
-            self.work += 1
             yield self._drain(self.system.apply(*point, move))
 
     def _drain(self, point: Point) -> Point:
-        for _ in range(MAX_DELIVERIES):
-            after = next(self.system.deliveries(*point), None) if point[1] else None
-            if after is None:
+        return self.deliver_all(point)[1]
+
+    def deliver_all(self, point: Point) -> tuple[list[Move], Point]:
+        """Deliver the messages in flight and their replies. Return those deliveries and the resulting state."""
+        self._count_step()
+        moves: list[Move] = []
+        while point[1] and len(moves) < MAX_DELIVERIES:
+            delivery = next(self.system.deliveries(*point), None)
+            if delivery is None:
                 break
-            point = after
-        return point[0], self.system.normalise(point[1]) if self.system.keeps_messages else ()
+            move, point = delivery
+            moves.append(move)
+        return moves, (point[0], self.system.normalise(point[1]) if self.system.keeps_messages else ())
 
     def _interleaved(self, point: Point) -> Iterator[Point]:
         acted = (self.system.apply(*point, move) for move in self.system.actions(point[0]))
-        for node, queue in (*self.system.deliveries(*point, repeats=True), *acted):
-            self.work += 1
+        delivered = (after for _, after in self.system.deliveries(*point, repeats=True))
+        for node, queue in (*delivered, *acted):
+            self._count_step()
             yield node, self.system.normalise(queue)
 
     def _search(self, start: Point, successors: Callable[[Point], Iterable[Point]], budget: int) -> bool:
@@ -154,7 +182,7 @@ class RecoverySearch:
 
     def _monotonic(self, node: Node, messages: frozenset[int]) -> Iterator[tuple[Node, frozenset[int]]]:
         """Yield the successors when messages stay, after taking all steps that only send."""
-        moves = [*self.system.actions(node), *self._receipts(node, messages)]
+        moves = [*self.system.actions(node, with_fewer_senders=True), *self._receipts(node, messages)]
         informed = node
         for move in moves:  # grows while it is read
             if move.local == node[move.number] and move.sent:
@@ -165,9 +193,9 @@ class RecoverySearch:
         if informed != node:  # more can be heard there, so it has all steps of this node
             yield informed, messages
             return
-        for move in dict.fromkeys(moves):
+        for move in moves:
             if move.local != node[move.number]:
-                self.work += 1
+                self._count_step()
                 yield self.system.apply(node, (), move)[0], messages.union(move.sent)
 
     def _receipts(self, node: Node, messages: Iterable[int]) -> Iterator[Move]:

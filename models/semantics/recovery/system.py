@@ -6,10 +6,10 @@ cluster is then a few table lookups, and the model's code runs once for each dis
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from enum import Enum, auto
-from functools import cache, reduce
-from itertools import chain, tee
+from functools import cache, cached_property, reduce
+from itertools import chain, combinations, tee
 from operator import or_
 from typing import Any, NamedTuple
 
@@ -25,7 +25,7 @@ from ..steps import Cut, Outcome, Step, StepFailed
 from ..system import System
 from .hearing import DEAF, HeardSets, Hearing, Pending
 from .interned import Interned
-from .predicates import Down, GoalPredicates
+from .predicates import Down, GoalPredicates, WatchedPredicates
 from .steps import RecoveryStep, list_recovery_steps
 
 Node = tuple[int, ...]
@@ -33,6 +33,9 @@ Node = tuple[int, ...]
 
 Queue = tuple[int, ...]
 """The messages in flight."""
+
+Point = tuple[Node, Queue]
+"""A state during recovery."""
 
 FAILED_STEP = "a failing step"
 """The entry of `pruned` for a step that raises. Reporting it is left to the safety search."""
@@ -66,8 +69,9 @@ class Local(NamedTuple):
 
 
 class Move(NamedTuple):
-    """A step's effect: the new local state of process `number`, the messages sent and the peers disconnected."""
+    """A step and its effect: the new local state of process `number`, the messages sent and the peers disconnected."""
 
+    step: Step
     number: int
     local: int
     sent: Queue = ()
@@ -100,18 +104,18 @@ class RecoverySystem:
         self.keeps_messages = self.is_ordered or goal.reliable
         count = self.system.shape.resolver.count
         copies = network.copies if isinstance(network, Bag) else 1
-        self._copies = None if self.is_ordered or copies is None else count(copies, 1)[0]
+        self.copies = None if self.is_ordered or copies is None else count(copies, 1)[0]
         self.pruned: set[str] = set()
         self.has_idle_request = False
         self.locals, self.messages = Interned[Local](), Interned[Pending]()
         self._shared = len(self.system.refs)
         self._initial = [self.system.shape.shapes[ref.cluster].initial for ref in self.system.refs]
         self._ends = cache(self._find_ends)
-        self._lift = cache(self._lift_fields)
-        self._blank = cache(lambda number: self._lift(number, self._initial[number], Status.DOWN))
+        self.lift = cache(self._lift_fields)
+        self._blank = cache(lambda number: self.lift(number, self._initial[number], Status.DOWN))
         self._hears = self.system.shape.hears
-        self._heard_sets, self._deaf = HeardSets(self.system.refs), (DEAF,) * self._shared
-        self._heard_bit = cache(lambda message: self._heard_sets.mask([self.messages.value[message]]))
+        self.heard_sets, self._deaf = HeardSets(self.system.refs), (DEAF,) * self._shared
+        self._heard_bit = cache(lambda message: self.heard_sets.mask([self.messages.value[message]]))
         self._is_handled = cache(self._has_handler)
         self._attempts = cache(self._attempt_actions)
         self._own_actions = cache(self._run_actions)
@@ -120,20 +124,25 @@ class RecoverySystem:
         self._takes_requests = cache(self._try_requests)
         self.is_goal = cache(self._evaluate_goal)
 
-    def starts(self, state: State, choices: Iterable[Down]) -> dict[Down, tuple[Node, Queue]]:
+    @cached_property
+    def watched_predicates(self) -> WatchedPredicates:
+        """The same as `predicates`, but slower, and with a record of the fields that they read."""
+        return WatchedPredicates(self.system, self.goal)
+
+    def starts(self, state: State, choices: Iterable[Down]) -> dict[Down, Point]:
         """Return the point at which recovery starts, for each choice that meets the goal's precondition."""
         faulty = self.system.faulty(state)
         statuses = (Status.FAULTY if ref in faulty else Status.FRESH for ref in self.system.refs)
-        lifted = map(self._lift, range(self._shared), state.processes, statuses)
-        node = (*lifted, self._intern_shared(state.shared, Status.FRESH))
+        lifted = map(self.lift, range(self._shared), state.processes, statuses)
+        node = (*lifted, self.lift_shared(state.shared, Status.FRESH))
         allowed = self.predicates.select_applicable(self.decode(node), choices)
         return {down: self._start(state, node, down) for down in allowed}
 
-    def start(self, state: State, down: Down) -> tuple[Node, Queue] | None:
+    def start(self, state: State, down: Down) -> Point | None:
         """Return the point at which recovery starts, or None if the goal's precondition is false."""
         return self.starts(state, [down]).get(down)
 
-    def _start(self, state: State, node: Node, down: Down) -> tuple[Node, Queue]:
+    def _start(self, state: State, node: Node, down: Down) -> Point:
         # Nothing depends on the fields of a process that is down, so resetting them merges many start states.
         blank = {self.system.number(ref) for ref in down}
         node = tuple(self._blank(i) if i in blank else n for i, n in enumerate(node))
@@ -150,18 +159,19 @@ class RecoverySystem:
         yield from (each for each in self.system.under_way(state) if each.message in forwarded)
         yield from (Envelope(ref, ref, message) for ref in self.system.faulty(state) for message in forwarded)
 
-    def translate(self, point: tuple[Node, Queue], other: RecoverySystem) -> tuple[Node, Queue]:
+    def translate(self, point: Point, other: RecoverySystem) -> Point:
         """Return a state of a system with less headroom as a state of this one."""
         *processes, shared = (other.locals.value[local] for local in point[0])
-        heard = self._heard_sets.mask(other._heard_sets.messages(shared.heard))
-        lifted = (self._lift(local.number, local.fields, local.status) for local in processes)
-        node = (*lifted, self._intern_shared(shared.fields, shared.status, heard))
+        heard = self.heard_sets.mask(other.heard_sets.messages(shared.heard))
+        lifted = (self.lift(local.number, local.fields, local.status) for local in processes)
+        node = (*lifted, self.lift_shared(shared.fields, shared.status, heard))
         return node, self.normalise(tuple(self.messages[other.messages.value[each]] for each in point[1]))
 
     def _lift_fields(self, number: int, fields: Locals, status: Status) -> int:
         return self.locals[Local(number, tuple(map(pad_maps, fields, self._initial[number])), status)]
 
-    def _intern_shared(self, fields: Locals, status: Status, heard: int = 0) -> int:
+    def lift_shared(self, fields: Locals, status: Status, heard: int = 0) -> int:
+        """Intern the shared fields, without the values of ghosts."""
         shape, ghosts = self.system.shape, self.predicates.ghosts
         parts = zip(shape.fields, fields, shape.initial, strict=True)
         kept = tuple(blank if field.name in ghosts else pad_maps(value, blank) for field, value, blank in parts)
@@ -169,14 +179,18 @@ class RecoverySystem:
 
     def decode(self, node: Node) -> State:
         """Return the state of a node, with no messages, and no faults other than its Byzantine processes."""
-        *processes, shared = (self.locals.value[local].fields for local in node)
-        faults = tuple(
-            (0, frozenset(self._with_status(node, Status.FAULTY)).intersection(each.targets))
-            if isinstance(each, ByzantineSemantics)
-            else each.fresh()
-            for each in self.system.fault_semantics
-        )
-        return State(shared, tuple(processes), self.system.network_semantics.empty(), faults, frozenset())
+        fields = [self.locals.value[local].fields for local in node]
+        return self.assemble(fields, frozenset(self._with_status(node, Status.FAULTY)))
+
+    def assemble(self, fields: Sequence[Locals], faulty: frozenset[Ref[Any]]) -> State:
+        """Return the state with these fields of each process and then of the protocol, as `decode` does."""
+        faults = []
+        for fault in self.system.fault_semantics:
+            if isinstance(fault, ByzantineSemantics):
+                faults.append((0, faulty.intersection(fault.targets)))
+            else:
+                faults.append(fault.fresh())
+        return State(fields[-1], tuple(fields[:-1]), self.system.network_semantics.empty(), tuple(faults), frozenset())
 
     def down(self, node: Node) -> list[Ref[Any]]:
         """Return the processes that stay down."""
@@ -187,7 +201,7 @@ class RecoverySystem:
 
     def hearings(self, node: Node) -> tuple[Hearing, ...]:
         """Return what each process can hear."""
-        return self._heard_sets.hearings(self.locals.value[node[-1]].heard) if self._hears else self._deaf
+        return self.heard_sets.hearings(self.locals.value[node[-1]].heard) if self._hears else self._deaf
 
     def _status(self, local: int) -> Status:
         return self.locals.value[local].status
@@ -199,24 +213,45 @@ class RecoverySystem:
     def _evaluate_goal(self, node: Node) -> bool:
         return not self.lacks_probe(node) and self.predicates.is_reached(self.decode(node), self.down(node))
 
-    def actions(self, node: Node) -> Iterator[Move]:
-        """Yield the moves of the enabled actions, with timers last."""
+    def actions(self, node: Node, *, with_fewer_senders: bool = False) -> Iterator[Move]:
+        """Yield the moves of the enabled actions, with timers last. `is_timer_reset` explains the option."""
         own = chain(map(self._own_actions, node, self.hearings(node)), [self._protocol_actions(node)])
         # Every message that is heard means new work for each process, and a search usually takes the first move.
         passes = tee(own) if self._hears else [[*own]] * 2
         for is_timer, lists in zip((False, True), passes, strict=True):
             for number, actions in enumerate(lists):
                 moves = [move for step, move in actions if step.is_timer is is_timer]
-                if moves and not (is_timer and self.is_timer_reset(node, number)):
+                if moves and not (is_timer and self.is_timer_reset(node, number, with_fewer_senders)):
                     yield from filter(None, map(self._unless_pruned, moves))
 
-    def is_timer_reset(self, node: Node, number: int) -> bool:
-        """Return whether the goal's timer rule disables the timers of a process."""
+    def action(self, node: Node, number: int, step: RecoveryStep) -> Move | None:
+        """Return the move of one action, if `actions` has it."""
+        status = self._status(node[number])
+        if status in _ABSENT or (step.is_probe and status in _BUSY):
+            return None
+        if step.is_timer and self.is_timer_reset(node, number):
+            return None
+        if number == self._shared:
+            return self._unless_pruned(self._run_protocol_action(node, step))
+        attempt = self.system.moves.attempt(step.step, number, self.locals.value[node[number]].fields)
+        return self._unless_pruned(self._run_action(node[number], self.hearings(node)[number], step, attempt))
+
+    def is_timer_reset(self, node: Node, number: int, with_fewer_senders: bool = False) -> bool:
+        """Return whether the goal's timer rule disables the timers of a process.
+
+        With the option, it must also do so for each subset of the senders, which hearing less could leave.
+        """
         if self.goal.resets_timer is None or number == self._shared:
             return False
         reached = zip(self.system.refs, node, map(self._receivers, node, self.hearings(node)), strict=False)
-        senders = frozenset(ref for ref, local, receivers in reached if local != node[number] and number in receivers)
-        return self.predicates.resets_timer(self.decode(node), self.down(node), number, senders)
+        senders = [ref for ref, local, receivers in reached if local != node[number] and number in receivers]
+        state, down = self.decode(node), self.down(node)
+        least = 0 if with_fewer_senders and self._hears else len(senders)
+        for count in range(least, len(senders) + 1):
+            for some in combinations(senders, count):
+                if not self.predicates.resets_timer(state, down, number, frozenset(some)):
+                    return False
+        return True
 
     def _find_receivers(self, local: int, hearing: Hearing) -> set[int]:
         moves = (move for _, move in self._own_actions(local, hearing) if isinstance(move, Move))
@@ -236,26 +271,26 @@ class RecoverySystem:
         return [] if status in _ABSENT else [(each, attempt) for each, attempt in tried if attempt is not None]
 
     def _run_actions(self, local: int, hearing: Hearing) -> Actions:
-        number, fields, status, _ = self.locals.value[local]
-        actions: Actions = []
         self.system.moves.lookups += len(self._attempts(local))
-        for each, attempt in self._attempts(local):
-            effect = attempt.given(hearing.inbox) if isinstance(attempt, Guarded) else attempt
-            if each.is_retransmission and isinstance(effect, Effect) and effect.fields != fields:
-                raise self._make_retransmission_error(each.step, number)
-            if effect is None:
-                continue
-            if not each.is_probe:
-                actions.append((each, self._continue(local, hearing, each.step, effect)))
-                continue
-            if not isinstance(effect, Effect) or self._changes(number, fields, effect):
-                actions.append((each, self._make_move(number, hearing, effect, Status.PROBED)))
-                continue
-            self.has_idle_request = True
-            if effect.sent:
-                relayed = Status.PROBED if status in _ACCEPTED else Status.RELAYED
-                actions.append((each, self._make_move(number, hearing, effect, relayed, relays=True)))
-        return actions
+        moves = ((step, self._run_action(local, hearing, step, attempt)) for step, attempt in self._attempts(local))
+        return [(step, move) for step, move in moves if move is not None]
+
+    def _run_action(self, local: int, hearing: Hearing, action: RecoveryStep, attempt: Attempt) -> Move | Cut | None:
+        effect = attempt.given(hearing.inbox) if isinstance(attempt, Guarded) else attempt
+        if effect is None:
+            return None
+        number, fields, status, _ = self.locals.value[local]
+        if action.is_retransmission and isinstance(effect, Effect) and effect.fields != fields:
+            raise self._make_retransmission_error(action.step, number)
+        if not action.is_probe:
+            return self._continue(local, hearing, action.step, effect)
+        if not isinstance(effect, Effect) or self.changes(number, fields, effect):
+            return self._make_move(action.step, number, hearing, effect, Status.PROBED)
+        self.has_idle_request = True
+        if not effect.sent:
+            return None
+        relayed = Status.PROBED if status in _ACCEPTED else Status.RELAYED
+        return self._make_move(action.step, number, hearing, effect, relayed, relays=True)
 
     def _continue(
         self, local: int, hearing: Hearing, step: Step, effect: Effect | Cut | StepFailed, relays: bool = False
@@ -264,11 +299,11 @@ class RecoverySystem:
         number, fields, status, _ = self.locals.value[local]
         if hearing.plain and not relays:
             relays = self.system.moves.execute(step, number, fields, inbox=hearing.plain) is None
-        if relays and isinstance(effect, Effect) and self._changes(number, fields, effect):
+        if relays and isinstance(effect, Effect) and self.changes(number, fields, effect):
             status, relays = _ACCEPTING.get(status, status), False
-        return self._make_move(number, hearing, effect, status, relays=relays)
+        return self._make_move(step, number, hearing, effect, status, relays=relays)
 
-    def _changes(self, number: int, fields: Locals, effect: Effect) -> bool:
+    def changes(self, number: int, fields: Locals, effect: Effect) -> bool:
         """Return whether a step of a process changes a field that is not a ghost."""
         shape = self.system.shape.shapes[self.system.refs[number].cluster]
         parts = zip(shape.keeping, fields, effect.fields, strict=True)
@@ -285,7 +320,14 @@ class RecoverySystem:
         )
 
     def _make_move(
-        self, number: int, hearing: Hearing, effect: Effect | Cut | StepFailed, status: Status, *, relays: bool = False
+        self,
+        step: Step,
+        number: int,
+        hearing: Hearing,
+        effect: Effect | Cut | StepFailed,
+        status: Status,
+        *,
+        relays: bool = False,
     ) -> Move | Cut:
         if not isinstance(effect, Effect):
             return effect if isinstance(effect, Cut) else Cut(FAILED_STEP)
@@ -293,31 +335,34 @@ class RecoverySystem:
             status = _RELEASED[status]
         sent = tuple([self.messages[Pending(envelope, relays)] for envelope in effect.sent])
         local = self.locals[Local(number, effect.fields, status)]
-        return Move(number, local, sent, tuple(map(self.system.number, effect.cut)))
+        return Move(step, number, local, sent, tuple(map(self.system.number, effect.cut)))
 
     def _try_requests(self, number: int, fields: Locals, hearing: Hearing) -> bool:
         probes = (each.step for each in self.steps[number] if each.is_probe)
         effects = (self.system.moves.execute(step, number, fields, inbox=hearing.inbox) for step in probes)
         return any(
-            each.sent or self._changes(number, fields, each) if isinstance(each, Effect) else each is not None
+            each.sent or self.changes(number, fields, each) if isinstance(each, Effect) else each is not None
             for each in effects
         )
 
     def _protocol_actions(self, node: Node) -> Actions:
-        actions: Actions = []
+        moves = ((step, self._run_protocol_action(node, step)) for step in self.steps[self._shared])
+        return [(step, move) for step, move in moves if move is not None]
+
+    def _run_protocol_action(self, node: Node, action: RecoveryStep) -> Move | Cut | None:
         _, _, status, heard = self.locals.value[node[-1]]
-        for each in self.steps[self._shared]:
-            tried = self.system.run_protocol_step(self.decode(node), each.step)
-            if isinstance(tried, Outcome):
-                local = self._intern_shared(tried.state.shared, status, heard)
-                if each.is_probe and local == node[-1]:
-                    self.has_idle_request = True
-                elif each.is_probe:
-                    local = self._intern_shared(tried.state.shared, Status.SERVED, heard)
-                actions.append((each, Move(self._shared, local)))
-            elif tried is not None:
-                actions.append((each, tried if isinstance(tried, Cut) else Cut(FAILED_STEP)))
-        return actions
+        self.system.moves.runs += 1
+        tried = self.system.run_protocol_step(self.decode(node), action.step)
+        if isinstance(tried, StepFailed):
+            return Cut(FAILED_STEP)
+        if not isinstance(tried, Outcome):
+            return tried
+        local = self.lift_shared(tried.state.shared, status, heard)
+        if action.is_probe and local == node[-1]:
+            self.has_idle_request = True
+        elif action.is_probe:
+            local = self.lift_shared(tried.state.shared, Status.SERVED, heard)
+        return Move(action.step, self._shared, local)
 
     def receipt(self, node: Node, message: int) -> Move | None:
         """Return the move that delivers a message, or None if it cannot be delivered."""
@@ -336,16 +381,16 @@ class RecoverySystem:
         envelope = self.messages.value[message].envelope
         return self.system.number(envelope.source), self.system.number(envelope.target)
 
-    def apply(self, node: Node, queue: Queue, move: Move) -> tuple[Node, Queue]:
+    def apply(self, node: Node, queue: Queue, move: Move) -> Point:
         """Take a move. Its messages are appended, except those to a process that is down or faulty."""
-        number, local, sent, disconnected = move
+        _, number, local, sent, disconnected = move
         if disconnected:
             broken = {ends for peer in disconnected for ends in ((number, peer), (peer, number))}
             queue = tuple(message for message in queue if self._ends(message) not in broken)
         node = (*node[:number], local, *node[number + 1 :])
         return self._post(node, queue, sent) if sent else (node, queue)
 
-    def _post(self, node: Node, queue: Queue, sent: Queue) -> tuple[Node, Queue]:
+    def _post(self, node: Node, queue: Queue, sent: Queue) -> Point:
         sent = tuple([m for m in sent if self._status(node[self._ends(m)[1]]) not in _ABSENT])
         if not self._hears:
             return node, queue + sent
@@ -359,8 +404,8 @@ class RecoverySystem:
         local = self.locals.value[shared]
         return self.locals[local._replace(heard=reduce(or_, map(self._heard_bit, sent), local.heard))]
 
-    def deliveries(self, node: Node, queue: Queue, *, repeats: bool = False) -> Iterator[tuple[Node, Queue]]:
-        """Yield the result of each delivery, oldest message first. With `repeats`, messages stay where they may."""
+    def deliveries(self, node: Node, queue: Queue, *, repeats: bool = False) -> Iterator[tuple[Move, Point]]:
+        """Yield each delivery and its result, oldest message first. With `repeats`, messages stay where they may."""
         blocked = set()
         for at, message in enumerate(queue):
             if self.is_ordered:
@@ -369,11 +414,11 @@ class RecoverySystem:
                 blocked.add(self._ends(message))
             if move := self.receipt(node, message):
                 stays = repeats and self.system.stays(self.messages.value[message].envelope)
-                yield self.apply(node, queue if stays else queue[:at] + queue[at + 1 :], move)
+                yield move, self.apply(node, queue if stays else queue[:at] + queue[at + 1 :], move)
 
     def normalise(self, queue: Queue) -> Queue:
         """Return the canonical form of the messages in flight."""
         if self.is_ordered:
             return tuple(sorted(queue, key=self._ends))
-        ordered, copies = sorted(queue), self._copies
+        ordered, copies = sorted(queue), self.copies
         return tuple(m for at, m in enumerate(ordered) if copies is None or at < copies or ordered[at - copies] != m)

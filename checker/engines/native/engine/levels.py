@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from abc import ABC, abstractmethod
 from collections.abc import Callable
-from functools import partial
+from functools import cached_property, partial
 
 from .....models.semantics import Cut, PropertyFailed, State, StepFailed
 from ....core import Finding, Findings, LimitExceeded, Options, Statistics, failed_step, no_initial_state
+from ....core.stored_state import StateReader, StoredState
 from ....runtime.stop import Stop
 from ..contract import ModelCode, undecided_error
 from .control import (
@@ -98,12 +99,21 @@ class LevelSearch(ABC):
 
     def _test_targets(self) -> None:
         """Report the path to the first target state of the level."""
-        for item in self._level if self._is_target else ():
+        if self._is_target is None:
+            return
+        words = self._model.code.words
+        for item in self._level:
             for index in range(item.start, item.end):
                 self._queue.resume()  # raises if the search was cancelled
-                if self._is_target and self._is_target(state := self._model.code.decode(self._words_of(item, index))):
+                state = StoredState(self._reader, item.block.region.read_integer(index * words, words))
+                if self._is_target(state):
                     path = map(self._item_state, self._frontier.path(item.block, index))
-                    self._findings.report(Finding("run", "run", state), partial(map, self._model.canonical, path))
+                    finding = Finding("run", "run", state.decode())
+                    self._findings.report(finding, partial(map, self._model.canonical, path))
+
+    @cached_property
+    def _reader(self) -> StateReader:
+        return self._model.code.make_reader()
 
     def _item_state(self, item: list[int]) -> list[int]:
         """Convert a frontier item to a packed state."""

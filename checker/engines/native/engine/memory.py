@@ -49,6 +49,10 @@ class Region:
         """Return `count` cells starting at `first`."""
         return self.cells[first : first + count].tolist()
 
+    def read_integer(self, first: int, count: int) -> int:
+        """Return the same cells as one unsigned integer, with the first lowest."""
+        return int.from_bytes(self._map[CELL * first : CELL * (first + count)], "little")
+
     def write(self, first: int, values: list[int]) -> None:
         """Write signed or unsigned values starting at `first`."""
         for i, value in enumerate(values):

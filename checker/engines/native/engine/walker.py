@@ -42,8 +42,9 @@ class NativeWalker:
         return run_until_stopped(self._walk) or (COMPLETED if self._has_found else self._walks.found_nothing)
 
     def _walk(self) -> None:
-        # Only a single thread can stop exactly at the state limit.
-        threads = 1 if self._options.limits.states is not None else self._options.workers
+        # Only a single thread can stop exactly at the state limit, or test states in order.
+        is_serial = self._options.limits.states is not None or self._options.is_target is not None
+        threads = 1 if is_serial else self._options.workers
         last = self._run_walks(self._walks.walks, threads)
         if last is not None and threads > 1:
             # Other threads ran ahead. Repeat on one thread for deterministic statistics.

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from .....models.semantics import State
 from ..contract import PortableCode
 from ..layout.pack import Packing
+from ..layout.reader import PackedReader
 from .kernel.sites import FallbackSite
 
 
@@ -24,3 +25,7 @@ class Code(PortableCode):
     def decode(self, words: list[int]) -> State:
         """Rebuild a state from packed words."""
         return self.packing.decode(words)
+
+    def make_reader(self) -> PackedReader:
+        """Return a reader of packed states."""
+        return PackedReader(self.packing)

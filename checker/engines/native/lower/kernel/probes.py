@@ -89,6 +89,13 @@ class Probes:
         """Return the first cell of a row after those of the branches. Each title has two: taken, and not taken."""
         return self.samples + 1 + (sum(self._sizes) + number) * (SAMPLE_HEAD + words)
 
+    def settle(self, writer: Writer, is_done: str) -> None:
+        """Write the code that counts the pending branches as seen if a step completed, for a caller without samples."""
+        for mask in range(len(self._sizes)):
+            seen = self._masks + 2 * mask
+            writer.emit(f"m[{seen}] |= m[{seen + 1}] if {is_done} else 0")
+            writer.emit(f"m[{seen + 1}] = 0")
+
     def trigger(self, words: int) -> Sequence[str]:
         """Return the lines that sample a step with the status `st` if it covers something new."""
         return (

@@ -1,4 +1,4 @@
-"""Random walks that supply start states for the recovery check.
+"""Random walks in Python, for a first look at what a model does.
 
 Unlike a simulation, a walk evaluates no property and computes only the successor that it takes.
 """

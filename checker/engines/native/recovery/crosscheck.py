@@ -1,0 +1,85 @@
+"""The comparison of recovery's machine code with the reference engine. A difference raises `SelfCheckFailed`."""
+
+from __future__ import annotations
+
+from .....models.semantics import Outcome
+from .....models.semantics.inbox import Inbox, audible
+from .....models.semantics.local_transitions import Effect
+from .....models.semantics.recovery.steps import RecoveryStep
+from .....models.semantics.recovery.system import Point, RecoverySystem
+from ....core import SelfCheckFailed
+from . import cells
+from .encoding import Encoding
+from .workspace import Workspace
+
+
+class CrossCheck:
+    """Repetitions of single steps and of whole dives in CPython."""
+
+    def __init__(self, system: RecoverySystem, workspace: Workspace, encoding: Encoding) -> None:
+        self._system, self._workspace, self._encoding = system, workspace, encoding
+
+    def _action(self, move: int) -> tuple[int, RecoveryStep]:
+        """Return the owner and the action of a move."""
+        c = self._workspace.c
+        for owner, steps in enumerate(self._system.steps):
+            first = c[c[cells.OWNERS] + owner * cells.OWNER_CELLS + cells.MOVES]
+            if first <= move < first + cells.MOVE_CELLS * len(steps):
+                return owner, steps[c[move + cells.POSITION]]
+        raise SelfCheckFailed("the machine code of recovery took an unknown step")
+
+    def compare_step(self, address: int, record: int, step: int, effect: int, *, hears_requests: bool) -> None:
+        """Compare the effect of a move or a delivery, given the point whose messages it could hear."""
+        system, encoding = self._system.system, self._encoding
+        owner, key = encoding.owner(record), self._workspace.key(self._workspace.known, effect)
+        sent = tuple(encoding.pending(word).envelope for word in key[cells.MESSAGES :])
+        native = Effect(encoding.fields(key[cells.NEW_RECORD]), sent, encoding.members(key[cells.PEERS]))
+        if step > 0:
+            label = self._action(step)[1].step
+        else:
+            label = system.moves.delivery_step(owner, encoding.pending(~step).envelope)
+        reference: object
+        if label.process is None:
+            reference = system.run_protocol_step(self._system.decode(encoding.read_point(address)[0]), label)
+            if isinstance(reference, Outcome):
+                reference = Effect(encoding.fields(encoding.lift(owner, reference.state.shared)))
+        else:
+            heard = encoding.heard_messages(self._workspace.read(address, cells.LOCALS)[cells.HEARD_ENTRY])
+            envelopes = [envelope for envelope, carries_request in heard if hears_requests or not carries_request]
+            inbox = Inbox(audible(envelopes, label.process))
+            reference = system.moves.execute(label, owner, encoding.fields(record), inbox=inbox)
+        if native != reference:
+            what = f"{label.title} during recovery: {native} and {reference}, from {encoding.fields(record)}"
+            raise SelfCheckFailed(f"the machine code and the reference engine disagree on {what}")
+
+    def replay_dive(self, start: Point) -> None:
+        """Take the steps in the log, and require that they reach the goal."""
+        c, point = self._workspace.c, start
+        for step in self._workspace.known.read(c[cells.LOG], c[cells.LOG_LENGTH]):
+            after = self._take_action(point, step) if step > 0 else self._deliver(point, ~step)
+            if after is None:
+                raise self._reject(start, "takes a step that is disabled")
+            point = after
+        if not self._system.is_goal(point[0]):
+            raise self._reject(start, "does not reach the goal")
+
+    def _take_action(self, point: Point, move: int) -> Point | None:
+        taken = self._system.action(point[0], *self._action(move))
+        return taken and self._system.apply(*point, taken)
+
+    def _deliver(self, point: Point, word: int) -> Point | None:
+        system, (node, queue) = self._system, point
+        pending = self._encoding.pending(word)
+        message = system.messages[pending]
+        if message not in queue:
+            return None
+        position = queue.index(message)
+        channels = [system.messages.value[earlier].envelope[:2] for earlier in queue[:position]]
+        if system.is_ordered and pending.envelope[:2] in channels:
+            return None
+        taken = system.receipt(node, message)
+        return taken and system.apply(node, queue[:position] + queue[position + 1 :], taken)
+
+    def _reject(self, start: Point, why: str) -> SelfCheckFailed:
+        state = self._system.decode(start[0])
+        return SelfCheckFailed(f"a recovery that the machine code found {why} on the reference engine, from {state}")

@@ -1,0 +1,192 @@
+"""Dives and complete searches in machine code, and Python's answers to their requests."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection
+
+from .....models.semantics import PropertyFailed
+from .....models.semantics.recovery import Undecided
+from .....models.semantics.recovery.system import FAILED_STEP, Point, RecoverySystem
+from ....core import Options, Statistics
+from ....runtime.meter import charge
+from .. import recovery_notes as note
+from ..contract import LOCAL_CUT, LOCAL_FAILED
+from . import cells
+from .crosscheck import CrossCheck
+from .encoding import Encoding, NotEncodable
+from .kernels import dives, searches
+from .permutations import Permutations
+from .tables import describe_system
+from .workspace import CompiledSteps, Workspace
+
+SECONDS_PER_WORK = 4e-9
+SECONDS_PER_REQUEST = 50e-6
+SECONDS_PER_REPLAY = 3e-3
+"""The nominal prices of a unit of `Workspace.work`, of an answer from Python, and of a dive's replay."""
+
+SEARCH_SECONDS = 4.0
+"""The nominal seconds for one complete search. A point with many messages costs far more than another."""
+
+KEPT_POINT_CELLS = 2**22
+"""The size of the second pool from which it is emptied between two calls."""
+
+FIRST_REPLAYS, REPLAY_GROWTH = 8, 1.25
+"""The first dives are all replayed, and later ones at growing intervals."""
+
+
+class Machine:
+    """The searches of one recovery system. A method that cannot answer returns None, and leaves it to the reference.
+
+    Raises: the model error `NotNative`; `NotEncodable`; `OSError`.
+    """
+
+    def __init__(
+        self, system: RecoverySystem, compiled: CompiledSteps, asymmetric: Collection[str], options: Options
+    ) -> None:
+        self.system, self._compiled, self._options = system, compiled, options
+        self.workspace = workspace = Workspace(compiled, options.limits.memory, self._answer)
+        self.encoding = Encoding(system, compiled.layout, workspace)
+        describe_system(system, compiled, workspace, self.encoding)
+        self._crosscheck = CrossCheck(system, workspace, self.encoding)
+        self._permutations = Permutations(system.system, asymmetric, workspace, self.encoding)
+        self._reads = [list(self._encode_reads(owner)) for owner in range(len(system.steps))]
+        self._notes = workspace.scratch.cells[compiled.code.notes :]
+        self._dives = self._next_replay = self._charged = 0
+        self.on_replay: Callable[[Point], None] = lambda start: None
+        """Called with the start of each dive that is replayed."""
+
+    def _encode_reads(self, owner: int) -> list[int]:
+        fields = self.encoding.layouts[owner].fields.values()
+        head = owner + 1 << cells.READ_OWNER_AT
+        return [head | offset << cells.READ_OFFSET_AT | rep.cells for offset, rep in fields]
+
+    @property
+    def is_worn_out(self) -> bool:
+        """Whether the first pool is so full that a new machine has to take over."""
+        c = self.workspace.c
+        return c[cells.USED] > c[cells.END] - c[cells.END] // 4
+
+    def begin(self, faulty: int) -> bool:
+        """Prepare for a dive or a search with this mask of Byzantine processes. Return whether a dive is replayed."""
+        seen = self.workspace.seen.cells
+        if seen[cells.USED] > KEPT_POINT_CELLS or seen[cells.USED] > seen[cells.END] // 2:
+            self.workspace.forget_points()
+        self._notes[note.FAULTY] = faulty
+        self._dives += 1
+        is_replayed = self._dives > self._next_replay
+        if is_replayed and self._dives >= FIRST_REPLAYS:
+            self._next_replay = int(REPLAY_GROWTH * self._dives)
+        self.workspace.c[cells.IS_REPLAYED] = is_replayed
+        return is_replayed
+
+    def call(self, kernel: Callable[..., int], *arguments: int) -> int | None:
+        """Call a kernel, and count its work. Return None if it has no answer."""
+        workspace = self.workspace
+        try:
+            result = workspace.call(kernel, *arguments)
+        except (PropertyFailed, NotEncodable):  # the reference engine reports the error, if a run has it
+            return None
+        finally:
+            work = workspace.work
+            charge(SECONDS_PER_WORK * (work - self._charged))
+            self._charged = work
+        if workspace.c[cells.HAS_IDLE_REQUEST]:
+            self.system.has_idle_request = True
+        return None if workspace.c[cells.STOPPED] else result
+
+    def _load(self, start: Point) -> int | None:
+        """Make a point the current one, and return its address."""
+        c, system = self.workspace.c, self.system
+        faulty = self.encoding.mask(system.system.faulty(system.decode(start[0])))
+        self.begin(faulty)
+        c[cells.DOWN], c[cells.FAULTY] = self.encoding.mask(system.down(start[0])), faulty
+        charge(2 * SECONDS_PER_REQUEST)
+        try:
+            self.encoding.write_point(start, c[cells.FIRST_POINT])
+        except NotEncodable:
+            return None
+        return self.workspace.address(c[cells.FIRST_POINT])
+
+    def finds_goal_quickly(self, start: Point) -> bool | None:
+        """Dive from a point."""
+        address = self._load(start)
+        found = address and self.call(dives.finds_goal_quickly, address)
+        return None if found is None else bool(found)
+
+    def count_closure(self, start: Point, budget: int, *, is_symmetric: bool) -> int | None:
+        """Return 0 if a point recovers, or else the size of the search that shows that it does not.
+
+        It adds to `system.pruned` the bounds that limited that search. Raises: `Undecided`.
+        """
+        address, c = self._load(start), self.workspace.c
+        if address is None:
+            return None
+        try:
+            group = self._permutations.find_stabiliser(c[cells.FIRST_POINT]) if is_symmetric else []
+        except NotEncodable:
+            group = []
+        c[cells.GROUP] = self.encoding.list_of(group)
+        statuses = LOCAL_CUT + len(self._compiled.code.bounds)
+        self.workspace.write(cells.PRUNED, statuses * [0])
+        for mode in (cells.POOLED, cells.SYNCHRONOUS, cells.INTERLEAVED):
+            if mode == cells.POOLED and self.system.is_ordered:
+                continue
+            c[cells.WORK_LIMIT] = self.workspace.work + int(SEARCH_SECONDS / SECONDS_PER_WORK)
+            result = self.call(searches.search, address, mode, budget)
+            if c[cells.STOPPED] == cells.IS_FULL and not self.is_worn_out:
+                self.workspace.forget_points()
+                self._load(start)
+            elif result is None:
+                return None
+            elif result == cells.FOUND and mode != cells.POOLED:
+                return 0
+            elif result == cells.CLOSED and mode != cells.SYNCHRONOUS:
+                self._note_pruned()
+                return c[cells.DISCOVERED]
+        self._note_pruned()
+        raise Undecided
+
+    def _note_pruned(self) -> None:
+        names = {LOCAL_FAILED: FAILED_STEP, **dict(enumerate(self._compiled.code.bounds, LOCAL_CUT))}
+        self.system.pruned.update(name for status, name in names.items() if self.workspace.c[cells.PRUNED + status])
+
+    def _answer(self, request: int, point: int, first: int, second: int, third: int) -> int:
+        charge(SECONDS_PER_REQUEST)
+        if request == cells.EVALUATE:
+            return self._evaluate(point, first, second)
+        if request == cells.RENAME:
+            return self._permutations.rename(first, second)
+        if request == cells.CHECK_STEP:
+            self._crosscheck.compare_step(point, first, second, third, hears_requests=not self._notes[note.IGNORED])
+        elif request == cells.CHECK_DIVE:
+            charge(SECONDS_PER_REPLAY)
+            start = self.encoding.read_point(point)
+            self.on_replay(start)
+            self._crosscheck.replay_dive(start)
+        else:
+            self._options.limits.time.check(Statistics())
+            self._options.progress(Statistics(within="recovery"))
+        return 0
+
+    def _evaluate(self, point: int, question: int, senders: int) -> int:
+        """Return the answer of a predicate, and list the fields that it read."""
+        c, encoding, predicates = self.workspace.c, self.encoding, self.system.watched_predicates
+        states = self.workspace.read(point, c[cells.QUEUE])[cells.LOCALS :]
+        fields = [encoding.fields(local >> cells.STATUS_BITS) for local in states]
+        state = self.system.assemble(fields, frozenset(encoding.members(c[cells.FAULTY])))
+        down = encoding.members(c[cells.DOWN])
+        predicates.take_reads()
+        answer: int
+        if question == cells.IS_REACHED:
+            answer = predicates.is_reached(state, down)
+        elif question == cells.APPLIES:
+            answer = down in predicates.select_applicable(state, [down])
+        elif question == cells.FORWARDED:
+            messages = filter(encoding.has_class_of, predicates.find_forwarded(state, down))
+            answer = encoding.list_of(sorted(map(encoding.content, sorted(messages, key=repr))))
+        else:
+            number = question - cells.RESETS_TIMER
+            answer = predicates.resets_timer(state, down, number, frozenset(encoding.members(senders)))
+        reads = [self._reads[owner][field] for owner, field in dict.fromkeys(predicates.take_reads())]
+        self.workspace.write(c[cells.READS], [len(reads), *reads])
+        return int(answer)

@@ -1,0 +1,133 @@
+"""The runs that supply the start states of a goal: all states at rising bounds, and walks at higher ones."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from itertools import count
+
+from ...core import Ceiling, Parameters
+from ...core.focus import Focus
+from ...core.runs import Outcome, Search, Walks
+from ...runtime.deadline import Deadline
+from ..auto_bounds.budget import RECOVERY_INITIAL_SECONDS, RECOVERY_RAISING_SECONDS, RECOVERY_WALKS_SECONDS, total_cost
+from ..auto_bounds.corners import Corner, is_costly
+from ..auto_bounds.required import plan_walks
+from ..auto_bounds.table import ROUNDS, VALUES, WalkRow
+from ..bounds.choices import Bounds
+from ..scheduler import Schedule
+
+RAISES = (1, 1, 2)
+"""The amounts by which each bound rises, in turns."""
+
+# fmt: off
+WALKS = (
+    #                      voters others rounds items events ranges faults symbols
+    WalkRow(ROUNDS, Corner("3+",  ".",   "+1",  "+1", "+1",  "+1",  "1+",  "."),  8192),
+    WalkRow(VALUES, Corner("3+",  ".",   "+2",  "+2", "+2",  "+2",  "2+",  "."),  8192),
+    WalkRow(VALUES, Corner("+1",  "+1",  "+1",  "+1", "+1",  "+1",  "1+",  "2+"), 4096),
+    WalkRow(ROUNDS, Corner(".",   ".",   "+6",  "+4", "+6",  "+6",  "3+",  "."),  4096),
+    WalkRow(ROUNDS, Corner("5+",  ".",   "+2",  "+1", "+2",  "+1",  "1+",  "."),  4096),
+)
+# fmt: on
+
+REQUIRED_WALKS = 2
+"""The rows that are walked whatever they cost to compile."""
+
+WALK_SECONDS = 1.0
+"""The allowance of one row."""
+
+
+class RecoverySchedule:
+    """The runs for a goal with automatic bounds. With a `deadline`, they go on until then."""
+
+    def __init__(self, bounds: Bounds, ceiling: Ceiling, seed: int, deadline: Deadline | None) -> None:
+        self._bounds, self._seed, self.deadline = bounds, seed, deadline
+        self._walks = list(self._plan_walks())
+        ranges = [name for name in bounds.order if name not in bounds.clusters]
+        self._search_ceiling = ceiling.with_planned([bounds.given, bounds.extend(ranges, sum(RAISES))])
+        self._walk_ceiling = ceiling.with_planned(run.parameters for run in self._walks[:REQUIRED_WALKS])
+        self._own_ceiling = ceiling.with_planned(())
+
+    def _plan_walks(self) -> Iterator[Walks]:
+        planned = []
+        for row in WALKS:
+            run = plan_walks(self._bounds, row)
+            if (run.parameters, row.purpose) not in planned:
+                planned.append((run.parameters, row.purpose))
+                focus = replace(run.focus or Focus(), skips_errors=True, prunes_overflow=True)
+                yield replace(run, focus=focus, left_out="", allowance=WALK_SECONDS)
+
+    def ceiling_of(self, run: Search | Walks, *, reads_network: bool) -> Ceiling:
+        """Return the bounds with which a run shares its code."""
+        if isinstance(run, Walks):
+            return self._walk_ceiling
+        # Each state of such a search would be as wide as the messages of the highest bounds.
+        return self._own_ceiling if run.is_initial and reads_network else self._search_ceiling
+
+    def schedule(self, goal: str) -> Schedule:
+        """Yield the searches and, beside them, the walks."""
+        yield [self._search(goal), self._walk()]
+
+    def is_cut_short(self, outcomes: Sequence[Outcome]) -> bool:
+        """Return whether the deadline left less than the runs that a default check always has."""
+        if self.deadline is None:
+            return False
+        initial, walks = outcomes[0], [outcome for outcome in outcomes if isinstance(outcome.run, Walks)]
+        if not initial.is_exhaustive and initial.cost.seconds < RECOVERY_INITIAL_SECONDS:
+            return True
+        return len(walks) < min(REQUIRED_WALKS, len(self._walks))
+
+    def _has_time(self, seconds: float) -> bool:
+        return seconds > 0 if self.deadline is None else not self.deadline.is_over
+
+    def _search(self, goal: str) -> Schedule:
+        allowance = RECOVERY_INITIAL_SECONDS if self.deadline is None else math.inf
+        best: Outcome = yield Search(self._bounds.given, goal, is_initial=True, allowance=allowance)
+        outcomes, too_large = [best], list[str]()
+        last = total_cost(outcomes) + RECOVERY_RAISING_SECONDS
+        for amount in RAISES if self.deadline is None else (*RAISES, *8 * [2]):
+            for name in self._bounds.order:
+                left = last - total_cost(outcomes)
+                if not (_covers_its_bounds(best) and self._has_time(left)):
+                    return
+                higher = None if name in too_large else self._raise(best, name, amount)
+                if higher is not None:
+                    # What one bound leaves may suffice for the others.
+                    outcome = yield Search(higher, goal, allowance=left / 2 if self.deadline is None else math.inf)
+                    outcomes.append(outcome)
+                    if _covers_its_bounds(outcome):
+                        best = outcome
+                    else:
+                        too_large.append(name)
+
+    def _raise(self, best: Outcome, name: str, amount: int) -> Parameters | None:
+        """Return the bounds of a search with one raised, or None if that could add no start states."""
+        assert best.result is not None
+        bounds, higher = self._bounds, best.run.parameters
+        if name not in bounds.frontier(best.result).next:
+            return None
+        for _ in range(1 if name in bounds.clusters else amount):
+            higher = bounds.increase(higher, name)
+        return None if is_costly(bounds, higher) else higher
+
+    def _walk(self) -> Schedule:
+        outcomes: list[Outcome] = []
+        for number in range(len(self._walks)) if self.deadline is None else count():
+            has_time = self._has_time(RECOVERY_WALKS_SECONDS - total_cost(outcomes))
+            if not has_time and number >= (REQUIRED_WALKS if self.deadline is None else 1):
+                return
+            run = replace(self._walks[number % len(self._walks)], seed=(self._seed << 32) + number)
+            outcomes.append((yield run))
+            if self.deadline is not None and _is_fruitless(outcomes[-len(self._walks) :], len(self._walks)):
+                return
+
+
+def _covers_its_bounds(outcome: Outcome) -> bool:
+    return outcome.is_exhaustive and not outcome.detail.undecided
+
+
+def _is_fruitless(latest: Sequence[Outcome], rows: int) -> bool:
+    """Return whether each row has been walked, and none used up its allowance, so that more time would add little."""
+    return len(latest) == rows and all(outcome.cost.seconds < WALK_SECONDS for outcome in latest)

@@ -1,0 +1,68 @@
+"""The choice of a run that shows why a stuck state does not recover."""
+
+from __future__ import annotations
+
+import heapq
+from typing import NamedTuple
+
+from ..steps import Step
+from .search import RecoverySearch
+from .system import Move, Point
+
+MAX_WORK = 6_000
+"""The `work` after which the best run so far is taken."""
+
+
+class Stall(NamedTuple):
+    """The `steps` of a synchronous run from a stuck state, and the state at which it `ends`."""
+
+    steps: tuple[Step, ...]
+    ends: Point
+
+
+def find_stall(search: RecoverySearch, start: Point) -> Stall:
+    """Return the run that gets furthest towards the goal.
+
+    That is the one after which the goal reads most fields before it is false, and then the one with most kinds of
+    step. A needless choice, such as a view with a server that is down, leaves later steps of the protocol out.
+    """
+    system, last_work = search.system, search.work + MAX_WORK
+    moves, first = search.deliver_all(start)
+    runs = {first: _keep_effective(search, start, moves)}
+    ranks = {first: _rank(search, first, runs[first])}
+    frontier = [(ranks[first], 0, first)]
+    dead_ends: set[Point] = set()
+    while frontier and search.work < last_work:
+        *_, point = heapq.heappop(frontier)
+        dead_ends.add(point)
+        for move in system.actions(point[0]):
+            deliveries, after = search.deliver_all(system.apply(*point, move))
+            if after[0][:-1] != point[0][:-1] or system.decode(after[0]).shared != system.decode(point[0]).shared:
+                dead_ends.discard(point)
+            if after not in runs:
+                runs[after] = (*runs[point], *_keep_effective(search, point, [move, *deliveries]))
+                ranks[after] = _rank(search, after, runs[after])
+                heapq.heappush(frontier, (ranks[after], len(runs), after))
+    best = min(runs, key=lambda point: (ranks[point], point not in dead_ends, len(runs[point])))
+    return Stall(runs[best], best)
+
+
+def _keep_effective(search: RecoverySearch, before: Point, moves: list[Move]) -> tuple[Step, ...]:
+    """Return the steps of the moves that change a local state or send a message."""
+    node, steps = list(before[0]), []
+    for move in moves:
+        if move.sent or move.local != node[move.number]:
+            steps.append(move.step)
+        node[move.number] = move.local
+    return tuple(steps)
+
+
+def _rank(search: RecoverySearch, point: Point, steps: tuple[Step, ...]) -> tuple[int, int]:
+    """Return a key that is lower for a run that gets further."""
+    system, node = search.system, point[0]
+    reads = -1
+    if not system.lacks_probe(node):
+        system.watched_predicates.take_reads()
+        system.watched_predicates.is_reached(system.decode(node), system.down(node))
+        reads = len(system.watched_predicates.take_reads())
+    return -reads, -len({step.title for step in steps})
