@@ -94,9 +94,10 @@ STATUS_BITS, STATUS = 3, 7
 # START describes a start state: these cells, its records, and lists of its messages.
 START_FAULTY, START_CHOICES, START_PACKETS, START_RECORDS = range(4)
 
-# A frame is a point with a position among its actions.
-POINT, TURN, CANDIDATE, TIMERS, LUCK, LOGGED = range(6)
-FRAME_CELLS = 6
+# A frame is a point with a position among its actions. FIRST_TIMER is the owner whose timers it tries first, and
+# NEXT_TIMER is that of the successor that it has found.
+POINT, TURN, CANDIDATE, TIMERS, LUCK, LOGGED, FIRST_TIMER, NEXT_TIMER = range(8)
+FRAME_CELLS = 8
 MAY_FIRE, IS_RESET = 1, 2
 
 DIVES, DIVE_POINTS, MAX_DELIVERIES = 4, 200, 100

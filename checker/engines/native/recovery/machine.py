@@ -21,7 +21,7 @@ from .workspace import CompiledSteps, Workspace
 
 SECONDS_PER_WORK = 4e-9
 SECONDS_PER_REQUEST = 50e-6
-SECONDS_PER_REPLAY = 3e-3
+SECONDS_PER_REPLAY = 1.5e-3
 """The nominal prices of a unit of `Workspace.work`, of an answer from Python, and of a dive's replay."""
 
 SEARCH_SECONDS = 4.0
@@ -30,7 +30,7 @@ SEARCH_SECONDS = 4.0
 KEPT_POINT_CELLS = 2**22
 """The size of the second pool from which it is emptied between two calls."""
 
-FIRST_REPLAYS, REPLAY_GROWTH = 8, 1.25
+FIRST_REPLAYS, REPLAY_GROWTH = 4, 1.5
 """The first dives are all replayed, and later ones at growing intervals."""
 
 

@@ -36,6 +36,7 @@ from ..cells import (
     MARK,
     MODE,
     NEXT,
+    NEXT_TIMER,
     POINT,
     PROCESSES,
     QUEUE,
@@ -139,7 +140,7 @@ def finds_goal_quickly(c: Words, start: Words) -> Word:
 
 @kernel
 def dive(c: Words, start: Words, attempt: Word) -> Word:
-    """Search depth-first, and mark the path if it reaches the goal. The first attempts all agree, so they merge early."""
+    """Search depth-first, and mark the path if it reaches the goal. First attempts are alike, so they merge early."""
     seen = pointer(c[SEEN])
     after = at(c, c[NEXT])
     c[STAMP] += 1
@@ -163,7 +164,8 @@ def dive(c: Words, start: Words, attempt: Word) -> Word:
                     seen[c[c[FRAMES] + level * FRAME_CELLS + POINT] + MARK] = RECOVERS
                 return 1
             seen[entry + MARK] = c[STAMP]
-            begin_frame(frame, lshr(mul(c[STAMP] << 8 | visited, HASH_ONE), 32) if attempt else 0)
+            luck = lshr(mul(c[STAMP] << 8 | visited, HASH_ONE), 32) if attempt else 0
+            begin_frame(frame, luck, frame[NEXT_TIMER - FRAME_CELLS] if depth > 1 else luck >> 20)
         depth = advance(c, depth, after)
         if depth == 0:
             return 0

@@ -57,7 +57,7 @@ from ..cells import (
 )
 from .pool import call_python, intern, is_stopped
 
-STEP_WORK = 40
+STEP_WORK = 12
 """The work of running a method, in cells of a key."""
 
 

@@ -11,6 +11,8 @@ from ..cells import (
     CHANGES,
     COPIES,
     FIRST_ENTRY,
+    FIRST_TIMER,
+    NEXT_TIMER,
     FRESH,
     HAS_IDLE_REQUEST,
     HAS_TIMER_RULE,
@@ -199,12 +201,13 @@ def log_step(c: Words, step: Word) -> Word:
 
 
 @kernel
-def begin_frame(frame: Words, luck: Word) -> Word:
+def begin_frame(frame: Words, luck: Word, first_timer: Word) -> Word:
     """Let `next_action` start again. Without `luck`, the order is fixed and has timers last."""
     frame[TURN] = 0
     frame[CANDIDATE] = 0
     frame[TIMERS] = 0
     frame[LUCK] = luck
+    frame[FIRST_TIMER] = first_timer
     return 0
 
 
@@ -212,12 +215,13 @@ def begin_frame(frame: Words, luck: Word) -> Word:
 def next_action(c: Words, point: Words, frame: Words, after: Words) -> Word:
     """Write the result of the next enabled action to `after`, and return whether there is one.
 
-    Each owner has two turns: one for its timers, and one for its other actions.
+    Each owner has two turns: one for its timers, and one for its other actions. Timers fire in rotation, since one
+    process that runs ahead of the others would miss the messages of each round.
     """
     owners = c[PROCESSES] + 1
     while frame[TURN] < 2 * owners and is_stopped(c) == 0:
         wanted = TIMER if (frame[TURN] >= owners) != (frame[LUCK] & 3 == 3) else 0
-        number = urem(frame[TURN] + (frame[LUCK] >> 2 & 0xFFF), owners)
+        number = urem(frame[TURN] + (frame[FIRST_TIMER] if wanted else frame[LUCK] >> 2 & 0xFFF), owners)
         count = 0
         candidates = 0
         if is_absent(point, number) == 0:
@@ -231,6 +235,7 @@ def next_action(c: Words, point: Words, frame: Words, after: Words) -> Word:
                     frame[TIMERS] = IS_RESET if is_timer_reset(c, point, number) else MAY_FIRE
                 if frame[TIMERS] != IS_RESET and take_action(c, point, number, candidate, after):
                     log_step(c, candidate[0])
+                    frame[NEXT_TIMER] = number + 1 if wanted else frame[FIRST_TIMER]
                     return c[STOPPED] == 0
         frame[TURN] += 1
         frame[CANDIDATE] = 0

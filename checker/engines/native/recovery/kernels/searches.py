@@ -96,7 +96,7 @@ def expand(c: Words, point: Words) -> Word:
     for position in range(c[QUEUE], point[SIZE] if c[MODE] == INTERLEAVED else 0):
         if deliver(c, point, position, after, handler_of(c, point[position]) & STAYS):
             offer(c, after)
-    begin_frame(frame, 0)
+    begin_frame(frame, 0, 0)
     while next_action(c, point, frame, after):
         offer(c, after)
     return 0
@@ -121,7 +121,7 @@ def visit_pooled(c: Words, here: Words, offers: Word) -> Word:
     frame = at(c, c[FRAMES])
     has_grown = 0
     position = c[QUEUE]
-    begin_frame(frame, 0)
+    begin_frame(frame, 0, 0)
     while position < here[SIZE] or next_action(c, here, frame, after):
         is_enabled = 1
         if position < here[SIZE]:
