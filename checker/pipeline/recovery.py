@@ -86,4 +86,5 @@ def plan_schedule(plan: Plan, ceiling: Ceiling, request: CheckRequest, share: fl
         return None
     seconds = share_seconds(request, share)
     bounds = Bounds.of(ceiling.program, plan.protocol)
-    return RecoverySchedule(bounds, ceiling, request.seed, None if seconds is None else Deadline.after(seconds))
+    goals = len(recovery_goals(type(plan.protocol)))  # so that a goal is checked alike with and without the others
+    return RecoverySchedule(bounds, ceiling, goals, request.seed, None if seconds is None else Deadline.after(seconds))

@@ -72,7 +72,8 @@ class Stage:
         monkeypatch.setattr(plan, "declared_retransmissions", lambda model: [])
         monkeypatch.setattr(problem, "model_caveats", lambda program: ())
         monkeypatch.setattr(temporal, "Bounds", SimpleNamespace(of=lambda *_, **__: None))
-        monkeypatch.setattr(execute, "plan_budget", lambda *_: None)
+        monkeypatch.setattr(execute, "plan_schedule", lambda *_: None)
+        monkeypatch.setattr(execute, "Ceiling", lambda *_: None)
         monkeypatch.setattr(execute, "recovery_bounds", lambda *_: ())
         monkeypatch.setattr(execute, "StuckSearch", self._recover)
         monkeypatch.setattr(execute, "search_with_automatic_bounds", self._search)
@@ -96,8 +97,10 @@ class Stage:
         coverage = Coverage({}, None, (), 1 + PHASES.index(phase), {}, {}, (), ())
         return replace(self._result(phase, names), coverage=coverage, design_rules=("rule",) * ("rule" in names))
 
-    def _recover(self, problem, goal, *_):
-        return SimpleNamespace(schedule=nothing, result=lambda log: self._recovered(goal))
+    def _recover(self, runner):
+        return SimpleNamespace(
+            schedule=nothing, result=lambda log: self._recovered(runner.goal), find_shorter=lambda _: None
+        )
 
     def _recovered(self, goal):
         result = self._result("goal" if goal.name == "catches_up" else "second-goal", [goal.name])

@@ -11,7 +11,7 @@ from quorate import traces
 from quorate.checker import check, check_for, replay
 from quorate.checker.pipeline.execute import run_check
 from quorate.checker.pipeline.request import CheckRequest
-from quorate.checker.strategies.recovery import search
+from quorate.checker.strategies.recovery import runs, schedule
 from quorate.models.language import (
     Bag,
     Cluster,
@@ -362,7 +362,6 @@ def test_small_model_is_sampled_well_above_its_bounds():
 
 @pytest.mark.parametrize(("model", "goal"), [(Mirroring, "catches_up"), (TwoPhaseSites, "all_decide")])
 def test_partial_check_of_the_initial_bounds_warns_also_if_they_are_bundled(model, goal, monkeypatch):
-    monkeypatch.setattr(search, "EXHAUSTIVE_WORK", 1)
-    monkeypatch.setattr(search, "SAMPLING_WORK", 1)
+    monkeypatch.setattr(schedule, "RECOVERY_INITIAL_SECONDS", runs.SETUP_SECONDS)
     result = check_for(model(), properties=[goal])
     assert (result.verdict, result.recovery[0].exhaustive, len(own_warnings(result))) == ("holds", False, 1)

@@ -1,6 +1,5 @@
 """The meaning of a recovery goal, on small models."""
 
-import re
 from typing import Annotated
 
 import networkx
@@ -9,8 +8,6 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from quorate.checker import Limits, check, simulate
-from quorate.checker.strategies.recovery.undecided import advise
-from quorate.models.byzantine.tendermint import Tendermint
 from quorate.models.language import (
     Cluster,
     ModelError,
@@ -27,9 +24,8 @@ from quorate.models.language import (
     shared,
 )
 from quorate.models.language.recovery import recovery_goals
-from quorate.models.raft import Raft
 from quorate.models.semantics import State, System
-from quorate.models.semantics.recovery import RecoveryChecker, checker
+from quorate.models.semantics.recovery import RecoveryChecker
 
 from . import mirror
 from .mirror import Mirroring
@@ -143,25 +139,6 @@ def test_precondition_that_never_holds_is_inconclusive():
 def test_limit_in_the_recovery_search_is_inconclusive():
     result = check(Mirroring(), properties=["catches_up"], engine="reference", limits=Limits(states=2))
     assert (result.verdict, result.stop_reason) == ("inconclusive", "states")
-
-
-def test_undecided_state_is_inconclusive(monkeypatch):
-    monkeypatch.setattr(checker, "BUDGETS", (1,))
-    result = recover(changed(mirror.Counting))
-    assert (result.verdict, result.recovery[0].undecided > 0) == ("inconclusive", True)
-    assert any("undecided in this state" in each for each in result.warnings)
-
-
-@pytest.mark.parametrize(
-    ("protocol", "expected"),
-    [
-        (Raft(servers=3, terms=2, entries=1), ["servers=2", "terms=1"]),
-        (Tendermint(rounds=2, values=1), ["rounds=1"]),
-        (Tendermint(rounds=1, values=1), []),
-    ],
-)
-def test_advice_on_an_undecided_state_lowers_only_what_the_model_allows(protocol, expected):
-    assert re.findall(r"-p (\w+=\d+)", advise(protocol, is_sampled=False)) == expected
 
 
 @pytest.mark.parametrize(

@@ -13,7 +13,7 @@ from quorate.checker import check, check_for, replay, shrink
 from quorate.checker.frontend import compile_model
 from quorate.checker.frontend.checks.overrides import specification_warnings
 from quorate.checker.loading.bundled import everything
-from quorate.checker.strategies.recovery import sampling, search
+from quorate.checker.strategies.recovery import detector, runs, schedule
 from quorate.checker.workflows.compare.definitions import Definitions
 from quorate.models.language.recovery import recovery_goals
 from quorate.models.mutants import STUCK_MUTANTS
@@ -73,7 +73,9 @@ def test_sampling_finds_a_stuck_state_beyond_the_declared_bounds(with_recovery):
 
 def test_pass_says_how_much_was_checked(with_recovery, monkeypatch):
     (whole,) = check_for(Mirroring()).recovery
-    monkeypatch.setattr(search, "EXHAUSTIVE_WORK", 1)
+    monkeypatch.setattr(runs, "SETUP_SECONDS", 0)
+    monkeypatch.setattr(detector, "SECONDS_PER_OFFER", 0.1)
+    monkeypatch.setattr(schedule, "RECOVERY_INITIAL_SECONDS", 0.35)
     (part,) = check_for(Mirroring()).recovery
     assert (whole.exhaustive, part.exhaustive, whole.states > part.states > 0, part.sampled > 0) == (
         True,
@@ -121,8 +123,9 @@ def test_stuck_mutant_is_safe_and_gets_stuck(name):
     "bundled", [each for each in everything() if recovery_goals(each.model)], ids=lambda each: each.name
 )
 def test_bundled_protocol_recovers(bundled, monkeypatch):
-    monkeypatch.setattr(search, "SAMPLING_WORK", 1)
-    monkeypatch.setattr(search, "GUARDED_SAMPLING_WORK", 1)
+    monkeypatch.setattr(schedule, "RECOVERY_INITIAL_SECONDS", 2.5)
+    monkeypatch.setattr(schedule, "RECOVERY_RAISING_SECONDS", 0)
+    monkeypatch.setattr(schedule, "WALKS", ())
     result = check_for(bundled.model(), properties=[goal.name for goal in recovery_goals(bundled.model)])
     assert result, result
 
@@ -162,7 +165,7 @@ def test_result_does_not_depend_on_the_number_of_threads(process):
 
 @pytest.mark.parametrize("number", [signal.SIGKILL, signal.SIGTERM])
 def test_lost_sampling_worker_is_inconclusive(number, monkeypatch):
-    monkeypatch.setattr(sampling, "take_walk", lambda *arguments: signal.raise_signal(number))
+    monkeypatch.setattr(runs, "run_on_engine", lambda *arguments, walks: signal.raise_signal(number))
     result = check_for(Mirroring(), properties=["catches_up"])
     assert (result.verdict, result.stop_reason, result.interrupted) == ("inconclusive", "worker_lost", False)
 

@@ -11,20 +11,18 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 
 HEARD = 0
-"""Input: the address of the heard set. That is its size in cells, and then a key and a mask of senders for each item."""
+"""Input: the address of the heard set. That has its size, and then a key and a mask of senders for each item."""
 CONTENTS = 1
 """Input: the address from which the contents in the keys count. A content has a header, and then a message's cells."""
 IGNORED = 2
 """Input: `RELAYS` if the messages that carry a request are not heard, or else 0."""
-FAULTY = 3
-"""Input: the mask of the Byzantine processes."""
-ASKED = 4
+ASKED = 3
 """Output: whether the step called `heard`."""
-IS_NOVEL = 5
+IS_NOVEL = 4
 """Output: whether it is the first step to complete after one of its branches."""
-DISCONNECTED = 6
+DISCONNECTED = 5
 """Output: a mask of peers."""
-SENT = 7
+SENT = 6
 """Output: a count, and then the receiver, class and cells of each message, `RecoveryCode.stride` cells apart."""
 
 # A key of a heard set. The listener is the number of a process plus one, or 0 for a signed message.

@@ -19,8 +19,8 @@ BUDGET_SECONDS = 120.0
 SEARCHES_SECONDS, WALKS_SECONDS = 50.0, 45.0
 """The shares of the searches and of the walks beside them. The walks that follow both get the rest."""
 
-RECOVERY_INITIAL_SECONDS, RECOVERY_RAISING_SECONDS, RECOVERY_WALKS_SECONDS = 12.0, 2.0, 5.0
-"""What a recovery goal adds: for the states within the declared bounds, for higher bounds, and for walks."""
+RECOVERY_INITIAL_SECONDS, RECOVERY_RAISING_SECONDS, RECOVERY_WALKS_SECONDS = 17.0, 3.0, 4.5
+"""The shares of recovery: for the declared bounds of each goal, and for the higher bounds and the walks of all."""
 
 SECONDS_PER_WALK, SECONDS_PER_STATE = 220e-6, 2.5e-6
 """The most that a run may take for each walk, or each generated state of its limit: about twice what Raft takes."""

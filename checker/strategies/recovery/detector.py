@@ -41,7 +41,6 @@ class StuckDetector:
         self.checker, self._is_spent, self._is_sample = checker, is_spent, is_sample
         self._reads_network = checker.reads_network
         self.states = self.offered = 0
-        self.has_run_out = False
         self.undecided: set[tuple[object, ...]] = set()
         self.example, self.example_number = "", 0
         """The first undecided state as text, and its number among those offered."""
@@ -60,6 +59,8 @@ class StuckDetector:
         """Return whether a state is stuck, or the goal raises an error in it. Raises: `LimitExceeded` to give up."""
         self.offered += 1
         charge(SECONDS_PER_OFFER)
+        if self._is_spent():
+            raise LimitExceeded(Stop("the recovery check used up its budget", StopReason.STATES))
         if state.reader is not self._reader:  # the search has started again
             self._reader, self.states, self._checked, self._starts = state.reader, 0, set(), {}
             self._local_states = [set() for _ in state.reader.parts(state.stored)]
@@ -68,9 +69,6 @@ class StuckDetector:
         key = state.reader.identify(state.stored, with_messages=self._reads_network)
         if key in self._checked:
             return False
-        if self._is_spent():
-            self.has_run_out = True
-            raise LimitExceeded(Stop("the recovery check used up its budget", StopReason.STATES))
         self._checked.add(key)
         return not self._is_cleared_by_dives(state) and self._examine(state.decode())
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from functools import partial
@@ -89,14 +90,13 @@ class GoalRunner:
         make_search = RecoverySearch if self.engine == "reference" else searches.make
         checker = RecoveryChecker(System(problem.problem.system.protocol), self.goal, self.scope, make_search)
         detector = StuckDetector(checker, partial(self._is_spent, run), is_sample=isinstance(run, Walks))
-        if not is_initial:  # the analysis before a search could take long too
-            options = replace(options, limits=replace(options.limits, work=min(run.allowance, 2**20)))
         result = self._explore(run, problem, replace(options, is_target=detector.is_stuck))
-        checked = Checked(detector.states, len(detector.undecided), has_run_out=detector.has_run_out)
+        has_run_out = not result.exhaustive and self._is_spent(run)
+        checked = Checked(detector.states, len(detector.undecided), has_run_out=has_run_out)
         checked = checked._replace(needed=frozenset(checker.needed), obstacle=searches.obstacle)
         if not result.violations:
             has_own_limit = self.schedule is not None and result.stop_reason in (StopReason.STATES, StopReason.WALKS)
-            is_users_limit = options.limits.states is not None and not detector.has_run_out
+            is_users_limit = options.limits.states is not None and not has_run_out
             if not (result.exhaustive or detector.has_given_up or (has_own_limit and not is_users_limit)):
                 checked = checked._replace(stop=Stop(result.reason, result.stop_reason))
             if detector.undecided:
@@ -114,13 +114,15 @@ class GoalRunner:
             return options
         reads_network = self.goal.reliable or self.goal.forwarded is not None
         ceiling = self.schedule.ceiling_of(run, reads_network=reads_network)
-        options = replace(options, ceiling=ceiling, is_metered=True, threads=1)
-        if isinstance(run, Walks):
-            return replace(options, focus=run.focus or options.focus, limits=replace(options.limits, states=None))
-        return options if run.is_initial else replace(options, limits=replace(options.limits, states=None))
+        # The engine has a limit too, because it may work for long between two start states.
+        limits = replace(options.limits, work=run.allowance if math.isfinite(run.allowance) else None)
+        if not (isinstance(run, Search) and run.is_initial):
+            limits = replace(limits, states=None)
+        focus = run.focus if isinstance(run, Walks) and run.focus else options.focus
+        return replace(options, ceiling=ceiling, is_metered=True, threads=1, limits=limits, focus=focus)
 
     def _is_spent(self, run: Search | Walks) -> bool:
-        deadline = self.schedule and self.schedule.deadline
+        deadline = self.schedule.deadline if self.schedule else None
         if deadline is not None and deadline.is_over and work_done() > LEAST_SECONDS:
             return True
         return work_done() > run.allowance

@@ -19,7 +19,13 @@ from ..bounds.choices import Bounds
 from ..scheduler import Schedule
 
 RAISES = (1, 1, 2)
-"""The amounts by which each bound rises, in turns."""
+"""The amounts by which each bound rises, in turns. Clusters grow afterwards, since each size costs a compilation."""
+
+TIMED_TURNS = 4
+"""The times that they do so if the user has given the time."""
+
+LEAST_SEARCH_SECONDS = 0.8
+"""The allowance of a search at raised bounds, if that much is left. Its set-up would use up less."""
 
 # fmt: off
 WALKS = (
@@ -36,17 +42,17 @@ REQUIRED_WALKS = 2
 """The rows that are walked whatever they cost to compile."""
 
 WALK_SECONDS = 1.0
-"""The allowance of one row."""
+"""The allowance of one row, for all goals."""
 
 
 class RecoverySchedule:
-    """The runs for a goal with automatic bounds. With a `deadline`, they go on until then."""
+    """The runs for one of so many `goals`, which share the budget. With a `deadline`, they go on until then."""
 
-    def __init__(self, bounds: Bounds, ceiling: Ceiling, seed: int, deadline: Deadline | None) -> None:
-        self._bounds, self._seed, self.deadline = bounds, seed, deadline
+    def __init__(self, bounds: Bounds, ceiling: Ceiling, goals: int, seed: int, deadline: Deadline | None) -> None:
+        self._bounds, self._goals, self._seed, self.deadline = bounds, goals, seed, deadline
         self._walks = list(self._plan_walks())
-        ranges = [name for name in bounds.order if name not in bounds.clusters]
-        self._search_ceiling = ceiling.with_planned([bounds.given, bounds.extend(ranges, sum(RAISES))])
+        self._ranges = [name for name in bounds.order if name not in bounds.clusters]
+        self._search_ceiling = ceiling.with_planned([bounds.given, bounds.extend(self._ranges, sum(RAISES))])
         self._walk_ceiling = ceiling.with_planned(run.parameters for run in self._walks[:REQUIRED_WALKS])
         self._own_ceiling = ceiling.with_planned(())
 
@@ -57,7 +63,7 @@ class RecoverySchedule:
             if (run.parameters, row.purpose) not in planned:
                 planned.append((run.parameters, row.purpose))
                 focus = replace(run.focus or Focus(), skips_errors=True, prunes_overflow=True)
-                yield replace(run, focus=focus, left_out="", allowance=WALK_SECONDS)
+                yield replace(run, focus=focus, left_out="", allowance=WALK_SECONDS / self._goals)
 
     def ceiling_of(self, run: Search | Walks, *, reads_network: bool) -> Ceiling:
         """Return the bounds with which a run shares its code."""
@@ -86,21 +92,25 @@ class RecoverySchedule:
         allowance = RECOVERY_INITIAL_SECONDS if self.deadline is None else math.inf
         best: Outcome = yield Search(self._bounds.given, goal, is_initial=True, allowance=allowance)
         outcomes, too_large = [best], list[str]()
-        last = total_cost(outcomes) + RECOVERY_RAISING_SECONDS
-        for amount in RAISES if self.deadline is None else (*RAISES, *8 * [2]):
-            for name in self._bounds.order:
-                left = last - total_cost(outcomes)
-                if not (_covers_its_bounds(best) and self._has_time(left)):
-                    return
-                higher = None if name in too_large else self._raise(best, name, amount)
-                if higher is not None:
-                    # What one bound leaves may suffice for the others.
-                    outcome = yield Search(higher, goal, allowance=left / 2 if self.deadline is None else math.inf)
-                    outcomes.append(outcome)
-                    if _covers_its_bounds(outcome):
-                        best = outcome
-                    else:
-                        too_large.append(name)
+        last = total_cost(outcomes) + RECOVERY_RAISING_SECONDS / self._goals
+        for name, amount in self._list_raises():
+            left = last - total_cost(outcomes)
+            if not (_covers_its_bounds(best) and self._has_time(left)):
+                return
+            higher = None if name in too_large else self._raise(best, name, amount)
+            if higher is not None:
+                # What one bound leaves may suffice for the others.
+                allowance = max(left / 2, min(left, LEAST_SEARCH_SECONDS)) if self.deadline is None else math.inf
+                outcomes.append((yield Search(higher, goal, allowance=allowance)))
+                if _covers_its_bounds(outcomes[-1]):
+                    best = outcomes[-1]
+                else:
+                    too_large.append(name)
+
+    def _list_raises(self) -> Iterator[tuple[str, int]]:
+        for _ in range(1 if self.deadline is None else TIMED_TURNS):
+            yield from ((name, amount) for amount in RAISES for name in self._ranges)
+            yield from ((name, 1) for name in self._bounds.clusters)
 
     def _raise(self, best: Outcome, name: str, amount: int) -> Parameters | None:
         """Return the bounds of a search with one raised, or None if that could add no start states."""
@@ -108,14 +118,16 @@ class RecoverySchedule:
         bounds, higher = self._bounds, best.run.parameters
         if name not in bounds.frontier(best.result).next:
             return None
-        for _ in range(1 if name in bounds.clusters else amount):
+        for _ in range(amount):
             higher = bounds.increase(higher, name)
         return None if is_costly(bounds, higher) else higher
 
     def _walk(self) -> Schedule:
         outcomes: list[Outcome] = []
         for number in range(len(self._walks)) if self.deadline is None else count():
-            has_time = self._has_time(RECOVERY_WALKS_SECONDS - total_cost(outcomes))
+            has_time = self._has_time(RECOVERY_WALKS_SECONDS / self._goals - total_cost(outcomes))
+            # More walks would only add to the undecided states, each of which takes long.
+            has_time &= not any(outcome.detail and outcome.detail.undecided for outcome in outcomes)
             if not has_time and number >= (REQUIRED_WALKS if self.deadline is None else 1):
                 return
             run = replace(self._walks[number % len(self._walks)], seed=(self._seed << 32) + number)
@@ -130,4 +142,4 @@ def _covers_its_bounds(outcome: Outcome) -> bool:
 
 def _is_fruitless(latest: Sequence[Outcome], rows: int) -> bool:
     """Return whether each row has been walked, and none used up its allowance, so that more time would add little."""
-    return len(latest) == rows and all(outcome.cost.seconds < WALK_SECONDS for outcome in latest)
+    return len(latest) == rows and all(outcome.cost.seconds < outcome.run.allowance for outcome in latest)

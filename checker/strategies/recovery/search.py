@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from ....traces import Trace
 from ....traces.recovery import recovery_checker
 from ....traces.show import pluralise
 from ...core import (
@@ -29,6 +30,9 @@ from ..scheduler import Schedule, is_violation
 from .runs import Checked, GoalRunner
 from .undecided import ADVICE
 
+SHORTENING_SECONDS = 2.0
+"""The allowance of the search for a shorter trace than a walk has found."""
+
 _SHORT_WARNING = "the time budget cut the recovery check short, so it covers less than in a default check"
 
 
@@ -51,7 +55,7 @@ class StuckSearch:
         yield self._runner.perform(run)
 
     def result(self, log: Log) -> Result:
-        """Return the result of the search at the initial bounds, with the verdict on the goal. Raises: `ModelFailed`."""
+        """Return the result of the initial search, with the verdict on the goal. Raises: `ModelFailed`."""
         query = self._runner.query
         outcomes = log.outcomes or [Outcome(Search({}, ""), stop=log.stop)]
         initial = outcomes[0].result
@@ -89,14 +93,29 @@ class StuckSearch:
         return replace(as_sample(initial), warnings=fallbacks, recovery=(report,))
 
     def _report_stuck(self, initial: Result, outcomes: Sequence[Outcome], found: Outcome) -> Result:
-        name, trace = self._name, found.detail.found
+        name, trace = self._name, self._as_stuck(found.detail.found)
         assert found.result is not None
-        is_shortest = found is outcomes[0] and found.result.violations[0].shortest
-        trace = verify_and_explain(replace(trace, kind="stuck", violated=name, recovery=self._runner.scope))
+        is_shortest = found.result.violations[0].shortest
         result = self._summarise(initial, outcomes)
         result = replace(result, parameters=dict(trace.system.protocol.parameters), reason=f"{name} is violated")
         result = replace(result, properties={}, stop_reason=StopReason.VIOLATION, interrupted=False)
         return decide(result.with_violations([Violation(name, "stuck", trace, is_shortest)]))
+
+    def find_shorter(self, result: Result) -> Result | None:
+        """Return the result with a shorter trace, if a brief search at the bounds of its stuck state finds one."""
+        violation = result.violations[0]
+        if self._runner.schedule is None or violation.shortest:
+            return None
+        run = Search(violation.trace.system.protocol.parameters, self._name, allowance=SHORTENING_SECONDS)
+        outcome = self._runner.perform(run)
+        found = _checked(outcome).found
+        if outcome.result is None or found is None or found.length > violation.trace.length:
+            return None
+        shorter = Violation(self._name, "stuck", self._as_stuck(found), outcome.result.violations[0].shortest)
+        return replace(result, violations=(shorter,), parameters=dict(found.system.protocol.parameters))
+
+    def _as_stuck(self, trace: Trace) -> Trace:
+        return verify_and_explain(replace(trace, kind="stuck", violated=self._name, recovery=self._runner.scope))
 
     def _conclude(self, initial: Result, outcomes: Sequence[Outcome], log: Log) -> Result:
         name, stop = self._name, _find_stop(outcomes, log)
@@ -111,6 +130,9 @@ class StuckSearch:
             return decide(replace(result, warnings=(*result.warnings, first.example)), [doubt])
         if stop:
             return decide(result, [Doubt(f"{stop} before the recovery check finished")])
+        if not (report.states or report.sampled or initial.exhaustive):
+            reason = f"the budget ended before any state met the precondition of {name}; give a longer --time"
+            return decide(result, [Doubt(reason, StopReason.STATES)])
         if not (report.states or report.sampled):
             return decide(result, [Doubt(f"no reachable state meets the precondition of {name}", lacks_progress=True)])
         warnings = (*result.warnings, *self._list_caveats(outcomes))

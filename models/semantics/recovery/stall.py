@@ -12,6 +12,9 @@ from .system import Move, Point
 MAX_WORK = 6_000
 """The `work` after which the best run so far is taken."""
 
+DEAD_END_STEPS = 12
+"""The further steps that are worth showing to reach a state in which nothing changes any more."""
+
 
 class Stall(NamedTuple):
     """The `steps` of a synchronous run from a stuck state, and the state at which it `ends`."""
@@ -35,6 +38,7 @@ def find_stall(search: RecoverySearch, start: Point) -> Stall:
     while frontier and search.work < last_work:
         *_, point = heapq.heappop(frontier)
         dead_ends.add(point)
+        system.pruned.clear()
         for move in system.actions(point[0]):
             deliveries, after = search.deliver_all(system.apply(*point, move))
             if after[0][:-1] != point[0][:-1] or system.decode(after[0]).shared != system.decode(point[0]).shared:
@@ -43,7 +47,9 @@ def find_stall(search: RecoverySearch, start: Point) -> Stall:
                 runs[after] = (*runs[point], *_keep_effective(search, point, [move, *deliveries]))
                 ranks[after] = _rank(search, after, runs[after])
                 heapq.heappush(frontier, (ranks[after], len(runs), after))
-    best = min(runs, key=lambda point: (ranks[point], point not in dead_ends, len(runs[point])))
+        if system.pruned:  # it ends only because of a bound
+            dead_ends.discard(point)
+    best = min(runs, key=lambda point: (ranks[point], len(runs[point]) - DEAD_END_STEPS * (point in dead_ends)))
     return Stall(runs[best], best)
 
 

@@ -25,6 +25,7 @@ from quorate.checker.runtime.meter import STEP_SECONDS
 from quorate.checker.strategies.auto_bounds import driver, overtime
 from quorate.checker.strategies.exhaustive import explore, run_on_engine
 from quorate.checker.strategies.problem import build_problem
+from quorate.checker.strategies.recovery import machine_code
 from quorate.checker.strategies.traces import shrinking
 from quorate.checker.strategies.unbounded_network import check_unbounded
 from quorate.models.semantics import Outcome, System
@@ -205,7 +206,26 @@ def shrink(case, bounds):
 
 
 def recovery(case, bounds):
-    result = _check(case, bounds, recovery=True)
+    return _confirm_goals(case, _check(case, bounds, recovery=True))
+
+
+def native_recovery(case, bounds):
+    with patch.object(machine_code, "REFERENCE_WORK", 0):
+        result = _check(case, bounds, "native", recovery=True, symmetry=len(case.source) % 2 == 0)
+    return _confirm_goals(case, result)
+
+
+def automatic_recovery(case, _):
+    """Check the goals alone, with the raised bounds and the walks of a default check."""
+    result = check_for(case.model(), properties=[goal.__name__ for goal in case.goals], threads=1)
+    for report in result.recovery:
+        is_pass = report.exhaustive and result.verdict is Verdict.HOLDS
+        if is_pass or report.certain is not None:
+            case.confirm_recovery(report, is_pass)
+    return result.verdict.value
+
+
+def _confirm_goals(case, result):
     for report in result.recovery:
         case.confirm_recovery(report, result.properties.get(report.goal) is Verdict.HOLDS)
     return result.verdict.value
@@ -321,11 +341,22 @@ MODES = {
     "native-any-crashes": (partial(any_crashes, engine="native"), _has_crash_bound),
     "native-ceiling": (ceiling, lambda case: bool(case.numbers)),
     "native-sampled": (sampled, _has_messages),
+    "recovery-native": (native_recovery, lambda case: bool(case.goals)),
+    "native-automatic-recovery": (automatic_recovery, lambda case: bool(case.goals) and _stays_small(case)),
     "native-walks": (walks, _always),
     "command": (command, _has_violation),
     "command-pass": (command, lambda case: not case.truth({}).findings and _stays_small(case)),
 }
 """Each mode, and the models to which it applies."""
 
-RAISE_BOUNDS = ("automatic", "starved", "prove", "prove-any", "prove-inferred", "command", "command-pass")
+RAISE_BOUNDS = (
+    "automatic",
+    "native-automatic-recovery",
+    "starved",
+    "prove",
+    "prove-any",
+    "prove-inferred",
+    "command",
+    "command-pass",
+)
 """The modes that start from the declared bounds and must cover higher ones by themselves."""

@@ -72,9 +72,12 @@ def assert_mostly_decided(counts, mode, share):
     assert sum(counts[f"{mode}: {outcome}"] for outcome in DECIDED) >= max(1, share * runs), counts
 
 
-@pytest.mark.parametrize("mode", ["exactly", "unbounded", "recovery"])
+@pytest.mark.parametrize("mode", ["exactly", "unbounded", "recovery", "recovery-native"])
 def test_fixed_bounds_match_the_oracle_on_a_few_models(mode, tmp_path):
-    seeds = {"exactly": range(28, 32), "unbounded": range(27, 30), "recovery": range(33, 37)}[mode]
+    seeds = {
+        "exactly": range(28, 32),
+        "unbounded": range(27, 30),
+    }.get(mode, range(33, 37))
     assert_mostly_decided(run_seeds(seeds, lambda _: [mode], tmp_path), mode, 0.5)
 
 

@@ -14,7 +14,6 @@ from .... import ir
 from ....ir.features import heard_class
 from .. import recovery_notes as note
 from ..contract import MAX_SENT
-from ..layout.faults import ByzantineLayout
 from ..layout.state import StateLayout
 from ..recovery_notes import RecoveryCode
 from .errors import NotNative
@@ -102,10 +101,6 @@ def _entry_point(context: Context, notes: int) -> Iterator[str]:
     writer, fresh = Writer(), context.probes.fresh
     for address in (context.outbox, fresh, notes + note.ASKED, notes + note.DISCONNECTED, notes + note.SENT):
         writer.emit(f"m[{address}] = 0")
-    for fault, semantics in zip(context.layout.faults, context.system.fault_semantics, strict=True):
-        if isinstance(fault, ByzantineLayout):
-            targets = sum(1 << context.system.number(ref) for ref in semantics.targets)
-            writer.emit(f"m[{context.after + fault.faulty}] = m[{notes + note.FAULTY}] & {targets}")
     writer.emit("status = dispatch(m, me, method, given, sender)")
     writer.emit(f"m[{notes + note.IS_NOVEL}] = m[{fresh}] != 0 and status == {DONE}")
     with writer.nest(f"if m[{fresh}] != 0:"):

@@ -51,6 +51,8 @@ MODE, FIRST, LAST, DISCOVERED, IS_FOUND, GROUP, WORK_LIMIT = range(49, 56)
 """The state of a complete search. GROUP is a list of permutations, each a list of the new number of every process."""
 APPLICABLE = 56
 """A digest of the choices that met the precondition in the last start state, or 0 if none did."""
+LOSSES = 57
+"""Zero, or a random number that selects the messages which the next `deliver_all` holds back."""
 PRUNED = 64
 """A flag for each status with which a step was left out."""
 
@@ -101,6 +103,7 @@ FRAME_CELLS = 8
 MAY_FIRE, IS_RESET = 1, 2
 
 DIVES, DIVE_POINTS, MAX_DELIVERIES = 4, 200, 100
+FIRST_LOSSY_DIVE = 3
 
 RECOVERS = -1
 """The MARK of a point from which the goal is known to be reachable. Any other is the STAMP of the last visit."""

@@ -24,8 +24,11 @@ SECONDS_PER_REQUEST = 50e-6
 SECONDS_PER_REPLAY = 1.5e-3
 """The nominal prices of a unit of `Workspace.work`, of an answer from Python, and of a dive's replay."""
 
-SEARCH_SECONDS = 4.0
-"""The nominal seconds for one complete search. A point with many messages costs far more than another."""
+SECONDS_PER_POINT, MAX_SEARCH_SECONDS = 200e-6, 4.0
+"""The most work for each point of a search's budget, and in all. A point with many messages costs far more."""
+
+POINTS_PER_DIVE, MAX_DIVES = 100, 1000
+"""A complete search also dives again, once for so many points of its budget. It may not get as deep as a dive."""
 
 KEPT_POINT_CELLS = 2**22
 """The size of the second pool from which it is emptied between two calls."""
@@ -66,12 +69,11 @@ class Machine:
         c = self.workspace.c
         return c[cells.USED] > c[cells.END] - c[cells.END] // 4
 
-    def begin(self, faulty: int) -> bool:
-        """Prepare for a dive or a search with this mask of Byzantine processes. Return whether a dive is replayed."""
+    def begin(self) -> bool:
+        """Prepare for a dive or a search. Return whether a dive is replayed."""
         seen = self.workspace.seen.cells
         if seen[cells.USED] > KEPT_POINT_CELLS or seen[cells.USED] > seen[cells.END] // 2:
             self.workspace.forget_points()
-        self._notes[note.FAULTY] = faulty
         self._dives += 1
         is_replayed = self._dives > self._next_replay
         if is_replayed and self._dives >= FIRST_REPLAYS:
@@ -97,9 +99,9 @@ class Machine:
     def _load(self, start: Point) -> int | None:
         """Make a point the current one, and return its address."""
         c, system = self.workspace.c, self.system
-        faulty = self.encoding.mask(system.system.faulty(system.decode(start[0])))
-        self.begin(faulty)
-        c[cells.DOWN], c[cells.FAULTY] = self.encoding.mask(system.down(start[0])), faulty
+        self.begin()
+        c[cells.DOWN] = self.encoding.mask(system.down(start[0]))
+        c[cells.FAULTY] = self.encoding.mask(system.system.faulty(system.decode(start[0])))
         charge(2 * SECONDS_PER_REQUEST)
         try:
             self.encoding.write_point(start, c[cells.FIRST_POINT])
@@ -107,17 +109,38 @@ class Machine:
             return None
         return self.workspace.address(c[cells.FIRST_POINT])
 
-    def finds_goal_quickly(self, start: Point) -> bool | None:
+    def finds_goal_quickly(self, start: Point, attempts: int = cells.DIVES) -> bool | None:
         """Dive from a point."""
         address = self._load(start)
-        found = address and self.call(dives.finds_goal_quickly, address)
+        found = address and self.call(dives.finds_goal_quickly, address, attempts)
         return None if found is None else bool(found)
 
     def count_closure(self, start: Point, budget: int, *, is_symmetric: bool) -> int | None:
-        """Return 0 if a point recovers, or else the size of the search that shows that it does not.
+        """Return 0 if a point recovers, or else the size of a search that shows that it does not.
 
-        It adds to `system.pruned` the bounds that limited that search. Raises: `Undecided`.
+        It adds to `system.pruned` the bounds that limited the searches. Raises: `Undecided`.
         """
+        if self.finds_goal_quickly(start, min(MAX_DIVES, budget // POINTS_PER_DIVE)):
+            return 0
+        for mode in (cells.POOLED, cells.SYNCHRONOUS, cells.INTERLEAVED):
+            if mode == cells.POOLED and self.system.is_ordered:
+                continue
+            result = self.search(start, mode, budget, is_symmetric=is_symmetric)
+            if result is None:
+                return None
+            if result == cells.FOUND and mode != cells.POOLED:
+                return 0
+            if result == cells.CLOSED and mode != cells.SYNCHRONOUS:
+                return self.discovered
+        raise Undecided
+
+    @property
+    def discovered(self) -> int:
+        """The number of points in the last search."""
+        return self.workspace.c[cells.DISCOVERED]
+
+    def search(self, start: Point, mode: int, budget: int, *, is_symmetric: bool) -> int | None:
+        """Return the result of one breadth-first search, and add to `system.pruned`."""
         address, c = self._load(start), self.workspace.c
         if address is None:
             return None
@@ -126,29 +149,14 @@ class Machine:
         except NotEncodable:
             group = []
         c[cells.GROUP] = self.encoding.list_of(group)
-        statuses = LOCAL_CUT + len(self._compiled.code.bounds)
-        self.workspace.write(cells.PRUNED, statuses * [0])
-        for mode in (cells.POOLED, cells.SYNCHRONOUS, cells.INTERLEAVED):
-            if mode == cells.POOLED and self.system.is_ordered:
-                continue
-            c[cells.WORK_LIMIT] = self.workspace.work + int(SEARCH_SECONDS / SECONDS_PER_WORK)
-            result = self.call(searches.search, address, mode, budget)
-            if c[cells.STOPPED] == cells.IS_FULL and not self.is_worn_out:
-                self.workspace.forget_points()
-                self._load(start)
-            elif result is None:
-                return None
-            elif result == cells.FOUND and mode != cells.POOLED:
-                return 0
-            elif result == cells.CLOSED and mode != cells.SYNCHRONOUS:
-                self._note_pruned()
-                return c[cells.DISCOVERED]
-        self._note_pruned()
-        raise Undecided
-
-    def _note_pruned(self) -> None:
         names = {LOCAL_FAILED: FAILED_STEP, **dict(enumerate(self._compiled.code.bounds, LOCAL_CUT))}
-        self.system.pruned.update(name for status, name in names.items() if self.workspace.c[cells.PRUNED + status])
+        for status in names:
+            c[cells.PRUNED + status] = 0
+        seconds = min(MAX_SEARCH_SECONDS, SECONDS_PER_POINT * budget)
+        c[cells.WORK_LIMIT] = self.workspace.work + int(seconds / SECONDS_PER_WORK)
+        result = self.call(searches.search, address, mode, budget)
+        self.system.pruned.update(name for status, name in names.items() if c[cells.PRUNED + status])
+        return cells.NOT_FOUND if c[cells.STOPPED] == cells.IS_FULL else result
 
     def _answer(self, request: int, point: int, first: int, second: int, third: int) -> int:
         charge(SECONDS_PER_REQUEST)

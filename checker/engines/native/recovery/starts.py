@@ -54,7 +54,7 @@ class StartStates:
             return None
         faulty, choices = self._absent[parts[-1]]
         machine.workspace.write(machine.workspace.c[cells.START], [faulty, choices, len(packets), *records, *packets])
-        if machine.begin(faulty):
+        if machine.begin():
             return self._check_with_replay(state.decode())
         return self._dive()
 

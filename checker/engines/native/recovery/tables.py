@@ -90,7 +90,7 @@ def _list_owners(
     bases = [*layout.process_base, layout.shared]
     blanks = [*(shape.shapes[ref.cluster].initial for ref in system.system.refs), shape.initial]
     for owner, steps in enumerate(system.steps):
-        moves = []
+        moves: list[int] = []
         for position, step in enumerate(steps):
             roles = cells.TIMER * step.is_timer | cells.PROBE * step.is_probe
             roles |= cells.RETRANSMISSION * step.is_retransmission

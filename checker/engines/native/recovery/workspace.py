@@ -44,7 +44,7 @@ Callback = Callable[[int, int, int, int, int], int]
 
 
 class CompiledSteps(NamedTuple):
-    """A model's steps during recovery, the `layout` of their fields, and the machine code of them and of the kernels."""
+    """A model's steps during recovery, the `layout` of their fields, and the machine code of both modules."""
 
     code: RecoveryCode
     layout: StateLayout

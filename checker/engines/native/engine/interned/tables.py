@@ -5,6 +5,7 @@ from __future__ import annotations
 import threading
 from collections.abc import Callable
 from dataclasses import dataclass, replace
+from typing import NoReturn
 
 from ......models.language import Bag, Fifo
 from ......models.semantics import State
@@ -45,6 +46,10 @@ class InternedCode(PortableCode):
     def decode(self, words: list[int]) -> State:
         """Rebuild a state from its ids."""
         return self.tables_of_search.packed.code.decode(self.tables_of_search.inflate(words))
+
+    def make_reader(self) -> NoReturn:
+        """Refuse: a search with targets stays on packed states."""
+        raise NotImplementedError
 
 
 class Tables:

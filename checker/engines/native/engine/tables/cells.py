@@ -186,8 +186,10 @@ ADDRESS_BITS = 40
 # A control state has these cells, its key, its union of observed messages, and the first node of its antichain.
 # A key is a local state per process and the shared state. A node is a link, with the flag EXPANDED, and a set.
 FLAGS, QUEUE_NEXT, KEY = range(3)
-QUEUED, OPENED, FLAG_BITS = 1, 2, 2
-"""Above these flags is the address of a node with the messages whose steps have been counted.
+QUEUED, OPENED, OUTSIDE, FLAG_BITS = 1, 2, 4, 3
+"""Only an ordered search notes that a state is OUTSIDE the constraints.
+
+Above these flags is the address of a node with the messages whose steps have been counted.
 
 In a model that uses `heard`, that node links to a copy of each set that has been expanded.
 """

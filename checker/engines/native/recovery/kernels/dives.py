@@ -15,6 +15,7 @@ from ..cells import (
     DIVES,
     DOWN,
     FAULTY,
+    FIRST_LOSSY_DIVE,
     FIRST_POINT,
     FORWARDED,
     FORWARDS,
@@ -33,6 +34,7 @@ from ..cells import (
     LOCALS,
     LOG_LENGTH,
     LOGGED,
+    LOSSES,
     MARK,
     MODE,
     NEXT,
@@ -78,7 +80,7 @@ def check_start(c: Words) -> Word:
             c[APPLICABLE] = mul(c[APPLICABLE] ^ choice << 1, HASH_ONE) | 1
             if recovers:
                 begin_recovery(c, start, point)
-                recovers = finds_goal_quickly(c, point)
+                recovers = finds_goal_quickly(c, point, DIVES)
     return recovers
 
 
@@ -120,8 +122,8 @@ def is_listed(c: Words, items: Word, wanted: Word) -> Word:
 
 
 @kernel
-def finds_goal_quickly(c: Words, start: Words) -> Word:
-    """Try a few synchronous executions."""
+def finds_goal_quickly(c: Words, start: Words, dives: Word) -> Word:
+    """Try some synchronous executions. The later ones hold back messages, as one that breaks a tie may have to."""
     if is_stopped(c):
         return 0
     seen = pointer(c[SEEN])
@@ -129,7 +131,7 @@ def finds_goal_quickly(c: Words, start: Words) -> Word:
     if seen[entry + MARK] == RECOVERS and c[IS_REPLAYED] == 0:
         return 1
     c[MODE] = SYNCHRONOUS
-    for attempt in range(DIVES):
+    for attempt in range(dives):
         if dive(c, start, attempt):
             if c[IS_REPLAYED]:
                 call_python(c, CHECK_DIVE, start, 0, 0, 0)
@@ -149,6 +151,8 @@ def dive(c: Words, start: Words, attempt: Word) -> Word:
     depth = 0
     visited = 0
     while visited < DIVE_POINTS:
+        if attempt >= FIRST_LOSSY_DIVE:
+            c[LOSSES] = mul(mul(c[STAMP], HASH_ONE) + visited, HASH_ONE) << 3 | 4 | attempt & 3
         deliver_all(c, after)
         if is_stopped(c):
             return 0

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from ...contract import LOCAL_DISABLED, LOCAL_UNSURE
-from ...dialect.intrinsics import Word, Words, at, copy, kernel, urem
+from ...contract import HASH_TWO, LOCAL_DISABLED, LOCAL_UNSURE
+from ...dialect.intrinsics import Word, Words, at, copy, kernel, lshr, mul, urem
 from ...recovery_notes import RELAYS
 from ..cells import (
     ASKS,
@@ -12,7 +12,6 @@ from ..cells import (
     COPIES,
     FIRST_ENTRY,
     FIRST_TIMER,
-    NEXT_TIMER,
     FRESH,
     HAS_IDLE_REQUEST,
     HAS_TIMER_RULE,
@@ -23,6 +22,7 @@ from ..cells import (
     LOCALS,
     LOG,
     LOG_LENGTH,
+    LOSSES,
     LUCK,
     MAX_DELIVERIES,
     MAY_FIRE,
@@ -31,6 +31,7 @@ from ..cells import (
     NEEDS_PROBE,
     NEEDS_REFERENCE,
     NEW_RECORD,
+    NEXT_TIMER,
     PEERS,
     POOLED,
     PROBE,
@@ -270,10 +271,12 @@ def deliver_all(c: Words, point: Words) -> Word:
         before = deliveries
         position = c[QUEUE]
         while position < point[SIZE] and deliveries < MAX_DELIVERIES:
-            if deliver(c, point, position, point, 0):
+            is_held = c[LOSSES] != 0 and lshr(mul(point[position] ^ c[LOSSES], HASH_TWO), 61) <= (c[LOSSES] & 3)
+            if is_held == 0 and deliver(c, point, position, point, 0):
                 deliveries += 1
             else:
                 position += 1
+    c[LOSSES] = 0
     if c[KEEPS_MESSAGES]:
         normalise(c, point, c[COPIES])
     else:

@@ -68,7 +68,7 @@ def follow_branch(c: Words, point: Words, node: Word) -> Word:
 
 @kernel
 def add_branch(c: Words, point: Words, node: Word, answer: Word) -> Word:
-    """Extend a tree by the READS that it lacks. Their order may differ from its own, if a loop over a set decides it."""
+    """Extend a tree by the READS that it lacks. A loop over a set can give them another order than its own."""
     reads = at(c, c[READS])
     known = 0
     while c[node + MARK] > 0:

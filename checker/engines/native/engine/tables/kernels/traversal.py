@@ -25,6 +25,7 @@ from ..cells import (
     NEXT_AT,
     NEXT_ITEM,
     OPENED,
+    OUTSIDE,
     PAUSE,
     PERMUTATION,
     PROCESSES,
@@ -183,8 +184,8 @@ def visit_items(a: Words, w: Words, expands: Word, budget: Word) -> Word:
         copy(at(w, a[KEY_AT]), at(a, control + KEY), a[PROCESSES] + 1)
         copy(at(w, a[TODO_AT]), at(a, item + MESSAGES), a[SET_WORDS])
         if expands == 0:
-            evaluate(a, w, a[control + FLAGS] & OPENED == 0, 1)
-            a[control + FLAGS] |= OPENED
+            is_within = evaluate(a, w, a[control + FLAGS] & OPENED == 0, 1)
+            a[control + FLAGS] |= OPENED if is_within else OPENED | OUTSIDE
         elif evaluate(a, w, 0, 0):
             expand_item(a, w, control)
     return 0
