@@ -19,6 +19,7 @@ from ..models.language.recovery import recovery_goals
 from ..models.semantics import Property, State, Step, System
 from ..models.semantics.inbox import Inbox
 from ..models.semantics.recovery import RecoveryChecker, RecoveryScope, Stuck
+from ..models.semantics.recovery.checker import Certainty
 from ..models.semantics.recovery.stall import Stall, find_stall
 from ..models.semantics.timers.timing import declared_only, is_generated_file
 from .formatting import format_encoded, format_encoded_step
@@ -69,14 +70,17 @@ def _summarise(stuck: Stuck, *, needs_loss: bool) -> Reason:
         conditions.append("the messages in flight are lost")
     provided = f" if {' and '.join(conditions)}" if conditions else ""
     provided += f", without {' and '.join(recovery.system.without)}" if recovery.system.without else ""
-    return Reason(f"no recovery is possible after the last step{provided} ({_describe_certainty(stuck)})", "", 0)
+    return Reason(f"no recovery is possible after the last step{provided} ({_describe_certainty(stuck.certainty)})", "", 0)
 
 
-def _describe_certainty(stuck: Stuck) -> str:
-    if stuck.certain:
+def _describe_certainty(certainty: Certainty) -> str:
+    if certainty.is_certain:
         return "certain: no bound limited the search"
-    doubts = [f"none with {', '.join(stuck.bounds)} raised by {stuck.headroom}"] if stuck.bounds else []
-    doubts += [f"{', '.join(stuck.doubts)} may have limited the search"] if stuck.doubts else []
+    doubts = []
+    if certainty.bounds:
+        doubts.append(f"none with {', '.join(certainty.bounds)} raised by {certainty.headroom}")
+    if certainty.doubts:
+        doubts.append(f"{', '.join(certainty.doubts)} may have limited the search")
     return f"suspected: {'; '.join(doubts) or 'a bound may have limited the search'}"
 
 

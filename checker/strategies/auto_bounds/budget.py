@@ -19,7 +19,7 @@ BUDGET_SECONDS = 120.0
 SEARCHES_SECONDS, WALKS_SECONDS = 50.0, 45.0
 """The shares of the searches and of the walks beside them. The walks that follow both get the rest."""
 
-RECOVERY_INITIAL_SECONDS, RECOVERY_RAISING_SECONDS, RECOVERY_WALKS_SECONDS = 17.0, 3.0, 4.5
+RECOVERY_INITIAL_SECONDS, RECOVERY_RAISING_SECONDS, RECOVERY_WALKS_SECONDS = 13.0, 3.0, 4.5
 """The shares of recovery: for the declared bounds of each goal, and for the higher bounds and the walks of all."""
 
 SECONDS_PER_WALK, SECONDS_PER_STATE = 220e-6, 2.5e-6

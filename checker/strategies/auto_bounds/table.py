@@ -46,7 +46,7 @@ class WalkRow(NamedTuple):
 SEARCHES = (
     #                                voters others rounds items  events ranges faults symbols
     [SearchRow(LEADER_CHANGE, Corner("3+",  ".",   "2+",  "2-",  "1+",  "1+",  ".",   "."),   1200, 9600, 8192),
-     SearchRow(LEADER_CHANGE, Corner("3+",  ".",   "2+",  "1-",  "1+",  "1+",  0,     "."),   1200, 9600)],
+     SearchRow(LEADER_CHANGE, Corner("3+",  ".",   "2+",  "1-",  "1+",  "1+",  0,     "."),   2400, 9600)],
     [SearchRow(TOGETHER,      Corner("3+",  ".",   "1+",  "1-",  ".",   ".",   "+1",  "."),   600,  300),
      SearchRow(TOGETHER,      Corner("3+",  ".",   "2+",  2,     FIT,   "1+",  "1+",  "."),   600,  1500),
      SearchRow(TOGETHER,      Corner("3+",  ".",   "3+",  2,     FIT,   "1+",  "1+",  "."),   10000, 300, 12288),

@@ -187,5 +187,6 @@ def describe_stuck(result: Result) -> Result:
     stuck = state and recovery_checker(trace.system, trace.violated, trace.recovery).find_stuck(state)
     assert stuck
     report = replace(result.recovery[0], parameters=result.parameters, exhaustive=False)
-    report = replace(report, certain=stuck.certain, headroom=stuck.headroom, down=tuple(map(str, stuck.down)))
+    report = replace(report, certain=stuck.certainty.is_certain, headroom=stuck.certainty.headroom)
+    report = replace(report, down=tuple(map(str, stuck.down)))
     return replace(result, recovery=(report,))

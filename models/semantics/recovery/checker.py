@@ -5,7 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
+from functools import cached_property
 from itertools import combinations, islice
+from typing import NamedTuple
 
 from ...language import ModelError, Protocol
 from ...language.faults import byzantine_parameters
@@ -26,22 +28,35 @@ LATER_STATES = 30
 """The number of later states that are tried in order to rule out a bound as the cause."""
 
 
+class Certainty(NamedTuple):
+    """Whether a bound could be the reason that a state is stuck.
+
+    It `is_certain` if the state leads to a closed set of states that no bound limits. Otherwise, raising `bounds` by
+    `headroom` did not help, and `doubts` names the other limits that were not ruled out.
+    """
+
+    is_certain: bool
+    headroom: int
+    bounds: tuple[str, ...]
+    doubts: tuple[str, ...]
+
+
 @dataclass(frozen=True)
 class Stuck:
     """Evidence that a goal is unreachable from a state while the processes in `down` stay down.
 
-    It is `certain` if the state leads to a closed set of states that no bound limits. Otherwise, raising `bounds` by
-    `headroom` did not help, and `doubts` names the other limits that were not ruled out. `start` is the state of
-    `search` at which recovery starts.
+    `start` is the state of `search` at which recovery starts.
     """
 
     down: Down
-    certain: bool
-    headroom: int
-    bounds: tuple[str, ...]
-    doubts: tuple[str, ...]
     search: RecoverySearch = field(compare=False, repr=False)
     start: Point = field(compare=False, repr=False)
+    assess: Callable[[], Certainty] = field(compare=False, repr=False)
+
+    @cached_property
+    def certainty(self) -> Certainty:
+        """The result of `assess`. That takes many searches, which only the state that is reported is worth."""
+        return self.assess()
 
 
 class RecoveryChecker:
@@ -162,14 +177,18 @@ class RecoveryChecker:
     def _build_evidence(self, down: Down, start: Point, widest: RecoverySearch) -> Stuck:
         """Describe the complete searches from `start` that found no goal, of which `widest` had the highest bounds."""
         near, far, known = self._search_with(HEADROOM), self._search_with(2 * HEADROOM), self.scope.bounds
-        pruned = set(far.system.pruned) or self._raised
-        trap = self._find_trap(near, far, start)
-        limits = {*(() if trap else pruned), *self._silent_bounds(near), *(known.silent if known else ())}
-        given, highest = self.system.protocol.parameters, widest.system.system.protocol.parameters
-        tried = {name for name in limits if name in given and highest[name] >= given[name] + 2 * HEADROOM}
-        is_certain = trap is not None and known is not None and not limits
-        names = tuple(sorted(tried)), tuple(sorted(limits - tried))
-        return Stuck(down, is_certain, 2 * HEADROOM, *names, near, start)
+        pruned, silent = set(far.system.pruned or self._raised), self._silent_bounds(near)
+        is_closed = not near.system.pruned and not far.system.pruned and near.closure == far.closure
+
+        def assess() -> Certainty:
+            is_trapped = is_closed or _leads_to_trap(near, far, start)
+            limits = {*(() if is_trapped else pruned), *silent, *(known.silent if known else ())}
+            given, highest = self.system.protocol.parameters, widest.system.system.protocol.parameters
+            tried = {name for name in limits if name in given and highest[name] >= given[name] + 2 * HEADROOM}
+            is_certain = is_trapped and known is not None and not limits
+            return Certainty(is_certain, 2 * HEADROOM, tuple(sorted(tried)), tuple(sorted(limits - tried)))
+
+        return Stuck(down, near, start, assess)
 
     def _silent_bounds(self, search: RecoverySearch) -> frozenset[str]:
         """Return the bounds that a search may have used up without pruning a step, and that are not raised yet."""
@@ -210,16 +229,6 @@ class RecoveryChecker:
                 answer = None
         return answer
 
-    def _find_trap(self, near: RecoverySearch, far: RecoverySearch, start: Point) -> Point | None:
-        """Return a state at or after `start` whose search hits no bound and does not grow with the headroom."""
-        if not near.system.pruned and not far.system.pruned and near.closure == far.closure:
-            return start
-        for point in islice(near.later_points(start), LATER_STATES):
-            same = far.system.translate(point, near.system)
-            if _is_closed(near, point) and _is_closed(far, same) and near.closure == far.closure:
-                return point
-        return None
-
     def _raise_also(self, bounds: Collection[str]) -> bool:
         """Add integer parameters to those that are raised, and return whether any was new."""
         defaults, behind = self.system.protocol._defaults, self.scope.bounds.behind if self.scope.bounds else ()
@@ -243,6 +252,15 @@ def _can_recover_cheaply(search: RecoverySearch, start: Point) -> bool:
         return search.can_recover(start, Effort.SMALL)
     except Undecided:
         return search.can_recover(start, Effort.SEPARATE)
+
+
+def _leads_to_trap(near: RecoverySearch, far: RecoverySearch, start: Point) -> bool:
+    """Return whether some later state has a search that hits no bound and does not grow with the headroom."""
+    for point in islice(near.later_points(start), LATER_STATES):
+        same = far.system.translate(point, near.system)
+        if _is_closed(near, point) and _is_closed(far, same) and near.closure == far.closure:
+            return True
+    return False
 
 
 def _is_closed(search: RecoverySearch, point: Point) -> bool:

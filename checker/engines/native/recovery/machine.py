@@ -27,7 +27,7 @@ SECONDS_PER_REPLAY = 1.5e-3
 SECONDS_PER_POINT, MAX_SEARCH_SECONDS = 200e-6, 4.0
 """The most work for each point of a search's budget, and in all. A point with many messages costs far more."""
 
-POINTS_PER_DIVE, MAX_DIVES = 100, 1000
+POINTS_PER_DIVE, MAX_DIVES = 100, 200
 """A complete search also dives again, once for so many points of its budget. It may not get as deep as a dive."""
 
 KEPT_POINT_CELLS = 2**22
