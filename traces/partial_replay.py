@@ -41,17 +41,6 @@ class PartialReplayer:
             return None
         return replace(trace, system=self._system, moments=tuple(moments), why=()) if moments else None
 
-    def follow_to_end(self, trace: Trace) -> Trace | None:
-        """Replay all steps of a trace that are enabled, whatever they violate."""
-        moments: list[Moment] = []
-        for each in trace.moments:
-            moment = self._try_step(moments[-1].state if moments else None, encode_step(trace.system, each.step))
-            if moment and moment.state and self._system.within(moment.state):
-                moments.append(moment)
-            elif not moments:
-                return None
-        return replace(trace, system=self._system, moments=tuple(moments), why=())
-
     def _run_to_violation(self, recorded: System, steps: Iterable[Step]) -> list[Moment]:
         moments: list[Moment] = []
         for step in steps:

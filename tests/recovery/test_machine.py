@@ -22,7 +22,7 @@ from quorate.models.semantics import System
 from quorate.models.semantics.recovery import RecoveryChecker, Undecided
 from quorate.models.semantics.recovery.search import RecoverySearch
 from quorate.models.semantics.recovery.separate import rules_out_separately
-from quorate.models.semantics.recovery.system import RecoverySystem
+from quorate.models.semantics.recovery.system import FAILED_STEP, OVERFLOW, RecoverySystem
 
 from ..native.lowering import load
 from . import mirror
@@ -60,7 +60,7 @@ def compare_from(native, point, counts):
     counts[recovers] += 1
     if recovers is None:
         return None
-    pruned = set(recovery.pruned)
+    pruned = {FAILED_STEP if name == OVERFLOW else name for name in recovery.pruned}
     results = {}
     for mode in (cells.INTERLEAVED, cells.POOLED, cells.SYNCHRONOUS):
         for is_symmetric in (False, True):
@@ -150,6 +150,18 @@ def test_interrupt_in_a_goal_passes_through_machine_code(machine_at_once):
     )
     with pytest.raises(KeyboardInterrupt):
         checker.find_stuck(next(checker.system.initial())[1].state)
+
+
+def test_signal_during_machine_code_raises_afterwards(monkeypatch, capsys):
+    def interrupted(*_):
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr(workspace.Workspace, "_call_back", interrupted)
+    recovery = RecoverySystem(Mirroring(), *recovery_goals(Mirroring))
+    start = recovery.start(next(recovery.system.initial())[1].state, ())
+    with pytest.raises(KeyboardInterrupt):
+        MachineSearches(Mirroring()).start_machine(recovery).finds_goal_quickly(start)
+    assert capsys.readouterr().err == ""
 
 
 WIDE = """\

@@ -192,6 +192,35 @@ def test_any_process_may_stay_down_without_a_precondition(tmp_path):
     assert [report.down for report in result.recovery] == [(), ("workers[0]", "workers[1]")]
 
 
+RESTARTS = """
+class Node(Process):
+    starts: Annotated[int, Range(0, 2)] = durable(0)
+    is_serving: bool = volatile(False)
+
+    @action
+    def start(self) -> None:
+        require(not self.is_serving)
+        self.starts += 1
+        self.is_serving = True
+
+class Model(Protocol):
+    nodes: Cluster[Node] = cluster(3)
+    crashes: int = 1
+    faults = (Crash(times="crashes", stays_down={stays_down}),)
+
+    @recovery_goal()
+    def serves(self) -> bool:
+        serving = sum(node.is_serving for node in self.nodes)
+        return 2 * serving > len(self.nodes) and all(node.is_serving or is_down(node) for node in self.nodes)
+"""
+
+
+@pytest.mark.parametrize(("stays_down", "warnings"), [(True, 0), (False, 1)], ids=["majority down", "literal range"])
+def test_raised_bounds_give_no_false_alarm(stays_down, warnings, tmp_path):
+    result = check_for(load(tmp_path, HEAD + RESTARTS.format(stays_down=stays_down)).Model())
+    assert (result.verdict, sum("literal range" in each for each in result.warnings)) == ("holds", warnings)
+
+
 VIEWS = """
 @message
 class Join:

@@ -34,10 +34,21 @@ It goes on in between because a later state of the same stall is often easier to
 class StuckDetector:
     """The `is_target` of a run, which ends it once it `is_spent`. With `is_sample`, it may pass over states.
 
+    If the bounds `are_raised`, a state that is stuck at the end of a literal range shows only that the range is too
+    small for them. The run then ends, and `has_overflow` is set.
+
     `states` counts those that met the precondition. States that differ only in what recovery ignores count as one.
     """
 
-    def __init__(self, checker: RecoveryChecker, is_spent: Callable[[], bool], *, is_sample: bool) -> None:
+    def __init__(
+        self,
+        checker: RecoveryChecker,
+        is_spent: Callable[[], bool],
+        *,
+        is_sample: bool = False,
+        are_raised: bool = False,
+    ) -> None:
+        self._are_raised, self.has_overflow = are_raised, False
         self.checker, self._is_spent, self._is_sample = checker, is_spent, is_sample
         self._reads_network = checker.reads_network
         self.states = self.offered = 0
@@ -110,7 +121,11 @@ class StuckDetector:
         checker = self.checker
         applied, work, seconds = checker.applied, checker.work, work_done()
         try:
-            is_stuck = checker.find_stuck(state) is not None
+            stuck = checker.find_stuck(state)
+            if stuck is not None and self._are_raised and stuck.meets_overflow():
+                self.has_overflow = True
+                raise LimitExceeded(Stop("a literal range is too small for these bounds", StopReason.STATES))
+            is_stuck = stuck is not None
             charge(SECONDS_PER_STEP * (2 + checker.work - work))
         except PropertyFailed as failed:
             self.failure, is_stuck = failed, True

@@ -55,6 +55,8 @@ class Checked(NamedTuple):
     """An undecided state as text, and the trace to it."""
     obstacle: str = ""
     """The reason that it could not use machine code."""
+    has_overflow: bool = False
+    """Whether it ended because a state is stuck at the end of a literal range."""
     error: ModelFailed | None = None
     """The error that the goal raised."""
 
@@ -89,11 +91,14 @@ class GoalRunner:
         searches = MachineSearches(self.query.protocol, options, is_running=not is_initial)
         make_search = RecoverySearch if self.engine == "reference" else searches.make
         checker = RecoveryChecker(System(problem.problem.system.protocol), self.goal, self.scope, make_search)
-        detector = StuckDetector(checker, partial(self._is_spent, run), is_sample=isinstance(run, Walks))
+        is_spent, are_raised = partial(self._is_spent, run), run.parameters != self.query.protocol.parameters
+        detector = StuckDetector(checker, is_spent, is_sample=isinstance(run, Walks), are_raised=are_raised)
         result = self._explore(run, problem, replace(options, is_target=detector.is_stuck))
         has_run_out = not result.exhaustive and self._is_spent(run)
         checked = Checked(detector.states, len(detector.undecided), has_run_out=has_run_out)
-        checked = checked._replace(needed=frozenset(checker.needed), obstacle=searches.obstacle)
+        checked = checked._replace(
+            needed=frozenset(checker.needed), obstacle=searches.obstacle, has_overflow=detector.has_overflow
+        )
         if not result.violations:
             has_own_limit = self.schedule is not None and result.stop_reason in (StopReason.STATES, StopReason.WALKS)
             is_users_limit = options.limits.states is not None and not has_run_out

@@ -7,6 +7,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import count
 
+from ....models.language import Crash
+from ....models.language.arithmetic import names_in
 from ...core import Ceiling, Parameters
 from ...core.focus import Focus
 from ...core.runs import Outcome, Search, Walks
@@ -50,6 +52,7 @@ class RecoverySchedule:
 
     def __init__(self, bounds: Bounds, ceiling: Ceiling, goals: int, seed: int, deadline: Deadline | None) -> None:
         self._bounds, self._goals, self._seed, self.deadline = bounds, goals, seed, deadline
+        self._limits = _limit_lasting_crashes(bounds)
         self._walks = list(self._plan_walks())
         self._ranges = [name for name in bounds.order if name not in bounds.clusters]
         self._search_ceiling = ceiling.with_planned([bounds.given, bounds.extend(self._ranges, sum(RAISES))])
@@ -60,6 +63,7 @@ class RecoverySchedule:
         planned = []
         for row in WALKS:
             run = plan_walks(self._bounds, row)
+            run = replace(run, parameters=self._within_limits(run.parameters))
             if (run.parameters, row.purpose) not in planned:
                 planned.append((run.parameters, row.purpose))
                 focus = replace(run.focus or Focus(), skips_errors=True, prunes_overflow=True)
@@ -120,7 +124,12 @@ class RecoverySchedule:
             return None
         for _ in range(amount):
             higher = bounds.increase(higher, name)
-        return None if is_costly(bounds, higher) else higher
+        higher = self._within_limits(higher)
+        return None if higher == best.run.parameters or is_costly(bounds, higher) else higher
+
+    def _within_limits(self, parameters: Parameters) -> Parameters:
+        lowered = {name: most for name, most in self._limits.items() if parameters[name] > most}
+        return self._bounds.update(parameters, lowered) if lowered else parameters
 
     def _walk(self) -> Schedule:
         outcomes: list[Outcome] = []
@@ -134,6 +143,13 @@ class RecoverySchedule:
             outcomes.append((yield run))
             if self.deadline is not None and _is_fruitless(outcomes[-len(self._walks) :], len(self._walks)):
                 return
+
+
+def _limit_lasting_crashes(bounds: Bounds) -> dict[str, int]:
+    """Return the highest value of each bound on crashes that stay down. No cluster survives any number of those."""
+    lasting = [fault for fault in bounds.program.faults if isinstance(fault, Crash) and fault.stays_down]
+    names = [name for fault in lasting if isinstance(fault.times, str) for name in names_in(fault.times)]
+    return {name: max(1, bounds.given[name]) for name in names}
 
 
 def _covers_its_bounds(outcome: Outcome) -> bool:

@@ -149,6 +149,12 @@ class StuckSearch:
                 f"{name} was checked in only the first {initial.states:,} states within the initial bounds; "
                 "to check all, add --exactly --symmetry --recovery, or give a longer --time"
             )
+        for outcome in [each for each in outcomes if _checked(each).has_overflow][:1]:
+            changed = self._runner.query.describe_changes(outcome.run.parameters)
+            yield (
+                f"skipped these bounds: {name} is unreachable because a step would exceed a literal range{changed}; "
+                "if the protocol itself has that limit it is stuck, and otherwise give the range a parameter"
+            )
         if needed := tuple(sorted({name for outcome in outcomes for name in _checked(outcome).needed})):
             yield (
                 f"some states reached {name} only with a higher {' or '.join(needed)}; if the protocol itself has that "

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-
 from ....models.language.protocol import try_parameters
 from ....models.semantics import System
 from ....traces import Trace
@@ -12,10 +10,8 @@ from ....traces.partial_replay import PartialReplayer
 from ...core import Parameters
 from ...reduction.abstraction import with_capacity
 
-Follow = Callable[[PartialReplayer, Trace], Trace | None]
 
-
-def replay_with_sizes(trace: Trace, sizes: Parameters, follow: Follow = PartialReplayer.follow) -> Trace | None:
+def replay_with_sizes(trace: Trace, sizes: Parameters) -> Trace | None:
     """Take the steps of a trace with other cluster sizes, on a network with enough room. The added processes idle."""
     protocol = try_parameters(trace.system.protocol, sizes)
     if protocol is None:
@@ -23,7 +19,7 @@ def replay_with_sizes(trace: Trace, sizes: Parameters, follow: Follow = PartialR
 
     def replay(capacity: int) -> Trace | None:
         system = System(with_capacity(protocol, capacity), trace.system.without)
-        return follow(PartialReplayer(system, trace), trace)
+        return PartialReplayer(system, trace).follow(trace)
 
     # They get broadcasts too, and nothing takes those messages out of the network.
     roomy = replay(sum(len(each.sent) + 1 for each in trace.moments) * len(System(protocol).refs))

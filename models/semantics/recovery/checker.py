@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import deque
 from collections.abc import Callable, Collection, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
@@ -19,7 +20,7 @@ from ..system import System
 from .predicates import Down
 from .scope import UNRESTRICTED, RecoveryScope
 from .search import Effort, RecoverySearch, Undecided
-from .system import Point, RecoverySystem
+from .system import OVERFLOW, Point, RecoverySystem
 
 HEADROOM = 3
 """The amount by which bounds are raised. A state counts as stuck only if twice this amount does not help."""
@@ -57,6 +58,13 @@ class Stuck:
     def certainty(self) -> Certainty:
         """The result of `assess`. That takes many searches, which only the state that is reported is worth."""
         return self.assess()
+
+    def meets_overflow(self) -> bool:
+        """Return whether one of the next steps is left out because it would exceed a literal range."""
+        pruned = self.search.system.pruned
+        pruned.clear()
+        deque(islice(self.search.later_points(self.start), LATER_STATES), 0)
+        return OVERFLOW in pruned
 
 
 class RecoveryChecker:

@@ -17,6 +17,7 @@ from ...language import Bag, Fifo, ModelError, Protocol, Ref
 from ...language.errors import place_of
 from ...language.fields import StorageClass
 from ...language.recovery import RecoveryGoal
+from ..domains import OutOfDomainError
 from ..faults import ByzantineSemantics
 from ..inbox import Guarded
 from ..local_transitions import Attempt, Effect
@@ -39,6 +40,9 @@ Point = tuple[Node, Queue]
 
 FAILED_STEP = "a failing step"
 """The entry of `pruned` for a step that raises. Reporting it is left to the safety search."""
+
+OVERFLOW = "a literal range"
+"""The same for a step that takes a value out of one. Machine code does not tell the two apart."""
 
 
 class Status(Enum):
@@ -330,7 +334,7 @@ class RecoverySystem:
         relays: bool = False,
     ) -> Move | Cut:
         if not isinstance(effect, Effect):
-            return effect if isinstance(effect, Cut) else Cut(FAILED_STEP)
+            return effect if isinstance(effect, Cut) else _prune(effect)
         if status in _BUSY and not self._takes_requests(number, effect.fields, hearing):
             status = _RELEASED[status]
         sent = tuple([self.messages[Pending(envelope, relays)] for envelope in effect.sent])
@@ -354,7 +358,7 @@ class RecoverySystem:
         self.system.moves.runs += 1
         tried = self.system.run_protocol_step(self.decode(node), action.step)
         if isinstance(tried, StepFailed):
-            return Cut(FAILED_STEP)
+            return _prune(tried)
         if not isinstance(tried, Outcome):
             return tried
         local = self.lift_shared(tried.state.shared, status, heard)
@@ -422,3 +426,7 @@ class RecoverySystem:
             return tuple(sorted(queue, key=self._ends))
         ordered, copies = sorted(queue), self.copies
         return tuple(m for at, m in enumerate(ordered) if copies is None or at < copies or ordered[at - copies] != m)
+
+
+def _prune(failed: StepFailed) -> Cut:
+    return Cut(OVERFLOW if isinstance(failed.cause, OutOfDomainError) else FAILED_STEP)

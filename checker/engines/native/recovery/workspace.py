@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import ctypes
 import inspect
+import sys
+import threading
 from array import array
 from collections.abc import Callable, Sequence
 from functools import cache
@@ -140,11 +142,23 @@ class Workspace:
     def call(self, kernel: Callable[..., int], *arguments: int) -> int:
         """Call a kernel with `c`. Its result means nothing if STOPPED is set. Raises: what a request has raised."""
         self.c[cells.STOPPED] = 0
-        result = self._kernels[kernel](self.known.address, *arguments)
-        if self.c[cells.STOPPED] == cells.IS_ABORTED:
-            error, self._error = self._error, None
-            raise error or KeyboardInterrupt  # only a signal can strike outside the handler below
+        function = self._kernels[kernel]
+        if threading.current_thread() is threading.main_thread():
+            # A signal that arrives in machine code raises as the next request begins, before any `try`.
+            hook, sys.unraisablehook = sys.unraisablehook, self._keep_error
+            try:
+                result = function(self.known.address, *arguments)
+            finally:
+                sys.unraisablehook = hook
+        else:
+            result = function(self.known.address, *arguments)
+        error, self._error = self._error, None
+        if error is not None:
+            raise error
         return result
+
+    def _keep_error(self, unraisable: sys.UnraisableHookArgs) -> None:
+        self._error = self._error or unraisable.exc_value
 
     def _call_back(self, request: int, point: int, first: int, second: int, third: int) -> int:
         try:

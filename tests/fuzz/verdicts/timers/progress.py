@@ -5,10 +5,12 @@ Each property says that the model leaves one situation. Like any use of that clo
 
 from collections import Counter
 from random import Random
+from unittest.mock import patch
 
 import networkx
 
 from quorate.checker import check
+from quorate.checker.strategies.recovery import machine_code
 
 from ....native.lowering import load
 from ..disks.system import SplitCase
@@ -76,7 +78,8 @@ def compare_progress(steps, seed, folder, engine="reference"):
         source += method
     model = load(folder, source).Model
     for name, is_broken in broken.items():
-        verdict = check(model(), properties=[name], exactly=True, engine=engine).verdict.value
+        with patch.object(machine_code, "REFERENCE_WORK", 0):
+            verdict = check(model(), properties=[name], exactly=True, engine=engine).verdict.value
         assert not (is_broken and verdict == "holds"), (name, source)
         counts[name.partition("_")[0], verdict, is_broken == (verdict == "violated")] += 1
     return counts
