@@ -41,6 +41,8 @@ GOALS = [
     "all(n.peer is None for n in self.nodes) and self.stage == 1",
     "len({n.level for n in self.nodes}) == 1 and not any(n.flag for n in self.nodes)",
     "list(self.nodes)[-1].level == 2 and list(self.nodes)[0].level == 0",
+    "all(vars(n)['level'] == 1 for n in self.nodes)",
+    "all(sum(v for k, v in vars(n).items() if k in ('level', 'flag')) == 2 for n in self.nodes)",
 ]
 TIMER_RULES = [
     "len(senders) > 0",

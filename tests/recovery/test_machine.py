@@ -164,6 +164,15 @@ def test_signal_during_machine_code_raises_afterwards(monkeypatch, capsys):
     assert capsys.readouterr().err == ""
 
 
+@pytest.mark.parametrize("read", ["vars(m)['version']", "m.__dict__.get('version', 0)", "dict(vars(m))['version']"])
+def test_goal_may_read_fields_through_a_dict(read, machine_at_once):
+    class Reads(mirror.Lossy):
+        def is_current(self, m):
+            return all(eval(read, {"m": m}) == writer.version for writer in self.writers)
+
+    assert recover(Reads).violation.length == 1
+
+
 WIDE = """\
 from __future__ import annotations
 from typing import Annotated

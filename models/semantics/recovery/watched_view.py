@@ -6,6 +6,7 @@ A predicate has the same value in all states that agree on those fields, so one 
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Callable
 from functools import partial
 from typing import Any, NamedTuple
 
@@ -20,6 +21,27 @@ class Read(NamedTuple):
 
     owner: int
     field: int
+
+
+class _Attributes(dict[str, Any]):
+    """The `vars` of an object whose fields are hidden. To use them as a whole shows the fields again, for good."""
+
+    def __missing__(self, name: str) -> object:
+        return self["_read_by_name"](name)
+
+
+def _reveal_first(method: str) -> Callable[..., Any]:
+    def call(attributes: _Attributes, *arguments: object) -> object:
+        for each in (attributes, *arguments):
+            if isinstance(each, _Attributes):
+                each["_reveal"]()
+        return getattr(dict, method)(attributes, *arguments)
+
+    return call
+
+
+for _method in ("get", "keys", "values", "items", "copy", "__contains__", "__iter__", "__len__", "__eq__", "__ne__"):
+    setattr(_Attributes, _method, _reveal_first(_method))
 
 
 class WatchedView(View):
@@ -46,7 +68,8 @@ class WatchedView(View):
                 self._watched[number][id(declaration)] = Read(number, position), name
             else:
                 self._unwatched.append(Read(number, position))
-        vars(owner)["_read_absent"] = partial(self._read, number)
+        hooks = {"_read_absent": self._read, "_read_by_name": self._read_by_name, "_reveal": self._reveal}
+        owner.__dict__ = _Attributes(vars(owner), **{name: partial(hook, number) for name, hook in hooks.items()})
 
     def take_reads(self) -> list[Read]:
         """Return the reads since the last call in their order, and then the fields whose reads cannot be seen."""
@@ -73,3 +96,16 @@ class WatchedView(View):
         read, name = self._watched[number][id(declaration)]
         self._reads.append(read)
         return self._hidden[number][name]
+
+    def _read_by_name(self, number: int, wanted: str) -> object:
+        for read, name in self._watched[number].values():
+            if name == wanted:
+                self._reads.append(read)
+                return self._hidden[number][name]
+        raise KeyError(wanted)
+
+    def _reveal(self, number: int) -> None:
+        if self._watched[number]:
+            vars(self._owners[number]).update(self._hidden[number])
+            self._unwatched += [read for read, _ in self._watched[number].values()]
+            self._watched[number] = {}
