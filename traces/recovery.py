@@ -70,7 +70,8 @@ def _summarise(stuck: Stuck, *, needs_loss: bool) -> Reason:
         conditions.append("the messages in flight are lost")
     provided = f" if {' and '.join(conditions)}" if conditions else ""
     provided += f", without {' and '.join(recovery.system.without)}" if recovery.system.without else ""
-    return Reason(f"no recovery is possible after the last step{provided} ({_describe_certainty(stuck.certainty)})", "", 0)
+    certainty = _describe_certainty(stuck.certainty)
+    return Reason(f"no recovery is possible after the last step{provided} ({certainty})", "", 0)
 
 
 def _describe_certainty(certainty: Certainty) -> str:
