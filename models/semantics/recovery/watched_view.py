@@ -68,8 +68,12 @@ class WatchedView(View):
                 self._watched[number][id(declaration)] = Read(number, position), name
             else:
                 self._unwatched.append(Read(number, position))
-        hooks = {"_read_absent": self._read, "_read_by_name": self._read_by_name, "_reveal": self._reveal}
-        owner.__dict__ = _Attributes(vars(owner), **{name: partial(hook, number) for name, hook in hooks.items()})
+        owner.__dict__ = _Attributes(
+            vars(owner),
+            _read_absent=partial(self._read, number),
+            _read_by_name=partial(self._read_by_name, number),
+            _reveal=partial(self._reveal, number),
+        )
 
     def take_reads(self) -> list[Read]:
         """Return the reads since the last call in their order, and then the fields whose reads cannot be seen."""
