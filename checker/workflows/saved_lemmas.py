@@ -107,6 +107,13 @@ class LemmaFile:
             if isinstance(each, ast.Import | ast.ImportFrom):
                 after_imports = each.end_lineno or each.lineno
         text.replace(after_imports, after_imports, self._missing_imports(inferred, names.name(proof_of)))
+        # Such a character is written as an escape, which is valid in a string but not in a name.
+        if gap := text.describe_encoding_gap(members):
+            try:
+                text.parse()
+            except SyntaxError as error:
+                what = f"the lemmas were not saved, and {self.path} is unchanged"
+                raise ModelError("unwritable", what, because=gap, instead="save the file as UTF-8") from error
         return text.content
 
     def _missing_imports(self, source: str, decorator: str) -> list[str]:

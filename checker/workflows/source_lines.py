@@ -36,6 +36,14 @@ class SourceLines:
         """Return the syntax tree."""
         return parse_python(io.StringIO(self.content.decode(self._declared), newline=None).read())
 
+    def describe_encoding_gap(self, text: str) -> str:
+        """Name a character of a text that the file's encoding lacks, or return an empty string."""
+        try:
+            text.encode(self._encoding)
+        except UnicodeEncodeError as error:
+            return f"its encoding, {self._encoding}, has no {text[error.start]!r} (U+{ord(text[error.start]):04X})"
+        return ""
+
     def margin(self, statement: ast.stmt) -> str:
         """Return the indentation of a statement."""
         return self._lines[statement.lineno - 1][: statement.col_offset].decode(self._encoding)

@@ -23,11 +23,38 @@ _HANDLE = ctypes.c_void_p(_CONTEXT.ref().value)
 _POINTER, _NUMBER, _BYTES = ctypes.c_void_p, ctypes.c_uint, ctypes.c_char_p
 
 
+class _Name(ctypes.c_char_p):
+    """A string argument. All other bytes are arrays of addresses."""
+
+
 def _direct(wrapper: Any, result: Any, *arguments: Any) -> Any:
     """Return the C function behind one of Z3's wrappers. It keeps the interpreter's lock, so it must be brief."""
-    function = ctypes.cast(wrapper.__defaults__[-1].f, _POINTER).value
-    assert function is not None
+    try:
+        function = ctypes.cast(wrapper.__defaults__[-1].f, _POINTER).value
+    except (AttributeError, IndexError, TypeError, ctypes.ArgumentError):  # that argument is private to Z3
+        function = None
+    if function is None:
+        return _through_wrapper(wrapper, result, arguments)
     return ctypes.PYFUNCTYPE(result, _POINTER, *arguments)(function)
+
+
+def _through_wrapper(wrapper: Any, result: Any, kinds: Sequence[Any]) -> Any:
+    """Return a slower function with the signature of a direct call, which uses only the public wrapper."""
+    # Terms are released while Python exits, when the globals of this module may be gone.
+    context, pointer, array, term = _CONTEXT.ref(), _POINTER, _BYTES, z3.Ast
+
+    def convert(kind: Any, value: Any) -> Any:
+        if kind is array:
+            return (term * (len(value) // ctypes.sizeof(pointer))).from_buffer_copy(value)
+        if kind is pointer and isinstance(value, int):
+            return pointer(value)
+        return value
+
+    def call(_: object, *values: Any) -> Any:
+        returned = wrapper(context, *map(convert, kinds, values))
+        return returned.value if result is pointer else returned
+
+    return call
 
 
 _keep = _direct(z3.Z3_inc_ref, None, _POINTER)
@@ -40,7 +67,7 @@ _count_operands = _direct(z3.Z3_get_app_num_args, _NUMBER, _POINTER)
 _operand = _direct(z3.Z3_get_app_arg, _POINTER, _POINTER, _NUMBER)
 _sort = _direct(z3.Z3_get_sort, _POINTER, _POINTER)
 _assert = _direct(z3.Z3_solver_assert, None, _POINTER, _POINTER)
-_fresh = _direct(z3.Z3_mk_fresh_const, z3.Ast, _BYTES, _POINTER)
+_fresh = _direct(z3.Z3_mk_fresh_const, z3.Ast, _Name, _POINTER)
 _apply = _direct(z3.Z3_mk_app, z3.Ast, _POINTER, _NUMBER, _BYTES)
 _substitute = _direct(z3.Z3_substitute, z3.Ast, _POINTER, _NUMBER, _BYTES, _BYTES)
 _not = _direct(z3.Z3_mk_not, z3.Ast, _POINTER)
