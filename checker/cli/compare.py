@@ -21,7 +21,7 @@ from ..workflows.compare.version import Version, Versions
 from . import options
 from .command import Subcommand
 from .compare_json import as_json
-from .compare_text import STATUSES, report, summary
+from .compare_text import STATUSES, describe_weakenings, report, summary
 from .driver import CHECK_RENDERER, OutputOptions, ResultRenderer, run_and_report
 from .progress import ProgressMeter
 from .quantities import as_seconds
@@ -47,6 +47,11 @@ GRACE_SECONDS = 20.0
     metavar="TIME",
     help="Time budget: 90 (s), 5m, 2h.",
 )
+@click.option(
+    "--fail-on-weakening",
+    is_flag=True,
+    help="Exit with 1 if the change removes or alters a property, adds an assumption or lowers a bound.",
+)
 @options.reporting
 def command(
     base: str,
@@ -56,6 +61,7 @@ def command(
     parameters: dict[str, str],
     exactly: bool,
     seconds: float,
+    fail_on_weakening: bool,
     **report_options: Any,
 ) -> None:
     """Compare a candidate change with its BASE protocol.
@@ -84,7 +90,8 @@ def command(
             return compare(*versions, request, replace(limits, seconds=seconds), progress)
 
         with spec.placed():
-            run_and_report(spec, run, OutputOptions(**report_options), _make_renderer(spec.seen), limits)
+            renderer = _make_renderer(spec.seen, fails_on_weakening=fail_on_weakening)
+            run_and_report(spec, run, OutputOptions(**report_options), renderer, limits)
 
 
 def _default_candidate(base: str, candidates: tuple[str, ...]) -> str:
@@ -96,15 +103,24 @@ def _default_candidate(base: str, candidates: tuple[str, ...]) -> str:
     return result.now
 
 
-def _make_renderer(display_paths: Callable[[str], str]) -> ResultRenderer[Comparison]:
+def _make_renderer(display_paths: Callable[[str], str], *, fails_on_weakening: bool) -> ResultRenderer[Comparison]:
     """Return the renderer. `display_paths` replaces temporary paths in a text with the user's names for them."""
+
+    def finish(text: str, result: Comparison) -> str:
+        if fails_on_weakening and result.weakenings:
+            text += f"\n{describe_weakenings(result)}"
+        return display_paths(text)
+
+    def status(result: Comparison) -> ExitStatus:
+        return ExitStatus.VIOLATED if fails_on_weakening and result.weakenings else _status(result)
+
     return ResultRenderer(
         lambda result, model: result,  # Both versions are already named.
-        lambda result: display_paths(report(result)),
-        lambda result: display_paths(summary(result)),
+        lambda result: finish(report(result), result),
+        lambda result: finish(summary(result), result),
         lambda result: display_paths(as_json(result)),
         _diverging_traces,
-        _status,
+        status,
         "inconclusive",
         lambda result: [display_paths(warning) for warning in result.warnings],
         _unfinished,

@@ -29,6 +29,7 @@ def data(found: Comparison) -> dict[str, Any]:
         "newly_violated": list(found.newly_violated),
         "changes": list(found.changes),
         "definitions": [each._asdict() for each in found.definitions],
+        "weakenings": list(found.weakenings),
         "dead": dict(found.dead),
         "possible": dict(found.possible),
         "differences": [_difference(each) for each in found.differences],

@@ -58,6 +58,12 @@ def summary(comparison: Comparison) -> str:
     return f"{_status(comparison)}  {comparison.candidate.model}: {'; '.join((comparison.reason, *comparison.changes))}"
 
 
+def describe_weakenings(comparison: Comparison) -> str:
+    """Return the last line of a comparison that fails because the change weakens the check."""
+    label = format_label("weakened", ExitStatus.VIOLATED)
+    return f"{label}  {comparison.candidate.model}: {'; '.join(comparison.weakenings)}"
+
+
 def _status(comparison: Comparison, width: int = 0) -> str:
     return format_label(comparison.answer.value, _SEVERITIES[comparison.answer], width)
 

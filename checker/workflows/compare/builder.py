@@ -12,6 +12,7 @@ from .difference import differences
 from .encoding import fields_of, only_in
 from .lockstep import Lockstep
 from .version import Version
+from .weakening import list_lower_bounds, list_weaker_definitions
 
 
 def build_comparison(
@@ -29,7 +30,12 @@ def build_comparison(
     """
     (old, old_program), (new, new_program) = _compile(base), _compile(candidate)
     old_definitions = Definitions(old_program, base.protocol.parameters)
-    definitions = tuple(Definitions(new_program, candidate.protocol.parameters).changes_since(old_definitions))
+    new_definitions = Definitions(new_program, candidate.protocol.parameters)
+    definitions = tuple(new_definitions.changes_since(old_definitions))
+    weakenings = (
+        *list_weaker_definitions(old_definitions, new_definitions),
+        *list_lower_bounds(old_program, new_program, (base.protocol.parameters, candidate.protocol.parameters)),
+    )
     lockstep = Lockstep(old, new, old_program.asymmetric | new_program.asymmetric, limits, progress)
     ended = lockstep.run()
     titles = dict.fromkeys(title for system in lockstep.systems for title in system.step_names())
@@ -47,6 +53,7 @@ def build_comparison(
         definitions=definitions,
         ignored_defaults=candidate.ignored_defaults,
         verdicts=verdicts,
+        weakenings=weakenings,
     )
 
 

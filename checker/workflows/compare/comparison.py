@@ -41,6 +41,7 @@ class Comparison:
         definitions: The changed properties, assumptions, constraints, assertions and storage classes.
         ignored_defaults: The bounds whose new default was replaced by that of the base.
         verdicts: The results of base and candidate at wider bounds, if they were checked there.
+        weakenings: The changes after which a pass may say less than before.
     """
 
     base: Result
@@ -56,6 +57,7 @@ class Comparison:
     definitions: tuple[DefinitionChange, ...] = ()
     ignored_defaults: tuple[str, ...] = ()
     verdicts: tuple[Result, Result] | None = None
+    weakenings: tuple[str, ...] = ()
 
     @property
     def answer(self) -> ComparisonVerdict:

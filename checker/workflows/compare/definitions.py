@@ -13,6 +13,7 @@ from typing import Literal, NamedTuple
 from ....models.language import Process, Protocol
 from ....models.language.enums import enum_members
 from ....models.language.recovery import goal_functions, recovery_goals
+from ....models.language.temporal import fairness_settings, temporal_declarations
 from ....models.semantics.timers.timing import ASSUMPTION
 from ... import ir
 from ...ir.callgraph import reachable_functions
@@ -57,6 +58,14 @@ class Definitions:
             elif not (old and new) and key[0] != "storage":  # The state comparison reports one-sided fields.
                 yield DefinitionChange(*key, "removed" if old else "added")
 
+    def has_equal_in(self, other: Definitions, kind: str, name: str) -> bool:
+        """Return whether another version has one of these definitions, under a name that this version lacks."""
+        own = self._definitions[kind, name]
+        for key, definition in other._definitions.items():
+            if key[0] == kind and key not in self._definitions and own.content and definition.content == own.content:
+                return True
+        return False
+
     def _collect(self) -> Iterator[tuple[tuple[str, str], _Definition]]:
         program = self._program
         kinds = {
@@ -70,6 +79,13 @@ class Definitions:
             for each in properties:
                 names = (each.function, each.witness) if each.witness else (each.function,)
                 yield (kind, each.name), _Definition((each.between_crashes, *map(self._function, names)), names)
+        predicates = {each.name: each.function for each in program.temporal}
+        for name, declared in temporal_declarations(program.cls).items():
+            names = tuple(predicates[each] for each in (name, declared.premise) if each in predicates)
+            yield ("property", name), _Definition((declared.operator, *map(self._function, names)), names)
+        for _, conditions in fairness_settings(program.cls):
+            for condition in conditions if isinstance(conditions, tuple) else (conditions,):
+                yield ("assumption", str(condition)), _Definition(())
         for name in (*program.constraints, *program.rules):
             yield ("constraint", _source_name(name)), _Definition(self._function(name), (name,))
         for goal in recovery_goals(program.cls):
