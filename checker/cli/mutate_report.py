@@ -11,6 +11,7 @@ from ..reporting import text
 from ..reporting.result_json import as_data
 from ..reporting.verdicts import format_label
 from ..runtime.exit_status import ExitStatus
+from ..workflows.mutation.edits import Edit
 from ..workflows.mutation.result import EditResult, Fate, Mutation
 
 SCHEMA = "quorate.mutation/1"
@@ -23,7 +24,7 @@ _LESS_PROGRESS = "less progress that nothing notices"
 
 _HEADINGS = {
     Fate.ADDS_BEHAVIOUR: "new behaviour that no property catches: add a property, or remove the line if it is needless",
-    Fate.NEEDS_FAULT: "can matter only after a crash, which the model lacks: add Crash to its faults",
+    Fate.NEEDS_FAULT: "can matter only after a crash, which the check lacks: add Crash, or raise its budget",
     Fate.STOPS_PROGRESS: f"{_LESS_PROGRESS}: add a @recovery_goal",
     Fate.CHANGES_NOTHING: "no change in the steps that were compared",
     Fate.UNDECIDED: "undecided: the check was inconclusive, or the edited model raised an error",
@@ -52,6 +53,11 @@ def report(result: Mutation, *, is_verbose: bool) -> str:
             lines += _list_edits(edits[:SHOWN], has_details=False)
             if len(edits) > SHOWN:
                 lines.append(f"  and {len(edits) - SHOWN} more")
+    if result.skipped:
+        lines.append(f"{pluralise(len(result.skipped), 'edit'):>9}  skipped: the edited model does not compile")
+    if is_verbose:
+        for edit in result.skipped:
+            lines.append(f"  {format_source_path(edit.place.file)}:{edit.place.line}  {edit.description}")
     if result.idle_properties and result.edits:
         label = "caught nothing so far" if result.with_fate(Fate.UNCHECKED) else "caught nothing"
         lines.append(f"{label}: {', '.join(result.idle_properties)}")
@@ -90,6 +96,7 @@ def as_json(result: Mutation) -> str:
         "model": result.model,
         "check": None if result.check is None else as_data(result.check),
         "edits": [_edit(each) for each in result.with_fate(*Fate)],
+        "skipped": [_describe(edit) for edit in result.skipped],
         "survivors": len(result.survivors),
         "idle_properties": result.idle_properties,
         "interrupted": result.interrupted,
@@ -98,13 +105,18 @@ def as_json(result: Mutation) -> str:
     return json.dumps(data, indent=2)
 
 
-def _edit(found: EditResult) -> dict[str, Any]:
-    edit = found.edit
+def _describe(edit: Edit) -> dict[str, Any]:
     return {
         "file": format_source_path(edit.place.file),
         "line": edit.place.line,
         "kind": edit.kind.value,
         "edit": edit.description,
+    }
+
+
+def _edit(found: EditResult) -> dict[str, Any]:
+    return {
+        **_describe(found.edit),
         "fate": found.fate.value,
         "caught_by": list(found.caught_by),
         "reason": found.reason or None,

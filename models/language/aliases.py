@@ -132,8 +132,13 @@ def rewrite(function: FunctionType, edit: Callable[[ast.FunctionDef], bool]) -> 
         if earlier := rewritten_definition(function):
             vars(node).update(vars(earlier))
         if edit(node):
-            # Compiling the whole module gives the function the same closure, which `super()` needs.
+            # Compiling the whole module gives the function the same closure, which `super()` needs. An edit may
+            # remove the last use of a variable in that closure, so dead code mentions them all.
+            body = node.body
+            variables: list[ast.expr] = [ast.Name(name, ast.Load()) for name in code.co_freevars]
+            node.body = [*body, ast.If(ast.Constant(False), [ast.Expr(ast.Tuple(variables, ast.Load()))], [])]
             compiled = compile(ast.fix_missing_locations(module), code.co_filename, "exec", dont_inherit=True)
+            node.body = body
             by_position = {(each.co_name, each.co_firstlineno): each for each in nested_code(compiled)}
             function.__code__ = by_position[code.co_name, code.co_firstlineno]
             vars(function)["__quorate_definition__"] = node

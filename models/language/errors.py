@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+import ast
 import inspect
 import linecache
-import re
 from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
@@ -40,12 +40,31 @@ def place_of(thing: Any) -> Place | None:
 def place_of_attribute(cls: type, name: str) -> Place | None:
     """Return the line that assigns an attribute in a class or its bases, or None if there is no such source."""
     owner = next(base for base in cls.__mro__ if name in vars(base))
-    with suppress(OSError, TypeError):
+    with suppress(OSError, TypeError, SyntaxError):
         lines, first = inspect.getsourcelines(owner)
-        for number, line in enumerate(lines, first):
-            if re.match(rf"\s+{name}\s*[:=]", line):
-                return Place(inspect.getsourcefile(owner) or "", number)
+        # A nested class is indented, and its strings need not be.
+        wrapper = "if True:\n" if lines[0][0].isspace() else "\n"
+        definition = next(
+            node for node in ast.walk(ast.parse(wrapper + "".join(lines))) if isinstance(node, ast.ClassDef)
+        )
+        if assignment := find_assignment(definition, name):
+            return Place(inspect.getsourcefile(owner) or "", first + assignment.lineno - 2)
     return None
+
+
+def find_assignment(definition: ast.ClassDef, name: str) -> ast.stmt | None:
+    """Return the last statement of a class that declares an attribute, even inside an `if`."""
+    found, pending = None, list[ast.AST](definition.body)
+    while pending:
+        node = pending.pop(0)
+        if isinstance(node, ast.Assign | ast.AnnAssign):
+            targets = node.targets if isinstance(node, ast.Assign) else [node.target]
+            names = [part.id for target in targets for part in ast.walk(target) if isinstance(part, ast.Name)]
+            if name in names:
+                found = node
+        elif not isinstance(node, ast.FunctionDef | ast.ClassDef):
+            pending[:0] = ast.iter_child_nodes(node)
+    return found
 
 
 def suggest_names(name: str, known: list[str]) -> str:

@@ -13,6 +13,7 @@ from ...core import Limits, Options, Result, StopReason, Verdict
 from ...core.runs import Outcome, Run
 from ...frontend import compile_model
 from ...pipeline.execute import run_check
+from ...pipeline.plan import choose_bounds
 from ...pipeline.request import BoundsMode, CheckRequest
 from ...runtime.deadline import Deadline
 from ...runtime.resources import divide_memory
@@ -26,6 +27,9 @@ from .trial import Trial, judge, try_edit
 SHORT_STATES = 100_000
 """The limit on states of the short search. An edit that reaches it gets the full check."""
 
+GROWTH, LEAST_STATES = 50, 10_000
+"""An edit may have this multiple of the original's states, or so many states, whichever is more."""
+
 _SHORT, _FULL, _ORIGINAL = "short search", "full check", "original"
 
 
@@ -34,6 +38,7 @@ class _Check(Run):
     """A check of the edit with this number, or of the original."""
 
     number: int = -1
+    state_limit: int | None = None
 
 
 def mutate(
@@ -71,7 +76,8 @@ class Analysis:
     def __init__(self, protocol: Protocol, request: CheckRequest) -> None:
         self._started = request.since or time.monotonic()
         self._protocol, self._program = protocol, compile_model(protocol)
-        self._edits = list_edits(self._program)
+        self._raises_bounds = choose_bounds(request) is BoundsMode.AUTOMATIC
+        self._edits = list_edits(self._program, None if self._raises_bounds else protocol.parameters)
         if not self._edits:
             what = f"{self._program.name} has no condition, assignment or durable field to edit"
             raise ModelError("no-edits", what, instead="name a model or a candidate change whose steps have some")
@@ -87,7 +93,8 @@ class Analysis:
         self._original: Result | None = None
         self._trials: dict[int, Trial] = {}
         self._invalid: set[int] = set()
-        self._searched: set[int] = set()
+        self._searched: dict[int, Trial] = {}
+        """The short search of each edit that has passed it, or has reached its limit."""
 
     def run(self, seconds: float | None, progress: Callable[[Callable[[], str]], None] = lambda line: None) -> Mutation:
         """Check until all edits are decided, the time is over or the user interrupts. Raises: as `run_check`."""
@@ -113,10 +120,10 @@ class Analysis:
         if self._first is not None:
             yield [alone(_Check({}, _SHORT, number=number)) for number in self._open()]
         if numbers := self._open():
-            self._sample = BehaviourSample(self._program, self._protocol)
+            self._sample = BehaviourSample(self._program, self._protocol, raises_bounds=self._raises_bounds)
         # If the time runs out, the edits that are likeliest to matter have been checked.
         numbers.sort(key=lambda number: list(EditKind).index(self._edits[number].kind))
-        yield [alone(_Check({}, _FULL, number=number)) for number in numbers]
+        yield [alone(self._plan_full_check(number)) for number in numbers]
 
     def _open(self) -> list[int]:
         needed = [number for number, edit in enumerate(self._edits) if not (edit.is_harmless or edit.lacks_fault)]
@@ -127,9 +134,24 @@ class Analysis:
         if run.purpose == _ORIGINAL:
             yield Outcome(run, detail=run_check(self._protocol, self._full))
         elif run.purpose == _SHORT:
-            yield Outcome(run, detail=try_edit(self._protocol, self._edits[run.number], self._short, None))
+            request = replace(self._short, state_limit=min(SHORT_STATES, self._most_states() or SHORT_STATES))
+            yield Outcome(run, detail=try_edit(self._protocol, self._edits[run.number], request, None))
         else:
-            yield Outcome(run, detail=try_edit(self._protocol, self._edits[run.number], self._full, self._sample))
+            request = replace(self._full, state_limit=run.state_limit)
+            yield Outcome(run, detail=try_edit(self._protocol, self._edits[run.number], request, self._sample))
+
+    def _most_states(self) -> int | None:
+        """Return the limit for an edit, or None if the size of the original is not known yet."""
+        for known in (self._first, self._original):
+            if known is not None and known.exhaustive:
+                return max(LEAST_STATES, GROWTH * known.distinct_states)
+        return None
+
+    def _plan_full_check(self, number: int) -> _Check:
+        # A check has its own budget for all but the declared bounds, so it needs a limit only if those did not end.
+        short = self._searched.get(number)
+        has_ended = short is not None and bool(short.states)
+        return _Check({}, _FULL, number=number, state_limit=None if has_ended else self._most_states())
 
     def _note(self, outcome: Outcome) -> bool:
         """Record an outcome, and return whether the original has failed."""
@@ -142,17 +164,18 @@ class Analysis:
         if run.purpose == _ORIGINAL:
             self._original = None if found.interrupted else found
             return self._original is not None and not found
-        self._searched.add(run.number)
         if found is None:
             self._invalid.add(run.number)
         elif run.purpose == _FULL or found.verdict is Verdict.VIOLATED:
-            self._trials[run.number] = found
+            self._trials[run.number] = found.after(self._searched.get(run.number))
+        else:
+            self._searched[run.number] = found
         return False
 
     def _describe_progress(self) -> str:
         verdicts = [each.verdict for each in self._trials.values()]
         waiting = self._open()
-        passed = len(self._searched.intersection(waiting))
+        passed = len(self._searched.keys() & waiting)
         counts = f"{verdicts.count(Verdict.VIOLATED)} caught, {verdicts.count(Verdict.HOLDS)} survived"
         return f"{counts}, {len(waiting)} to go, of which {passed} passed a short search"
 
@@ -163,7 +186,9 @@ class Analysis:
         if known is None or (original is not None and not original):
             return result
         names = [*known.properties, *(each.goal for each in known.recovery)]
-        return replace(result, edits=tuple(self._judge_all(Trial.of(known))), properties=tuple(dict.fromkeys(names)))
+        edits = tuple(self._judge_all(Trial.of(known).after(None if self._first is None else Trial.of(self._first))))
+        skipped = tuple(self._edits[number] for number in sorted(self._invalid))
+        return replace(result, edits=edits, properties=tuple(dict.fromkeys(names)), skipped=skipped)
 
     def _judge_all(self, original: Trial) -> Iterator[EditResult]:
         for number, edit in enumerate(self._edits):

@@ -9,12 +9,15 @@ from __future__ import annotations
 from collections import deque
 from collections.abc import Iterator
 from contextlib import suppress
+from itertools import islice
 from random import Random
 from typing import NamedTuple
 
 from ....models.language import ModelError, Protocol
 from ....models.semantics import Outcome, PropertyFailed, State, Step, System
+from ....models.semantics.traversal import BreadthFirst
 from ....traces.formatting import format_whole_step
+from ....traces.show import show
 from ....traces.steps import encode_step
 from ...ir import Program
 from ...strategies.bounds.choices import Bounds
@@ -23,22 +26,31 @@ from ...strategies.vacuity.walks import list_initial_moments, take_walk
 NEAREST_STATES = 300
 """The states that are taken in breadth-first order, so that the runs to early differences are shortest."""
 
+FEW_STATES = 2_000
+"""The states of an edited model that are searched for the messages of the original."""
+
 WALKS = 30
 """The walks that add deeper states, at the given bounds and again at wider ones."""
 
 
 class Difference(NamedTuple):
-    """A `run` whose last step the original cannot take, if one was found, and whether the edit `removes` a step."""
+    """A `run` whose last step the original cannot take, if one was found, and whether the edit `removes` a step.
+
+    `ends_early` names a message that only the original can send, if all states of the edited model were visited.
+    """
 
     run: tuple[str, ...] = ()
     removes: bool = False
+    ends_early: str = ""
 
 
 class BehaviourSample:
-    """States of the original at the given bounds and at wider ones, each with its successors."""
+    """States of the original each with its successors. They include wider bounds if the check `raises_bounds`."""
 
-    def __init__(self, program: Program, protocol: Protocol) -> None:
+    def __init__(self, program: Program, protocol: Protocol, *, raises_bounds: bool) -> None:
         self._graphs = [_Graph(protocol)]
+        if not raises_bounds:
+            return
         with suppress(ModelError, PropertyFailed):  # the model need not support wider bounds
             wider = type(protocol)(**Bounds.of(program, protocol).widen())
             if wider.parameters != protocol.parameters:
@@ -51,7 +63,7 @@ class BehaviourSample:
             with suppress(ModelError, PropertyFailed):
                 difference = graph.compare()
                 if difference.run:
-                    return difference
+                    return difference._replace(ends_early=graph.describe_lost_message())
                 removes |= difference.removes
         return Difference(removes=removes)
 
@@ -61,6 +73,7 @@ class _Graph:
         self._protocol = protocol
         system, random = System(protocol), Random(0)
         self._successors: dict[State | None, set[State]] = {}
+        self._messages: dict[object, None] = {}
         queue: deque[State | None] = deque([None])
         while queue and len(self._successors) < NEAREST_STATES:
             if (state := queue.popleft()) not in self._successors:
@@ -72,9 +85,26 @@ class _Graph:
                     self._add(system, moment.state)
 
     def _add(self, system: System, state: State | None) -> list[State]:
-        successors = [after for _, after in _steps(system, state)]
+        outcomes = [outcome for _, outcome in _steps(system, state)]
+        successors = [outcome.state for outcome in outcomes]
         self._successors[state] = set(successors)
+        self._messages |= dict.fromkeys(envelope.message for outcome in outcomes for envelope in outcome.sent)
         return successors
+
+    def describe_lost_message(self) -> str:
+        """Name a message that is no longer sent, if the edited model has few states and sends no new one."""
+        system, sent = System(self._protocol), set[object]()
+
+        def successors(state: State | None) -> Iterator[State | None]:
+            for _, outcome in _steps(system, state):
+                sent.update(envelope.message for envelope in outcome.sent)
+                yield outcome.state
+
+        visited = sum(1 for _ in islice(BreadthFirst[State | None]([None], successors), FEW_STATES))
+        lost = [message for message in self._messages if message not in sent]
+        if visited == FEW_STATES or not lost or not sent <= self._messages.keys():
+            return ""
+        return f"{show(lost[0])} is never sent"
 
     def compare(self) -> Difference:
         """Search the sampled states that the edited model reaches too, breadth-first."""
@@ -84,8 +114,8 @@ class _Graph:
         while queue:
             state = queue.popleft()
             known, reached = self._successors[state], {state}
-            for step, after in _steps(system, state):
-                run = (*runs[state], step)
+            for step, outcome in _steps(system, state):
+                run, after = (*runs[state], step), outcome.state
                 if after != state and after not in known:
                     return Difference(tuple(format_whole_step(encode_step(system, each)) for each in run[1:] or run))
                 reached.add(after)
@@ -96,7 +126,7 @@ class _Graph:
         return Difference(removes=removes)
 
 
-def _steps(system: System, state: State | None) -> Iterator[tuple[Step, State]]:
+def _steps(system: System, state: State | None) -> Iterator[tuple[Step, Outcome]]:
     for step, tried in system.attempts(state):
         if isinstance(tried, Outcome) and system.within(tried.state):
-            yield step, tried.state
+            yield step, tried

@@ -5,23 +5,26 @@ from __future__ import annotations
 import ast
 import linecache
 import re
-import sys
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import partial
 from types import FunctionType
 
-from ....models.language import Crash, Place, Process, Protocol
-from ....models.language.aliases import rewrite
-from ....models.language.errors import place_of_attribute
+from ....models.language import Crash, ModelError, Place, Process, Protocol
+from ....models.language.aliases import is_bundled, rewrite
+from ....models.language.errors import find_assignment
 from ....models.language.fields import FieldDeclaration, StorageClass
 from ....models.language.loops import forget_loops
 from ....models.language.protocol import cluster_classes, source_class, substituted_processes
 from ... import ir
+from ...core.results.coverage import Parameters
+from ...core.results.fault_model import is_allowed
+from ...frontend.compile import lower_protocol
 from ...frontend.declarations.source import SourceIndex
-from ...ir.callgraph import reachable_functions
-from ...ir.changes import changed_classes
-from .mistakes import EditKind, Mistake, MistakeFinder, substitute
+from ...ir.callgraph import direct_callees, reachable_functions
+from ...ir.changes import changed_classes, unchanged_protocols
+from .mistakes import EditKind, Mistake, MistakeFinder, fix_results, substitute
 
 HARMLESS = re.compile(r"#.*\bmutate:\s*harmless\b")
 """The comment that excuses the edits of its line."""
@@ -37,20 +40,23 @@ class Edit:
     is_harmless: bool = False
     """Whether a comment on the line says so."""
     lacks_fault: bool = False
-    """Whether it can matter only after a crash, which the model does not have for this process."""
+    """Whether it can matter only after a crash, which the check does not have for this process."""
     ways: Sequence[Callable[[], None]] = field(default=(), compare=False, repr=False)
     """Each changes the loaded model for good, so only a worker may call it. The first that compiles is the edit."""
 
 
-def list_edits(program: ir.Program) -> list[Edit]:
-    """Return the edits of a candidate change or, if there is none, of the whole model, in source order."""
+def list_edits(program: ir.Program, bounds: Parameters | None = None) -> list[Edit]:
+    """Return the edits of a candidate change or, if there is none, of the whole model, in source order.
+
+    `bounds` are those of the check, unless it raises them.
+    """
     model = program.cls
     everything = _classes_of(model)
     if substituted_processes(model):
         original = _classes_of(source_class(model))
-        edits = _edits_of(program, [cls for cls in everything if cls not in original])
+        edits = _edits_of(program, [cls for cls in everything if cls not in original], bounds)
     else:  # a subclass of a bundled protocol may change only its properties
-        edits = _edits_of(program, changed_classes(model)) or _edits_of(program, everything)
+        edits = _edits_of(program, changed_classes(model), bounds) or _edits_of(program, everything, bounds)
     return sorted(edits, key=lambda each: (each.place.file, each.place.line, each.place.column))
 
 
@@ -59,36 +65,71 @@ def _classes_of(model: type[Protocol]) -> list[type]:
     return [cls for cls in classes if cls not in (*Process.__mro__, *Protocol.__mro__)]
 
 
-def _edits_of(program: ir.Program, classes: Sequence[type]) -> list[Edit]:
+def _edits_of(program: ir.Program, classes: Sequence[type], bounds: Parameters | None) -> list[Edit]:
+    if not classes:
+        return []
     steps = [name for name in program.steps if name not in program.initial]
     running = list(reachable_functions(program, *steps))
-    lines = {(each.place.file, each.place.line) for each in running}
-    sources, edits = SourceIndex(), list(_lose_fields(program, classes))
-    for function in _functions_of(program, classes, {file for file, _ in lines}):
-        file, definition = function.__code__.co_filename, sources.function(function)
-        if (file, definition.lineno) not in lines:
+    definitions = _compiled_functions(program.cls)
+    edited = _select_functions(program, classes, running, definitions)
+    called_elsewhere = {name for caller in running if caller.name not in edited for name in direct_callees(caller)}
+    edits = list(_lose_fields(program, classes, bounds))
+    for function, definition in definitions.items():
+        file = function.__code__.co_filename
+        compiled = [each for each in running if each.name in edited and _line_of(each) == (file, definition.lineno)]
+        if not compiled:
             continue
-        owners = [each.owner for each in running if (each.place.file, each.place.line) == (file, definition.lineno)]
-        processes = [cls for each in owners if isinstance(each, ir.ProcessT) for cls in each.classes]
+        processes = [cls for each in compiled if isinstance(each.owner, ir.ProcessT) for cls in each.owner.classes]
         finder = MistakeFinder(_ghosts(program), _named_classes(program, function), _counts(running, file))
-        for statement in definition.body:
-            for mistake in finder.find(statement):
-                lacks_fault = mistake.kind is EditKind.SYNC and not _may_crash(program, processes)
-                edits.append(replace(_edit(function, definition, mistake), lacks_fault=lacks_fault))
+        mistakes = [mistake for statement in definition.body for mistake in finder.find(statement)]
+        # A test is edited where it decides something. If that is not in the edited code, its result is.
+        if any(each.name in called_elsewhere and isinstance(each.returns, ir.Bool) for each in compiled):
+            mistakes += fix_results(definition)
+        for mistake in mistakes:
+            edit = _edit(function, definition, mistake)
+            is_harmless = _is_marked(file, _lines_that_excuse(mistake, mistakes, definition))
+            lacks_fault = mistake.kind is EditKind.SYNC and not _may_crash(program, processes, bounds)
+            edits.append(replace(edit, is_harmless=is_harmless, lacks_fault=lacks_fault))
     return edits
 
 
-def _functions_of(program: ir.Program, classes: Sequence[type], files: set[str]) -> list[FunctionType]:
-    """Return the methods of some classes and the functions that their modules have, if those are in these files."""
-    members = [each for cls in classes for each in vars(cls).values()]
-    modules = [sys.modules[cls.__module__] for cls in classes if cls.__module__ in sys.modules]
-    is_whole = set(classes) >= set(_classes_of(source_class(program.cls)))
-    for module in modules:
-        own = [each for each in vars(module).values() if isinstance(each, FunctionType)]
-        members += [each for each in own if is_whole or each.__module__ == module.__name__]
-    functions = (each.fget if isinstance(each, property) else getattr(each, "__func__", each) for each in members)
-    found = dict.fromkeys(each for each in functions if isinstance(each, FunctionType))
-    return [each for each in found if each.__code__.co_filename in files and each.__name__ != "<lambda>"]
+def _compiled_functions(model: type[Protocol]) -> dict[FunctionType, ast.FunctionDef]:
+    """Return the Python functions that the compiler reads for a model, however they are named or imported."""
+    _, compiler = lower_protocol(model)
+    return compiler.sources.definitions
+
+
+def _line_of(function: ir.Function) -> tuple[str, int]:
+    return function.place.file, function.place.line
+
+
+def _select_functions(
+    program: ir.Program,
+    classes: Sequence[type],
+    running: Sequence[ir.Function],
+    definitions: Mapping[FunctionType, ast.FunctionDef],
+) -> set[str]:
+    """Return the names of the running functions that are methods of these classes, or helpers that they bring."""
+    if set(classes) >= set(_classes_of(program.cls)):
+        return {function.name for function in running}
+    inherited = {method for cls in _classes_of(program.cls) if cls not in classes for method in _methods_of(cls)}
+    for base in unchanged_protocols(program.cls):
+        with suppress(ModelError):  # a base may be too incomplete to compile
+            inherited.update(_compiled_functions(base))
+    own = {method for cls in classes for method in _methods_of(cls)}
+    lines = {
+        (function.__code__.co_filename, definition.lineno)
+        for function, definition in definitions.items()
+        if function in own or not (function in inherited or is_bundled(function))
+    }
+    return {function.name for function in running if _line_of(function) in lines}
+
+
+def _methods_of(cls: type) -> Iterator[FunctionType]:
+    for member in vars(cls).values():
+        function = member.fget if isinstance(member, property) else getattr(member, "__func__", member)
+        if isinstance(function, FunctionType):
+            yield function
 
 
 def _ghosts(program: ir.Program) -> set[str]:
@@ -114,22 +155,46 @@ def _counts(functions: Sequence[ir.Function], file: str) -> set[tuple[int, int]]
     return counts
 
 
-def _may_crash(program: ir.Program, processes: Sequence[type]) -> bool:
-    crashes = [each for each in program.faults if isinstance(each, Crash)]
-    return any(issubclass(cls, fault.of) for fault in crashes for cls in processes or [fault.of])
+def _may_crash(program: ir.Program, processes: Sequence[type], bounds: Parameters | None) -> bool:
+    for fault in program.faults:
+        if not isinstance(fault, Crash):
+            continue
+        has_budget = bounds is None or is_allowed(fault, bounds)
+        if has_budget and any(issubclass(cls, fault.of) for cls in processes or [fault.of]):
+            return True
+    return False
 
 
 def _edit(function: FunctionType, definition: ast.FunctionDef, mistake: Mistake) -> Edit:
-    file, node = function.__code__.co_filename, mistake.node
-    lines = range(node.lineno, (node.end_lineno or node.lineno) + 1)
+    node = mistake.node
     ways = [partial(_rewrite, function, definition, node, each) for each in mistake.replacements]
-    place = Place(file, node.lineno, node.col_offset + 1)
-    return Edit(mistake.kind, place, mistake.description, _is_marked(file, lines), ways=ways)
+    place = Place(function.__code__.co_filename, node.lineno, node.col_offset + 1)
+    return Edit(mistake.kind, place, mistake.description, ways=ways)
 
 
-def _is_marked(file: str, lines: range) -> bool:
+def _lines_of(node: ast.expr | ast.stmt) -> range:
+    return range(node.lineno, (node.end_lineno or node.lineno) + 1)
+
+
+def _lines_that_excuse(mistake: Mistake, mistakes: Sequence[Mistake], definition: ast.FunctionDef) -> set[int]:
+    """Return the lines of the edited code, and those of its statement's head that have no other edited code."""
+    statements = [node for node in ast.walk(definition) if isinstance(node, ast.stmt)]
+    # The walk is breadth-first, so the last statement that has the node is the innermost.
+    statement = [node for node in statements if mistake.node in ast.walk(node)][-1]
+    head = set(_lines_of(statement))
+    inner = [node.lineno for node in ast.walk(statement) if isinstance(node, ast.stmt) and node is not statement]
+    if inner:
+        head = {line for line in head if line < min(inner)}
+    for other in mistakes:
+        head.difference_update(_lines_of(other.node))
+    return head.union(_lines_of(mistake.node))
+
+
+def _is_marked(file: str, lines: Iterable[int]) -> bool:
+    """Return whether code on one of these lines has the mark after it."""
     linecache.checkcache(file)
-    return any(HARMLESS.search(linecache.getline(file, line)) for line in lines)
+    texts = [linecache.getline(file, line).strip() for line in lines]
+    return any(HARMLESS.search(text) and not text.startswith("#") for text in texts)
 
 
 def _rewrite(function: FunctionType, original: ast.FunctionDef, old: ast.expr | ast.stmt, new: ast.AST) -> None:
@@ -142,7 +207,7 @@ def _rewrite(function: FunctionType, original: ast.FunctionDef, old: ast.expr | 
     forget_loops(function)
 
 
-def _lose_fields(program: ir.Program, classes: Sequence[type]) -> Iterator[Edit]:
+def _lose_fields(program: ir.Program, classes: Sequence[type], bounds: Parameters | None) -> Iterator[Edit]:
     """Yield an edit for each durable field that one of these classes declares."""
     processes = list(cluster_classes(program.cls).values())
     for cls in classes:
@@ -150,9 +215,22 @@ def _lose_fields(program: ir.Program, classes: Sequence[type]) -> Iterator[Edit]
             if not isinstance(declared, FieldDeclaration) or declared.keeping is not StorageClass.DURABLE:
                 continue
             owners = [each for each in processes if getattr(each, name, None) is declared]
-            if not owners or (place := place_of_attribute(cls, name)) is None:
+            if not owners:
                 continue
+            place, lines = _locate_field(cls, name, program.place)
             lose = partial(setattr, cls, name, replace(declared, keeping=StorageClass.VOLATILE))
-            is_harmless = _is_marked(place.file, range(place.line, place.line + 1))
-            description = f"`{name}` is lost in a crash"
-            yield Edit(EditKind.DURABLE, place, description, is_harmless, not _may_crash(program, owners), [lose])
+            is_harmless, lacks_fault = _is_marked(place.file, lines), not _may_crash(program, owners, bounds)
+            yield Edit(EditKind.DURABLE, place, f"`{name}` is lost in a crash", is_harmless, lacks_fault, [lose])
+
+
+def _locate_field(cls: type, name: str, default: Place) -> tuple[Place, Iterable[int]]:
+    """Return the place of a declaration and its lines. A generated one has the place of its class, and no lines."""
+    sources = SourceIndex()
+    try:
+        file, definition = sources.file(cls), sources.cls(cls)
+    except ModelError:
+        return default, ()
+    assignment = find_assignment(definition, name)
+    if assignment is None:
+        return Place(file, definition.lineno), ()
+    return Place(file, assignment.lineno), _lines_of(assignment)

@@ -75,6 +75,8 @@ class MistakeFinder:
         match node:
             case ast.Assert() | ast.Raise() | ast.arguments():
                 return
+            case ast.If() if self._changes_only_ghosts(node):
+                return
             case ast.If():
                 yield from _ignore_branch(node)
             case ast.Expr(value=ast.Call(args=[test, *_]) as call) if _name_of(call) == "require":
@@ -98,11 +100,20 @@ class MistakeFinder:
                 yield _omit(EditKind.ASSIGNMENT, node)
             case ast.Call(args=[members]) if _name_of(node) == "is_quorum":
                 yield self._weaken_quorum(node, members)
-            case ast.Compare(ops=[_]):
-                yield from self._weaken_count(node)
+            case ast.Compare():
+                if len(node.ops) == 1:
+                    yield from self._weaken_count(node)
                 yield from _shift(node)
         for child in ast.iter_child_nodes(node):
             yield from self.find(child)
+
+    def _changes_only_ghosts(self, statement: ast.stmt) -> bool:
+        if isinstance(statement, ast.If):
+            return all(map(self._changes_only_ghosts, (*statement.body, *statement.orelse)))
+        if isinstance(statement, ast.For):
+            return all(map(self._changes_only_ghosts, statement.body))
+        fields = _fields_changed(statement)
+        return bool(fields) and all(name in self._ghosts for name in fields)
 
     def _weaken_quorum(self, call: ast.Call, members: ast.expr) -> Mistake:
         """Accept a set that any one further process would make a quorum, which suits every quorum rule."""
@@ -217,9 +228,26 @@ def _fix(test: ast.expr, *, value: bool) -> Mistake:
 
 
 def _shift(test: ast.Compare) -> Iterator[Mistake]:
-    if operator := _OFF_BY_ONE.get(type(test.ops[0])):
-        changed = ast.Compare(test.left, [operator()], test.comparators)
-        yield Mistake(EditKind.COMPARISON, test, [changed], f"`{ast.unparse(test)}` becomes `{ast.unparse(changed)}`")
+    for position, operator in enumerate(test.ops):
+        if shifted := _OFF_BY_ONE.get(type(operator)):
+            operators = [*test.ops[:position], shifted(), *test.ops[position + 1 :]]
+            changed = ast.Compare(test.left, operators, test.comparators)
+            description = f"`{ast.unparse(test)}` becomes `{ast.unparse(changed)}`"
+            yield Mistake(EditKind.COMPARISON, test, [changed], description)
+
+
+def fix_results(predicate: ast.FunctionDef) -> Iterator[Mistake]:
+    """Yield the mistakes that make a result of a function true, and those that make it false."""
+    for node in ast.walk(predicate):
+        if not isinstance(node, ast.Return) or node.value is None:
+            continue
+        if isinstance(node.value, ast.Constant):
+            opposite = not node.value.value
+            description = f"`{ast.unparse(node)}` becomes `return {opposite}`"
+            yield Mistake(EditKind.CONDITION, node.value, [ast.Constant(opposite)], description)
+        else:
+            yield from _ignore_guard(node.value)
+            yield from _ignore_alternatives(node.value)
 
 
 def _add_one(count: ast.expr, description: str) -> Mistake:

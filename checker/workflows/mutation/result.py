@@ -64,6 +64,8 @@ class Mutation:
     """The properties that could have caught an edit."""
     interrupted: bool = False
     elapsed_seconds: float = 0.0
+    skipped: tuple[Edit, ...] = ()
+    """The edits that do not compile, so that no user could make them."""
 
     def with_fate(self, *fates: Fate) -> list[EditResult]:
         """Return the edits with these fates, ordered by fate and then by kind."""

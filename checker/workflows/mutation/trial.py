@@ -17,6 +17,9 @@ from .edits import Edit
 from .mistakes import EditKind
 from .result import EditResult, Fate
 
+STALL_DIVISOR = 4
+"""An edit that leaves less than this part of the states has stopped the protocol early, whatever else it adds."""
+
 
 @dataclass(frozen=True)
 class Trial:
@@ -29,7 +32,7 @@ class Trial:
     unexercised: Mapping[str, str] = field(default_factory=dict)
     """The warning about each step that was never taken, and each vacuous property."""
     states: Mapping[str, int] = field(default_factory=dict)
-    """The number of states of the exhaustive search that the result reports, by its bounds."""
+    """The number of states of each exhaustive search that was reported, by its bounds."""
     difference: Difference = field(default_factory=Difference)
 
     @classmethod
@@ -45,9 +48,20 @@ class Trial:
             {format_bounds(result.parameters): result.distinct_states} if result.exhaustive else {},
         )
 
+    def after(self, short: Trial | None) -> Trial:
+        """Add the states of the short search. Full checks may end at different bounds, but those all have the same."""
+        return self if short is None else replace(self, states={**short.states, **self.states})
+
 
 def try_edit(protocol: Protocol, edit: Edit, request: CheckRequest, sample: BehaviourSample | None) -> Trial | None:
     """Make an edit and check the model. Return None if the edit does not compile. Raises: `KeyboardInterrupt`."""
+    try:
+        return _check_edit(protocol, edit, request, sample)
+    except Exception as error:  # the other edits are independent of this one
+        return Trial(None, reason=f"internal error, please report it: {type(error).__name__}: {error}")
+
+
+def _check_edit(protocol: Protocol, edit: Edit, request: CheckRequest, sample: BehaviourSample | None) -> Trial | None:
     if not _apply(protocol, edit):
         return None
     try:
@@ -80,6 +94,13 @@ def judge(edit: Edit, trial: Trial, original: Trial) -> EditResult:
         return EditResult(edit, Fate.CAUGHT if trial.lacks_progress else Fate.UNDECIDED, reason=trial.reason)
     if lost := [text for name, text in trial.unexercised.items() if name not in original.unexercised]:
         return EditResult(edit, Fate.STOPS_PROGRESS, reason=lost[0])
+    # An omitted assignment nearly always gives some new state, so a stall has to be recognised first.
+    for bounds, states in trial.states.items():
+        before = original.states.get(bounds, states)
+        if states * STALL_DIVISOR < before and edit.kind is not EditKind.SYNC:
+            return EditResult(edit, Fate.STOPS_PROGRESS, reason=f"{states:,} states instead of {before:,}")
+    if trial.difference.ends_early:
+        return EditResult(edit, Fate.STOPS_PROGRESS, reason=trial.difference.ends_early)
     if trial.difference.run:
         return EditResult(edit, Fate.ADDS_BEHAVIOUR, run=trial.difference.run)
     # Without a sync point there are fewer places for a crash, which takes no progress away.
