@@ -5,10 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ...models.semantics.traversal import BreadthFirst
-from .expressions import Call, ReadField
+from .expressions import Call, Expr, ReadField
+from .fits import parts
 from .frozen import Node
 from .program import Function, Program
 from .statements import ToField
+from .unions import variants
 from .walk import walk
 
 
@@ -38,3 +40,10 @@ def fields_read(program: Program, *nodes: Node) -> frozenset[str]:
 def fields_written(program: Program, *nodes: Node) -> frozenset[str]:
     """Return the fields that these nodes or their callees may assign."""
     return frozenset(node.name for node in walk_reachable(program, *nodes) if isinstance(node, ToField))
+
+
+def messages_read(program: Program, function: Function, *queries: type[Expr]) -> frozenset[type]:
+    """Return the classes of messages that a function or its callees read with `queries`, such as `Sent`."""
+    reads = (node for node in walk_reachable(program, function) if isinstance(node, queries))
+    messages = (message for node in reads for sent in parts(node.type) for message in parts(sent))
+    return frozenset(record.cls for message in messages for record in variants(message))

@@ -1,16 +1,21 @@
-"""The warnings of a pass about properties that nothing exercised, although they declare no witness."""
+"""The warnings of a pass about properties that nothing exercised, or that cannot fail."""
 
 from __future__ import annotations
 
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import replace
 
 from ...models.language.never import NEVER_PREFIX, NeverInvariant
 from ...models.language.protocol import as_instance_of, with_never
 from ..core import Result, Verdict
 from ..core.results.warning import WarningKind, select_warnings
+from ..ir import walk
+from ..ir.changes import changed_functions
+from ..strategies.problem import CompiledProblem
 from ..strategies.vacuity.search import OtherViolation, WitnessSearch
+from ..strategies.vacuity.tautologies import list_tautologies
+from ..strategies.vacuity.untaken import LineSearch
 from .commands import follow_up_arguments
 from .phases import PhaseResult
 from .plan import Plan
@@ -36,6 +41,8 @@ def warn_about_vacuity(result: Result, main: PhaseResult, search: Callable[[Plan
         witnesses = WitnessSearch(compiled.program, compiled.problem.system, names, idle)
         seek = None if plan.request.is_brief else lambda never: search(_plan_search(plan, never))
         warnings = witnesses.warnings(seek, compiled.problem.samples)
+        if not plan.request.is_brief and plan.request.never is None:
+            warnings += _look_at_the_source(compiled, main.result, names, idle, (*result.warnings, *warnings))
     except KeyboardInterrupt:
         return replace(result, interrupted=True)
     except OtherViolation as other:
@@ -43,6 +50,23 @@ def warn_about_vacuity(result: Result, main: PhaseResult, search: Callable[[Plan
         return replace(other.result, properties=verdicts, follow_up=follow_up_arguments(plan, other.result))
     seconds = result.elapsed_seconds + time.monotonic() - started
     return replace(result, warnings=(*result.warnings, *warnings), elapsed_seconds=seconds)
+
+
+def _look_at_the_source(
+    compiled: CompiledProblem, result: Result, names: Sequence[str], idle: Collection[str], earlier: Sequence[str]
+) -> list[str]:
+    """Return the warnings about properties that cannot fail, and about lines that never ran."""
+    program, system = compiled.program, compiled.problem.system
+    vacuous = {each.subject for each in select_warnings(earlier, WarningKind.VACUOUS_PROPERTY)}
+    tautologies = list(list_tautologies(program, system, [name for name in names if name not in vacuous]))
+    vacuous.update(each.subject for each in select_warnings(tautologies, WarningKind.VACUOUS_PROPERTY))
+    if not result.exhaustive:
+        return tautologies
+    # With automatic bounds, the branches of a candidate change have a search and a warning of their own.
+    changed = [] if result.coverage is None else changed_functions(program)
+    skipped = {(node.place.file, node.place.line) for node in walk(*changed)}
+    not_taken = {*idle, *system.without}
+    return [*tautologies, *LineSearch(program, system, names, not_taken, skipped).warnings(result, vacuous)]
 
 
 def _plan_search(plan: Plan, never: NeverInvariant) -> Plan:

@@ -29,14 +29,7 @@ class Change:
 
     @cached_property
     def _steps(self) -> dict[str, ir.Function]:
-        """The function of each action and handler, by title."""
-        program = self.program
-        names = {name.rpartition(".")[2]: name for name in program.actions}
-        for cluster in program.clusters:
-            for process in (each for each in program.processes if each.type == cluster.process):
-                own = (*process.actions, *(handler.function for handler in process.handlers))
-                names |= {f"{cluster.name}.{name.rpartition('.')[2]}": name for name in own}
-        return {title: program.functions[name] for title, name in names.items()}
+        return step_functions(self.program)
 
     @cached_property
     def added_steps(self) -> list[str]:
@@ -59,7 +52,7 @@ class Change:
             (each.place.file, each.place.line, holds)
             for each in statements
             for holds, body in ((True, each.then), (False, each.other))
-            if not any(map(_always_stops, body))
+            if not any(map(always_stops, body))
         }
         arms = BranchCoverage(System(self.protocol)).arms
         return frozenset(arm for arm in arms if (arm.file, arm.line, arm.holds) in live)
@@ -90,7 +83,17 @@ class Change:
         return Focus(titles=frozenset(titles), branches=self.branches)
 
 
-def _always_stops(statement: ir.Stmt) -> bool:
+def step_functions(program: ir.Program) -> dict[str, ir.Function]:
+    """Return the function of each action and handler, by title."""
+    names = {name.rpartition(".")[2]: name for name in program.actions}
+    for cluster in program.clusters:
+        for process in (each for each in program.processes if each.type == cluster.process):
+            own = (*process.actions, *(handler.function for handler in process.handlers))
+            names |= {f"{cluster.name}.{name.rpartition('.')[2]}": name for name in own}
+    return {title: program.functions[name] for title, name in names.items()}
+
+
+def always_stops(statement: ir.Stmt) -> bool:
     """Return whether a statement is `require(False)`, `assert False` or `raise`."""
     condition = statement.condition if isinstance(statement, ir.Require | ir.Assert) else None
     return isinstance(condition, ir.Literal) and not condition.value

@@ -76,6 +76,7 @@ def build_coverage(log: Log, scope: Scope) -> Coverage:
         unraised=frontier.unraised,
         unlimited=tuple(name for name, value in base.items() if value is ANY and name not in scope.on_messages),
         reached=reached_by(log.outcomes, scope),
+        samples=tuple(samples for result in log.results for samples in result.samples),
         up_to=tuple(
             name for name in base if main is not None and name in scope.only_pruning and type(base[name]) is int
         ),

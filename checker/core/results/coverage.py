@@ -5,7 +5,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import Enum
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
+
+from ....models.language import Protocol
+from ....models.semantics import State
 
 Parameters = Mapping[str, Any]
 """A value for each parameter of a protocol, and the size of each cluster."""
@@ -46,6 +49,13 @@ class RunSummary:
     outcome: str
 
 
+class BranchSamples(NamedTuple):
+    """The states from which machine code first took each branch of a protocol, with the title of the step."""
+
+    protocol: Protocol
+    steps: tuple[tuple[State, str], ...]
+
+
 @dataclass(frozen=True)
 class Coverage:
     """The bounds that were explored exhaustively, partially, and by random walks."""
@@ -82,6 +92,8 @@ class Coverage:
     """The crash counts that are `ANY` in `seen`."""
     reached: Mapping[object, Parameters] = field(default_factory=dict, compare=False, repr=False)
     """Internal: the bounds of the first run that took each step, or had an item in `Result.reached`."""
+    samples: tuple[BranchSamples, ...] = field(default=(), compare=False, repr=False, kw_only=True)
+    """Internal: those of all runs."""
     up_to: tuple[str, ...] = ()
     """The parameters of which a search also covers every lower value. Others are covered only at their own."""
     runs: tuple[RunSummary, ...] = field(default=(), compare=False, repr=False)

@@ -20,7 +20,7 @@ from ..graph import state_graph
 from ..options import Problem
 from ..reduction.send_only import send_only_steps
 from ..statistics import Statistics
-from .coverage import ANY
+from .coverage import ANY, BranchSamples
 from .fault_model import describe_faults, fault_titles
 from .result import (
     Doubt,
@@ -116,6 +116,7 @@ class FinishedRun:
             usage=self.usage,
             levels=levels,
             reached=frozenset(self.statistics.reached),
+            samples=(BranchSamples(protocol, tuple(self.problem.samples)),) if self.problem.samples else (),
             draw=partial(state_graph, protocol, self.problem.system.without, first=self.problem.system.first),
             unexercised=tuple(self.problem.evaluator.vacuous()),
         )

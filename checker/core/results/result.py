@@ -16,7 +16,7 @@ from ...runtime.stop import StopReason
 from ..counterexamples.finding import FindingKind
 from ..start_state import StartState
 from ..statistics import Level, ShardUsage
-from .coverage import OVERTIME, Coverage
+from .coverage import OVERTIME, BranchSamples, Coverage
 from .diagnosis import Diagnosis, DisabledOptimisation
 from .recovery import RecoveryResult
 from .temporal import TemporalCoverage
@@ -204,6 +204,8 @@ class Result:
     """The fairness and bounds under which temporal properties were checked, if any were."""
     reached: frozenset[object] = field(default=frozenset(), compare=False, repr=False)
     """Internal: the watched branches that a single search took, and the unchecked design rules that it broke."""
+    samples: tuple[BranchSamples, ...] = field(default=(), compare=False, repr=False, kw_only=True)
+    """Internal: the evidence for the lines that a single search ran."""
     fallbacks: tuple[DisabledOptimisation, ...] = field(default=(), compare=False)
     """The causes for which a search left the native engine or lost a reduction, each with its line."""
     faults: tuple[str, ...] = field(default=(), compare=False)

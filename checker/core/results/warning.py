@@ -14,6 +14,8 @@ class WarningKind(Enum):
     OTHER = auto()
     IDLE_STEP = auto()
     VACUOUS_PROPERTY = auto()
+    UNTAKEN_LINE = auto()
+    """A line that never ran, although it asserts something or changes what a property reads."""
     ENGINE_FALLBACK = auto()
     RARE_FALLBACK = auto()
     """Steps that the reference engine took because that was faster than starting again. No work was removed."""

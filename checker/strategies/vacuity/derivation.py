@@ -109,6 +109,15 @@ def _fields_read(program: ir.Program, nodes: list[ir.Node]) -> Iterator[DerivedW
             yield DerivedWitness((), node.name)
 
 
+def declared_fields(program: ir.Program, witness: DerivedWitness) -> list[ir.Field]:
+    """Return the declarations of a witness's field, one for each class of process."""
+    fields = list(program.shared)
+    if witness.clusters:
+        types = [cluster.process for cluster in program.clusters if cluster.name in witness.clusters]
+        fields = [field for process in program.processes if process.type in types for field in process.fields]
+    return [field for field in fields if field.name == witness.field]
+
+
 def cases_of(domain: Domain) -> list[Enum]:
     """Return the members of the enums and `Literal` types within a domain."""
     if isinstance(domain, EnumDomain):
@@ -154,7 +163,8 @@ class Assignments:
         for value in self._stored(witness):
             origins = [each.expr for each in self._flow.origins([value])]
             if witness.case is None:
-                others.append(value)
+                if not origins or not all(self._is_default(witness, origin) for origin in origins):
+                    others.append(value)
             elif any(_names(node, witness.case) for node in ir.walk(*origins)):
                 named.append(value)
             elif not all(isinstance(each, ir.Literal) for each in origins):
@@ -167,13 +177,13 @@ class Assignments:
 
     def declaration(self, witness: DerivedWitness) -> Place:
         """Return the line that declares the field."""
-        fields = list(self._program.shared)
-        if witness.clusters:
-            classes = self._classes(witness)
-            fields = [
-                field for each in self._program.processes if classes & {*each.type.classes} for field in each.fields
-            ]
-        return next(each.place for each in fields if each.name == witness.field)
+        return declared_fields(self._program, witness)[0].place
+
+    def _is_default(self, witness: DerivedWitness, value: ir.Expr) -> bool:
+        defaults = [field.default for field in declared_fields(self._program, witness)]
+        if not isinstance(value, ir.Literal):
+            return False
+        return all(isinstance(default, ir.Literal) and default.value == value.value for default in defaults)
 
     def _classes(self, witness: DerivedWitness) -> set[type]:
         chosen = (each for each in self._program.clusters if each.name in witness.clusters)

@@ -2,20 +2,35 @@
 
 The samples are arbitrary states, and need not be reachable. A wrong answer can only add or omit a warning about a
 field that indeed never changes.
+
+An error flag never changes either, but the property is exercised by that. It differs from a premise in that nothing
+excuses it: `acknowledged` is fine once `stored` has changed, and `read_stale` is fine only while a replica is idle.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from functools import cached_property
 from random import Random
+from typing import Any
 
 from ....models.language import Map
-from ....models.semantics import PropertyEvaluator, PropertyFailed, State, Step, System
+from ....models.language.fields import StorageClass
+from ....models.semantics import Envelope, PropertyEvaluator, PropertyFailed, State, Step, System
 from ....models.semantics import domains as d
-from .derivation import DerivedWitness, Slot
+from ....models.semantics.network import NetworkFull
+from ... import ir
+from ...ir.callgraph import fields_read, reachable_functions
+from .derivation import DerivedWitness, Slot, declared_fields
+from .lines import Reads
 
 SAMPLES = 400
 """The states that are tried for one property."""
+
+FLAG_SAMPLES = 60
+"""The states in which one change is tried."""
 
 LONGEST = 3
 """The most items in a drawn sequence or set."""
@@ -23,18 +38,25 @@ LONGEST = 3
 CHANGE_RATES = (0.15, 0.5, 1.0)
 """The chance that a sample replaces a field. Few changes keep most properties true, and many reach rare cases."""
 
+Reached = Sequence[tuple[Step, State]]
+
 
 class Relevance:
     """The `witnesses` of one property that were present in the samples in which it failed, and in which it held."""
 
-    def __init__(self, system: System, name: str, witnesses: Sequence[DerivedWitness]) -> None:
-        self._evaluator = PropertyEvaluator(system, [name])
+    def __init__(
+        self, program: ir.Program, system: System, declared: ir.Property, witnesses: Sequence[DerivedWitness]
+    ) -> None:
+        self._program, self._system, self._declared = program, system, declared
+        self._evaluator = PropertyEvaluator(system, [declared.name])
         self._slots = {each: each.slots(system) for each in witnesses}
         self._random = Random(0)
         self._failing: set[frozenset[DerivedWitness]] = set()
         self._tolerated: set[DerivedWitness] = set()
+        self.may_be_forbidden: set[DerivedWitness] = set()
+        """The unseen witnesses that alone can break the property, but are not known to be error flags."""
 
-    def sample(self, reached: Sequence[tuple[Step, State]], unseen: Collection[DerivedWitness]) -> None:
+    def sample(self, reached: Reached, unseen: Collection[DerivedWitness]) -> None:
         """Evaluate the property in variations of reached states, until it fails without any unseen witness."""
         own = [each for each in self._slots if each in unseen]
         for number in range(SAMPLES):
@@ -48,6 +70,130 @@ class Relevance:
                 self._failing.add(present)
                 if present.isdisjoint(own):
                     return
+        for witness in own:
+            if witness in self._tolerated and self._is_error_flag(witness, reached):
+                self._tolerated.remove(witness)
+
+    def fails_in_a_sample(self, reached: Reached) -> bool:
+        """Return whether the property is false, or raises an error, in some variation of the reached states."""
+        messages = Reads.of(self._program, self._declared).messages
+        for _ in range(SAMPLES):
+            step, state = self._random.choice(reached)
+            for cls in sorted(messages, key=lambda cls: cls.__name__):
+                for _ in range(self._random.randint(0, LONGEST)):
+                    state = self._send(state, cls, {})
+            if not self._try(step, self._vary(state, ()), ())[1]:
+                return True
+        return False
+
+    def forbids_statement(self, statement: ir.Stmt, reached: Reached) -> bool:
+        """Return whether an assignment or a send can only mark an error."""
+        if isinstance(statement, ir.Send | ir.Broadcast):
+            return self._forbids_message(statement.message, reached)
+        assert isinstance(statement, ir.Assign)
+        for target, value in zip(statement.targets, statement.values, strict=False):
+            for witness in self._slots:
+                if not isinstance(target, ir.ToField) or witness.field != target.name:
+                    continue
+                if isinstance(value, ir.Literal):
+                    is_flag = self._is_error_flag(witness, reached, [value.value])
+                else:
+                    is_unseen = not any(self._shows(witness, state) for _, state in reached)
+                    is_flag = is_unseen and self._is_error_flag(witness, reached)
+                if is_flag:
+                    return True
+        return False
+
+    def _forbids_message(self, message: ir.Expr, reached: Reached) -> bool:
+        if not isinstance(message.type, ir.RecordT):
+            return False
+        cls, fixed = message.type.cls, dict[str, object]()
+        if Reads.of(self._program, self._declared).messages != {cls}:  # another message may excuse it
+            return False
+        if isinstance(message, ir.Literal):
+            fixed = {name: getattr(message.value, name) for name in message.type.names}
+        elif isinstance(message, ir.MakeRecord):
+            fields = zip(message.type.names, message.items, strict=True)
+            fixed = {name: value.value for name, value in fields if isinstance(value, ir.Literal)}
+        for _ in range(FLAG_SAMPLES):
+            step, state = self._random.choice(reached)
+            state = self._vary(state, ())
+            if self._holds(step, state, state) and self._holds(step, state, self._send(state, cls, fixed)):
+                return False
+        return True
+
+    def _send(self, state: State, cls: type, fixed: Mapping[str, object]) -> State:
+        """Return the state with one more message of a class, whose other fields and whose ends are random."""
+        system = self._system
+        targets = [ref for ref in system.refs if cls in system.shape.shapes[ref.cluster].accepts]
+        with suppress(IndexError, NetworkFull):
+            message: Any = draw_value(system.shape.resolver.record(cls), self._random)
+            source, target = self._random.choice(system.refs), self._random.choice(targets)
+            envelope = Envelope(source, target, replace(message, **fixed))
+            state = state._replace(sent=state.sent | {envelope})
+            state = state._replace(network=system.network_semantics.send(state.network, [envelope]))
+        return state
+
+    def _is_error_flag(self, witness: DerivedWitness, reached: Reached, values: Sequence[object] = ()) -> bool:
+        """Return whether the property forbids a witness in one process, with one of the `values` if there are any."""
+        tried = failed = 0
+        is_local = is_premise = False
+        for _ in range(FLAG_SAMPLES):
+            slot = self._random.choice(self._slots[witness])
+            with suppress(IndexError):
+                value = self._random.choice(values) if values else draw_value(slot.domain, self._random)
+                if not slot.domain.contains(value) or not witness.is_shown_by(slot, value):
+                    continue
+                step, state = self._random.choice(reached)
+                if self._is_excused(step, self._vary(state, ()), slot, value):
+                    is_premise = True
+                tried += 1
+                if self._breaks(step, state, slot, value):
+                    failed += 1
+                    others = [other for other in self._all_slots if other.process != slot.process]
+                    is_local = is_local or self._breaks(step, _reset(state, others), slot, value)
+        if not failed:
+            return False
+        is_private = self._is_ghost(witness) or (is_local and not self._is_read(witness))
+        if not is_premise and (failed == tried or is_private):
+            return True
+        self.may_be_forbidden.add(witness)
+        return False
+
+    def _is_excused(self, step: Step, state: State, slot: Slot, value: object) -> bool:
+        """Return whether the property tolerates a change only because another field has left its default."""
+        if not self._holds(step, state, slot.write(state, value)):
+            return False
+        return any(self._breaks(step, _reset(state, [other]), slot, value) for other in self._all_slots)
+
+    def _breaks(self, step: Step, state: State, slot: Slot, value: object) -> bool:
+        changed = slot.write(state, value)
+        is_kept = self._holds(step, state, changed) and self._holds(step, changed, changed)
+        return not is_kept and self._holds(step, state, state)
+
+    def _holds(self, step: Step, before: State, after: State) -> bool:
+        evaluator = self._evaluator
+        try:
+            if evaluator.properties[0].on_step:
+                return not list(evaluator.of_step(before, step, after))
+            return not list(evaluator.broken(after))
+        except PropertyFailed:
+            return False
+
+    def _is_ghost(self, witness: DerivedWitness) -> bool:
+        return all(field.keeping is StorageClass.GHOST for field in declared_fields(self._program, witness))
+
+    def _is_read(self, witness: DerivedWitness) -> bool:
+        """Return whether a test in some step reads the field, which makes it a part of the protocol."""
+        program, tests = self._program, list[ir.Expr]()
+        for node in ir.walk(*reachable_functions(program, *program.steps)):
+            if isinstance(node, ir.If | ir.Require):
+                tests.append(node.test if isinstance(node, ir.If) else node.condition)
+        return witness.field in fields_read(program, *tests)
+
+    @cached_property
+    def _all_slots(self) -> list[Slot]:
+        return list({(slot.process, slot.position): slot for own in self._slots.values() for slot in own}.values())
 
     def needed(self, unseen: Collection[DerivedWitness]) -> list[DerivedWitness]:
         """Return unseen witnesses of which the property needs one in order to fail, or none if it is not vacuous."""
@@ -85,10 +231,7 @@ class Relevance:
 
     def _vary(self, state: State, avoided: Sequence[DerivedWitness]) -> State:
         rate = self._random.choice(CHANGE_RATES)
-        slots: dict[tuple[int | None, int], Slot] = {}
-        for own in self._slots.values():
-            slots |= {(slot.process, slot.position): slot for slot in own}
-        for slot in slots.values():
+        for slot in self._all_slots:
             if self._random.random() >= rate:
                 continue
             try:
@@ -98,6 +241,12 @@ class Relevance:
             if not any(slot in self._slots[each] and each.is_shown_by(slot, value) for each in avoided):
                 state = slot.write(state, value)
         return state
+
+
+def _reset(state: State, slots: Sequence[Slot]) -> State:
+    for slot in slots:
+        state = slot.write(state, slot.initial)
+    return state
 
 
 def draw_value(domain: d.Domain, random: Random) -> object:

@@ -20,19 +20,16 @@ from ....traces.show import format_source_path, show
 from ...core import ModelFailed, Result
 from ...core.results.vacuity import describe_vacuous
 from ...ir import Program
-from ..bounds.choices import Bounds
 from .derivation import Assignments, DerivedWitness, Slot, derive_witnesses
 from .expressions import never_any
 from .relevance import Relevance
-from .walks import list_initial_moments, take_walk
+from .walks import list_initial_moments, take_walk, widen
 
 FIRST_WALKS = 4
 """The walks at the given bounds, and then at wider ones, before the properties are sampled."""
 
 MORE_WALKS = 60
 """The further walks for witnesses that a property needs. They usually spare a second search."""
-
-MAX_INITIAL_STATES = 100
 
 Seek = Callable[[NeverInvariant], Result]
 """Repeat the searches of the check with this invariant alone."""
@@ -55,6 +52,7 @@ class WitnessSearch:
     def __init__(self, program: Program, system: System, names: Sequence[str], idle: Collection[str] = ()) -> None:
         self._idle = idle
         self._program, self._given, self._random = program, system, Random(0)
+        self._properties = {each.name: each for each in program.properties}
         self._witnesses: dict[str, list[DerivedWitness]] = {}
         for each in (*program.invariants, *program.step_invariants):
             if each.name in names and each.witness is None:
@@ -73,7 +71,7 @@ class WitnessSearch:
             self._walk(self._given)
         if not self._unseen:
             return []
-        systems = self._systems()
+        systems = [self._given, widen(self._program, self._given) or self._given]
         for _ in range(FIRST_WALKS):
             self._walk(systems[-1])
         self._sample()
@@ -85,19 +83,11 @@ class WitnessSearch:
         is_decided = seek is not None and self._search(seek)
         return [self._describe(name, needed, is_decided=is_decided) for name, needed in self._needs()]
 
-    def _systems(self) -> list[System]:
-        """Return the given system and a wider one. A field may change only at higher bounds, or after a fault."""
-        protocol = self._given.protocol
-        with suppress(ModelError):  # the model need not support wider bounds
-            wider = type(protocol)(**Bounds.of(self._program, protocol).widen())
-            return [self._given, System(wider, self._given.without)]
-        return [self._given]
-
     def _walk(self, system: System) -> None:
         if not self._unseen:
             return
         with suppress(ModelError, PropertyFailed):
-            initial = list_initial_moments(system, MAX_INITIAL_STATES)
+            initial = list_initial_moments(system)
             if not initial:
                 return
             for moment in take_walk(system, self._random.choice(initial), self._random):
@@ -128,7 +118,7 @@ class WitnessSearch:
         system, reached = list(self._reached.items())[-1]
         for name, witnesses in self._witnesses.items():
             if not self._unseen.isdisjoint(witnesses):
-                self._relevance[name] = Relevance(system, name, witnesses)
+                self._relevance[name] = Relevance(self._program, system, self._properties[name], witnesses)
                 self._relevance[name].sample(reached, self._unseen)
 
     def _needs(self) -> Iterator[tuple[str, list[DerivedWitness]]]:
@@ -177,10 +167,14 @@ class WitnessSearch:
             cause = f"no step makes that assignment ({needed[0].field} is declared at {declared})"
             return describe_vacuous(name, f"is vacuous: it can fail only after {events}, but {cause}")
         line = f"it is set at {_describe_place(setters[0])}"
-        if is_decided or not any(map(self._assignments.may_have_run, needed)):
-            return describe_vacuous(name, f"is vacuous: it can fail only after {events}, but no run got there; {line}")
-        cause = "none of the runs that were tried got there"
-        return describe_vacuous(name, f"may be vacuous: it can fail only after {events}, but {cause}; {line}")
+        advice = "declare a witness with @vacuous_unless"
+        if not is_decided and any(map(self._assignments.may_have_run, needed)):
+            cause = f"none of the runs that were tried got there; {line}; to decide it, {advice}"
+            return describe_vacuous(name, f"may be vacuous: it can fail only after {events}, but {cause}")
+        text = f"is vacuous: it can fail only after {events}, but no run got there; {line}"
+        if self._relevance[name].may_be_forbidden.intersection(needed):
+            text += f". This may be a false alarm: if that is an error which must never occur, {advice}"
+        return describe_vacuous(name, text)
 
 
 def _describe_event(witness: DerivedWitness) -> str:

@@ -7,20 +7,36 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterator
+from contextlib import suppress
 from itertools import islice
 from random import Random
 
+from ....models.language import ModelError
 from ....models.semantics import Envelope, Outcome, State, Step, System
 from ....models.semantics.walks import advance, candidate_steps, swarm_weights
 from ....traces import Moment
+from ...ir import Program
+from ..bounds.choices import Bounds
 
 WALK_STEPS = 40
+
+MAX_INITIAL_STATES = 100
 
 DELIVERY_RATES = (0.6, 0.85, 0.95)
 """The chance that a new message is delivered promptly. Each walk has its own."""
 
 
-def list_initial_moments(system: System, most: int) -> list[Moment]:
+def widen(program: Program, system: System) -> System | None:
+    """Return the system at wider bounds, if the model has any. Something may happen only there, or after a fault."""
+    protocol = system.protocol
+    with suppress(ModelError):
+        wider = type(protocol)(**Bounds.of(program, protocol).widen())
+        if wider.parameters != protocol.parameters:
+            return System(wider, system.without)
+    return None
+
+
+def list_initial_moments(system: System, most: int = MAX_INITIAL_STATES) -> list[Moment]:
     """Return the starts of walks, from the first `most` choices of an initial state."""
     attempts = islice(system.attempts(None), most)
     return [Moment(step, (), tried.state) for step, tried in attempts if isinstance(tried, Outcome)]
@@ -36,7 +52,7 @@ def take_walk(system: System, initial: Moment, random: Random) -> list[Moment]:
         while prompt and moment is None:
             moment = _try_step(system, state, prompt.pop(0))
         if moment is None:
-            for step in _shuffle(list(_list_steps(system, state)), weights, random):
+            for step in _shuffle(list(list_steps(system, state)), weights, random):
                 if moment := _try_step(system, state, step):
                     break
         if moment is None:
@@ -51,7 +67,8 @@ def _delivery(system: System, envelope: Envelope) -> Step:
     return system.moves.delivery_step(system.number(envelope.target), envelope)
 
 
-def _list_steps(system: System, state: State) -> Iterator[Step]:
+def list_steps(system: System, state: State) -> Iterator[Step]:
+    """Yield the steps that may be possible in a state, without taking them."""
     deliveries = (_delivery(system, each) for each in system.deliverable(state))
     return candidate_steps(system, state, deliveries)
 

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 
 from .... import ir
-from ....ir.callgraph import fields_read, fields_written, walk_reachable
+from ....ir.callgraph import fields_read, fields_written, messages_read, walk_reachable
 from ..formulas.logic import Formula, conj, neg
 from ..system.symbolic_state import SymbolicState
 from .frame import Effects
@@ -46,7 +46,7 @@ class Footprint:
     def of(program: ir.Program, property_: ir.Property) -> Footprint:
         """Compute the read set of a property."""
         function = program.functions[property_.function]
-        sent, under_way = (_message_classes(program, function, kind) for kind in (ir.Sent, ir.UnderWay))
+        sent, under_way = (messages_read(program, function, kind) for kind in (ir.Sent, ir.UnderWay))
         faults = any(isinstance(node, ir.IsDown) for node in walk_reachable(program, function))
         positions = any(isinstance(node, ir.UnderWayAfter) for node in walk_reachable(program, function))
         return Footprint(fields_read(program, function), under_way, faults, positions, sent)
@@ -63,12 +63,6 @@ class Footprint:
             return False
         pairs = [(one.shared, other.shared), *((one.processes[r], other.processes[r]) for r in one.processes)]
         return all(a.get(name) is b.get(name) for a, b in pairs for name in self.fields)
-
-
-def _message_classes(program: ir.Program, function: ir.Function, query: type[ir.Expr]) -> frozenset[type]:
-    reads = (node for node in walk_reachable(program, function) if isinstance(node, query))
-    messages = (message for node in reads for sent in ir.parts(node.type) for message in ir.parts(sent))
-    return frozenset(record.cls for message in messages for record in ir.variants(message))
 
 
 def needed_histories(program: ir.Program, properties: Iterable[ir.Property]) -> tuple[str, ...]:

@@ -1,0 +1,142 @@
+"""List the lines that write or send what a property reads, and the assertions. A pass says little if one never runs."""
+
+from __future__ import annotations
+
+import ast
+import linecache
+import re
+from collections.abc import Collection, Iterator, Sequence
+from functools import cached_property
+from typing import NamedTuple
+
+from ....models.language import ModelError
+from ... import ir
+from ...frontend.declarations.source import SourceIndex, is_bundled_file
+from ...ir.callgraph import direct_callees, fields_read, messages_read
+from ..changes import always_stops, step_functions
+
+NO_COVER = re.compile(r"#\s*pragma:\s*no\s+cover\b")
+"""The comment by which Python's coverage tools know that a line or a block is not meant to run."""
+
+Line = tuple[str, int]
+
+
+class Reads(NamedTuple):
+    """The fields and the classes of messages that a property reads."""
+
+    fields: frozenset[str]
+    messages: frozenset[type]
+
+    @classmethod
+    def of(cls, program: ir.Program, declared: ir.Property) -> Reads:
+        """Return what a property or its helpers may read."""
+        function = program.functions[declared.function]
+        return cls(fields_read(program, function), messages_read(program, function, ir.Sent, ir.UnderWay))
+
+    def is_changed_by(self, statement: ir.Stmt) -> bool:
+        """Return whether a statement assigns one of the fields, or sends one of the messages."""
+        if isinstance(statement, ir.Assign):
+            return any(isinstance(target, ir.ToField) and target.name in self.fields for target in statement.targets)
+        if isinstance(statement, ir.Send | ir.Broadcast):
+            return any(record.cls in self.messages for record in ir.variants(statement.message.type))
+        return False
+
+
+class Effect(NamedTuple):
+    """An assignment, send or assertion, the `block` that has it, and the type of its function's `self`."""
+
+    statement: ir.Stmt
+    block: tuple[ir.Stmt, ...]
+    owner: ir.Type | None
+
+    @property
+    def line(self) -> Line:
+        """The file and the line."""
+        return self.statement.place.file, self.statement.place.line
+
+
+class Effects:
+    """The effects of a model's own code, as far as it is meant to run.
+
+    That leaves out the `idle` steps, which have their own warning, restarts, and code that a parameter can turn off.
+    """
+
+    def __init__(self, program: ir.Program, idle: Collection[str]) -> None:
+        self._program, self._sources = program, SourceIndex()
+        taken = [function.name for title, function in step_functions(program).items() if title not in idle]
+        self._functions = [*dict.fromkeys([*taken, *program.histories])]
+
+    @cached_property
+    def all(self) -> list[Effect]:
+        """The effects in source order."""
+        effects: list[Effect] = []
+        for name in self._functions:  # grows while it is read
+            function = self._program.functions[name]
+            effects += self._visit(function.body, function.owner)
+        own = [effect for effect in effects if not is_bundled_file(effect.line[0])]
+        return sorted(own, key=lambda effect: effect.line)
+
+    def _visit(self, block: tuple[ir.Stmt, ...], owner: ir.Type | None) -> Iterator[Effect]:
+        if any(map(always_stops, block)):
+            return
+        for statement in block:
+            if isinstance(statement, ir.If) and _is_switch(statement.test):
+                if any(isinstance(node, ir.Return | ir.Continue | ir.Break) for node in ir.walk(statement)):
+                    return
+            elif isinstance(statement, ir.Require) and _is_switch(statement.condition):
+                return
+            elif isinstance(statement, ir.If):
+                yield from self._visit(statement.then, owner)
+                yield from self._visit(statement.other, owner)
+            elif isinstance(statement, ir.For):
+                yield from self._visit(statement.body, owner)
+            else:
+                self._functions += [name for name in direct_callees(statement) if name not in self._functions]
+                if isinstance(statement, ir.Assign | ir.Send | ir.Broadcast | ir.Assert):
+                    yield Effect(statement, block, owner)
+
+    def source_of(self, effect: Effect) -> str:
+        """Return the code of an effect, or an empty string if it is generated or marked as not meant to run."""
+        file, line = effect.line
+        try:
+            statements = [node for node in ast.walk(self._sources.tree(file)) if isinstance(node, ast.stmt)]
+        except ModelError:
+            return ""
+        enclosing = [node for node in statements if node.lineno <= line <= (node.end_lineno or node.lineno)]
+        if not enclosing or enclosing[-1].lineno != line or hasattr(enclosing[-1], "body"):
+            return ""
+        if is_excused(file, [*_list_heads(enclosing, line), enclosing[-1].end_lineno or line]):
+            return ""
+        return ast.unparse(enclosing[-1])
+
+
+def is_excused(file: str, lines: Sequence[int]) -> bool:
+    """Return whether one of these lines has the comment `NO_COVER`."""
+    linecache.checkcache(file)
+    return any(NO_COVER.search(linecache.getline(file, line)) for line in lines)
+
+
+def _list_heads(enclosing: Sequence[ast.stmt], line: int) -> Iterator[int]:
+    """Yield the lines that open the blocks around a line: those of a `def`, an `if`, an `else` or a `case`."""
+    for node in enclosing:
+        blocks = [getattr(node, "body", []), getattr(node, "orelse", [])]
+        blocks += [case.body for case in getattr(node, "cases", ())]
+        start = node.lineno
+        for block in filter(None, blocks):
+            end = block[-1].end_lineno or block[-1].lineno
+            if block[0].lineno <= line <= end:
+                yield from range(start, block[0].lineno)
+            start = end + 1
+    yield line
+
+
+def _is_switch(test: ir.Expr) -> bool:
+    """Return whether a test has a part that depends on nothing but parameters."""
+    if isinstance(test, ir.Logic):
+        return any(map(_is_switch, test.items))
+    if isinstance(test, ir.Not):
+        return _is_switch(test.value)
+    if any(isinstance(node, ir.Call) for node in ir.walk(test)):
+        return False
+    leaves = [node for node in ir.walk(test) if not ir.children(node) and not isinstance(node, ir.Literal)]
+    return bool(leaves) and all(isinstance(leaf, ir.Parameter) for leaf in leaves)
