@@ -6,6 +6,7 @@ import shlex
 import sys
 import time
 from collections.abc import Iterable, Iterator
+from dataclasses import replace
 from pathlib import Path
 
 from ..checker import Result
@@ -40,6 +41,7 @@ def assert_holds(
     exactly: bool = False,
     keep: Path | str | None = None,
     waive_rules: bool = False,
+    strict: bool = False,
 ) -> Result:
     """Fail with a counterexample if a protocol violates a property: `assert_holds(Raft())`.
 
@@ -47,7 +49,8 @@ def assert_holds(
     or `--quorate-budget`. With parameters and no `seconds`, it explores those bounds and returns their state counts;
     unless a parameter bounds messages, it also checks the unbounded network, as `-p` does. `exactly` keeps every bound
     as it is. Recovery goals are checked with increasing bounds, or as `recovery` says. The other arguments are those of
-    `check`. Counterexamples are saved in the folder `keep`, and saved ones are replayed first.
+    `check`. Counterexamples are saved in the folder `keep`, and saved ones are replayed first. With `strict`, a warning
+    fails too.
 
     Raises: `AssertionError`, also for an inconclusive check; `ModelError` as `check`.
     """
@@ -67,7 +70,8 @@ def assert_holds(
         exactly=exactly,
     )
     if folder and any(folder.glob("*.json")):
-        _require_fixed(_replay_all(folder, type(protocol), waived_rules(protocol, request)))
+        replays = _replay_all(folder, type(protocol), waived_rules(protocol, request), protocol)
+        _require_fixed(replace(case, is_strict=strict) for case in replays)
     try:
         with convert_model_errors():
             result = run_check(protocol, with_budget(request, BUDGET.seconds)).named(name_of(type(protocol)))
@@ -76,7 +80,7 @@ def assert_holds(
     if result.interrupted:
         raise KeyboardInterrupt
     case = ReportCase(type(protocol).__name__, coverage_text.command(result), result, result.elapsed_seconds)
-    _require_passed(case, folder)
+    _require_passed(replace(case, is_strict=strict), folder)
     caller = sys._getframe(1)
     report_warnings(case, caller.f_code.co_filename, caller.f_lineno)
     return result
@@ -96,7 +100,9 @@ def replay(traces: Path | str, model: type[Protocol]) -> None:
     _require_fixed(cases)
 
 
-def _replay_all(traces: Path, model: type[Protocol], waived: tuple[str, ...] = ()) -> Iterator[ReportCase]:
+def _replay_all(
+    traces: Path, model: type[Protocol], waived: tuple[str, ...] = (), checked: Protocol | None = None
+) -> Iterator[ReportCase]:
     loaded = LoadedModel(name_of(model), model)
     for file in find_trace_files((traces,)):
         started, recording = time.monotonic(), read_saved_trace(file.path)
@@ -106,7 +112,8 @@ def _replay_all(traces: Path, model: type[Protocol], waived: tuple[str, ...] = (
             command = shlex.join(
                 ["quorate", "replay", str(file.path), *options_for(loaded.name), *node_arguments(model)]
             )
-            yield ReportCase(str(file.path), command, follow(recording, model), time.monotonic() - started)
+            replayed = follow(recording, model, checked=checked)
+            yield ReportCase(str(file.path), command, replayed, time.monotonic() - started)
 
 
 def _require_fixed(cases: Iterable[ReportCase]) -> None:

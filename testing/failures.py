@@ -15,6 +15,7 @@ from ..checker.reporting.console import escape_commands
 from ..checker.reporting.formats import CaseOutcome, ReportCase
 from ..checker.reporting.trace_files import save_counterexamples
 from ..models.language import ModelError
+from ..traces import Replayed
 
 
 def report_warnings(case: ReportCase, file: str, line: int) -> None:
@@ -33,6 +34,11 @@ def report_failure(case: ReportCase, folder: Path | None) -> str:
 
 def _blocks(case: ReportCase, folder: Path | None) -> Iterator[str]:
     yield str(relativize_error(case.found)) if isinstance(case.found, ModelError) else summarise_case(case)
+    if case.fails_on_warnings:
+        yield from (f"warning: {text}" for text in case.warnings)
+        return
+    if isinstance(case.found, Replayed):
+        yield from case.found.remarks
     if case.outcome is CaseOutcome.INCONCLUSIVE:
         yield "an inconclusive check counts as a failure"
     if isinstance(case.found, Result) and case.found.diagnosis:

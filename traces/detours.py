@@ -1,7 +1,8 @@
 """A search for a trace's violation close to its steps, after a change has only shifted them.
 
 A detour stands in for a recorded step: a few steps of the same process, and any expiries of timers, that have its
-effect. The search only proposes recordings. A plain replay of each decides whether it is a counterexample.
+effect. If values have shifted, it is the same step with the closest message or arguments. The search only
+proposes recordings. A plain replay of each decides whether it is a counterexample.
 """
 
 from __future__ import annotations
@@ -14,7 +15,7 @@ from dataclasses import replace
 from itertools import count
 from typing import Any, NamedTuple
 
-from ..models.semantics import Kind, Outcome, PropertyFailed, State, Step, StepFailed, System
+from ..models.semantics import Cut, Kind, Outcome, PropertyFailed, State, Step, StepFailed, System
 from ..models.semantics.timers.running import running_timers
 from ..models.semantics.timers.timing import EXPIRY_PREFIX
 from .data import encode_moment
@@ -22,9 +23,11 @@ from .effects import RecordedEffect
 from .errors import TraceError
 from .format import Recording
 from .matching import StepDisabled, match_step
+from .migration import count_differences
 from .moments import Moment
 from .similarity import agree
 from .states import encode_state
+from .steps import encode_step
 from .verify import retake
 from .violations import ExpectedViolation
 
@@ -76,7 +79,7 @@ class DetourSearch:
     """A best-first search from the `first` moment, in which the runs that depart least from the recording go first.
 
     `furthest` is the longest run so far in which each recorded step has had its effect. The search `is_cut_short` if it
-    gave up before it had tried all such runs.
+    gave up before it had tried all such runs. `cut_by` is the first bound that pruned a recorded step or its like.
     """
 
     def __init__(self, recording: Recording, system: System, first: Moment) -> None:
@@ -89,6 +92,7 @@ class DetourSearch:
             self._expected = ExpectedViolation(system, header.kind, header.violated)
         self.furthest = Run((first,), loop=0 if header.loop == 0 else None)
         self.is_cut_short = False
+        self.cut_by = ""
 
     def list_candidates(self) -> Iterator[Run]:
         """Yield the changed runs that may show the violation."""
@@ -144,6 +148,9 @@ class DetourSearch:
             yield advance((direct,), is_changed=False)
         if direct is None or not effect.is_reached(direct.state, [direct]):
             yield from map(advance, self._find_detours(state, recorded, effect, is_disabled=direct is None))
+            for similar in self._take_similar(state, recorded):
+                if similar != direct:
+                    yield advance((similar,))
             if recorded["kind"] == Kind.ACTION.value and not recorded["sent"]:
                 yield advance(())  # the process may no longer need it
         elif is_expiry(self._recording, run.number):
@@ -182,6 +189,22 @@ class DetourSearch:
                     pending.append((moment.state, moments, own if step in expiries else own + 1))
         return found[:MAX_DETOURS] or [*sending, *enabling]
 
+    def _take_similar(self, state: State, recorded: RecordedStep) -> Iterator[Moment]:
+        """Take the same action with other arguments, or deliver the closest messages of the same type and sender."""
+        if recorded["kind"] not in (Kind.ACTION.value, Kind.RECEIVE.value, Kind.DUPLICATE.value) or self._system.nodes:
+            return
+        message, distances = recorded["message"], dict[Step, int]()
+        for step in self._list_own_steps(state, recorded):
+            encoded = encode_step(self._system, step)
+            other: Any = encoded["message"]
+            if message and other and (other["type"], other["src"]) == (message["type"], message["src"]):
+                distances[step] = count_differences(message["fields"], other["fields"])
+            elif not message and step.name == recorded["action"]:
+                distances[step] = count_differences(recorded["arguments"], encoded["arguments"])
+        for step in sorted(distances, key=distances.__getitem__)[:MAX_DETOURS]:
+            if moment := self._take(state, step, is_needed=True):
+                yield moment
+
     def _list_expiries(self, state: State) -> list[Step]:
         return [Step(Kind.ACTION, each.field.expiry, each.process) for each in running_timers(self._system, state)]
 
@@ -212,9 +235,11 @@ class DetourSearch:
             step = match_step(self._system, state, dict(recorded))
         except (StepDisabled, TraceError):
             return None
-        return self._take(state, step, recorded["state"])
+        return self._take(state, step, recorded["state"], is_needed=True)
 
-    def _take(self, state: State, step: Step, wanted: Mapping[str, Any] | None = None) -> Moment | None:
+    def _take(
+        self, state: State, step: Step, wanted: Mapping[str, Any] | None = None, *, is_needed: bool = False
+    ) -> Moment | None:
         """Take a step, or return None if it is disabled or pruned. A loss or a crash may have several results."""
 
         def is_wanted(after: State) -> bool:
@@ -226,4 +251,6 @@ class DetourSearch:
             tried = retake(self._system, state, step, is_wanted)
         except StepFailed as failed:
             return Moment(failed.step, (), None)
+        if is_needed and isinstance(tried, Cut):
+            self.cut_by = self.cut_by or tried.bound
         return Moment.of(step, tried) if isinstance(tried, Outcome) else None

@@ -124,22 +124,45 @@ def write(trace: TraceData) -> str:
     return document.pretty_print(_encode_trace(trace)) + "\n"
 
 
+def write_recording(recording: Recording) -> str:
+    """Serialise a recording, whose steps need not be possible in any model."""
+    return document.pretty_print(_encode_recording(recording)) + "\n"
+
+
 def _encode_trace(trace: TraceData) -> dict[str, Any]:
     if trace.violated.startswith(NEVER_PREFIX):
         trace = replace(trace, kind="run", violated="", why=())
+    header = Header(
+        trace.name,
+        trace.module,
+        type(trace.system.protocol).__qualname__,
+        encode_parameters(trace.system),
+        trace.kind,
+        trace.violated,
+        trace.length,
+        f"quorate {_get_version()}",
+        trace.assumes if trace.from_anywhere else None,
+        trace.loop,
+        tuple(trace.recovery.without),
+    )
+    return _encode_recording(Recording(header, trace.steps, trace.why))
+
+
+def _encode_recording(recording: Recording) -> dict[str, Any]:
+    header = recording.header
     return {
-        "schema": document.choose_schema(trace.steps),
-        "tool": f"quorate {_get_version()}",
-        "model": {"name": trace.name, "module": trace.module, "class": type(trace.system.protocol).__qualname__},
-        "parameters": encode_parameters(trace.system),
-        "kind": trace.kind,
-        "violated": trace.violated,
-        **({"assumes": list(trace.assumes)} if trace.from_anywhere else {}),
-        "why": [_encode_reason(reason) for reason in trace.why],
-        "length": trace.length,
-        **({"loop": trace.loop} if trace.kind == "temporal" else {}),
-        **({"without": list(trace.recovery.without)} if trace.kind == "stuck" and trace.recovery.without else {}),
-        "steps": trace.steps,
+        "schema": document.choose_schema(recording.steps),
+        "tool": header.tool,
+        "model": {"name": header.model, "module": header.module, "class": header.name},
+        "parameters": dict(header.parameters),
+        "kind": header.kind,
+        "violated": header.violated,
+        **({} if header.assumes is None else {"assumes": list(header.assumes)}),
+        "why": [_encode_reason(reason) for reason in recording.why],
+        "length": header.length,
+        **({"loop": header.loop} if header.kind == "temporal" else {}),
+        **({"without": list(header.without)} if header.kind == "stuck" and header.without else {}),
+        "steps": recording.steps,
     }
 
 

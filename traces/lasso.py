@@ -43,10 +43,14 @@ class Lasso:
         """Describe why the lasso is not a fair behaviour that violates its property, or return an empty string."""
         if self._states[self._loop] != self._states[-1]:
             return f"the last state differs from the state after step {self._loop}"
-        if self._find_violation() is None:
+        if self.satisfies():
             return f"{self._trace.violated} holds when the loop repeats forever"
         unfair = self._find_unmet_condition()
         return f"repeating the loop forever breaks the {unfair.declaration}" if unfair else ""
+
+    def satisfies(self) -> bool:
+        """Return whether the property holds when the loop repeats forever."""
+        return self._find_violation() is None
 
     def _find_violation(self) -> tuple[Formula, int, int] | None:
         """Return a violated formula, the step that raises its obligation, and a step of the loop that misses it."""

@@ -41,6 +41,10 @@ class StepDisabled(Exception):
         self.guard = guard
 
 
+class MissingMessage(StepDisabled):
+    """The message of a recorded step is not in the network."""
+
+
 class StaleStep(StepDisabled):
     """A recorded step refers to something that the model no longer has."""
 
@@ -198,7 +202,7 @@ def _match_message(system: System, state: State, recorded: Any) -> Envelope:
         recorded, (encode_envelope(system, e) for e in system.network_semantics.contents(state.network))
     )
     shown = f"; instead there is {_describe_alternative(recorded, instead)}" if instead else ""
-    raise StepDisabled(f"the message {format_envelope(recorded)} is not in the network{shown}")
+    raise MissingMessage(f"the message {format_envelope(recorded)} is not in the network{shown}")
 
 
 def _find_matching_messages(system: System, state: State, recorded: Any) -> dict[Envelope, dict[str, Any]]:

@@ -25,6 +25,7 @@ from .format import Recording, Source, open_recording
 from .formatting import format_encoded_step
 from .lasso import Lasso
 from .matching import (
+    MissingMessage,
     StaleStep,
     StepDisabled,
     StepPruned,
@@ -36,7 +37,7 @@ from .matching import (
 from .moments import ASSUMED, Moment, Reason
 from .moved_cuts import MAX_PLACEMENTS, Placement, list_placements
 from .show import pluralise
-from .similarity import agree, describe_differences, describe_missing_name
+from .similarity import agree, describe_differences, describe_missing_name, is_as_recorded
 from .states import encode_state
 from .times import NO_TIMES
 from .trace import Trace
@@ -55,7 +56,8 @@ class Replay(str, Enum):  # noqa: UP042 (StrEnum would change str())
     """Status of a replay.
 
     `FIXED`: neither the recorded steps nor detours around them lead to the violation. `STALE`: the trace uses
-    names that the model lacks or exceeds its bounds, so it is no evidence either way.
+    names that the model lacks, exceeds its bounds, or has the same states under a changed property, so it is no
+    evidence either way.
     """
 
     REPRODUCED = "reproduced"
@@ -88,6 +90,10 @@ class Replayed:
         loop_defect: The reason that a lasso, whose steps are all possible, is no longer a counterexample.
         has_detours: Whether other steps stand in for some of the recorded ones.
         warnings: Doubts that do not change the outcome.
+        remarks: The parameters in which the trace and the model differ, and the value that was used.
+        detours_reach: The step that no detour gets past, if that is later than `step`.
+        lacks_message: Whether the `reason` is a message that is not in the network.
+        tight_bound: A bound that pruned a detour, although the recorded steps fit.
     """
 
     outcome: Replay
@@ -106,6 +112,10 @@ class Replayed:
     loop_defect: str = ""
     has_detours: bool = False
     warnings: tuple[str, ...] = ()
+    remarks: tuple[str, ...] = ()
+    detours_reach: int = 0
+    lacks_message: bool = field(default=False, compare=False, repr=False)
+    tight_bound: str = field(default="", compare=False, repr=False)
 
     def __str__(self) -> str:
         match self.outcome:
@@ -123,6 +133,11 @@ class Replayed:
     def shows_violation(self) -> bool:
         """Whether a violation, as opposed to a plain run, was reproduced."""
         return self.outcome is Replay.REPRODUCED and self.kind != "run"
+
+    @property
+    def possible_steps(self) -> int:
+        """The number of recorded steps that a fixed trace still takes, if necessary by detours."""
+        return max(self.step, self.detours_reach, 1) - 1 if self.reason else self.recorded_length
 
     @property
     def _origin_text(self) -> str:
@@ -154,7 +169,11 @@ class Replayed:
 
     def describe(self) -> str:
         """Describe the outcome, the first divergence from the recorded states, and the reasons for a violation."""
-        lines = [str(self)]
+        lines = [str(self), *(f"  {remark}" for remark in self.remarks)]
+        if self.detours_reach > self.recorded_length:
+            lines.append("  detours get past that step, but not to the violation")
+        elif self.detours_reach:
+            lines.append(f"  detours get past that step, and stop at step {self.detours_reach}")
         if self.raised:
             lines.append(
                 f"  with {', '.join(f'{name}={value}' for name, value in self.raised.items())} (raised to fit)"
@@ -198,8 +217,12 @@ def replay(source: Source, system: System, bounds: RecoveryBounds | None = None,
     try:
         with unchanging_models():
             replayed = _replay_placements(recording, system, bounds)
+            is_unchanged = _has_only_new_property(recording, replayed)
             if detours and _may_have_shifted(recording, replayed):
-                return _replay_detours(recording, system, bounds, replayed)
+                replayed = _replay_detours(recording, system, bounds, replayed)
+            if is_unchanged and replayed.outcome is Replay.FIXED:
+                reason = f"the states are as recorded, so {replayed.violated} holds only because it has changed"
+                return replace(replayed, outcome=Replay.STALE, action="", reason=reason)
             return replayed
     except TraceError as error:
         raise error.inside(recording.file) from error
@@ -223,6 +246,28 @@ def _replay_placements(recording: Recording, system: System, bounds: RecoveryBou
     return result
 
 
+def _has_only_new_property(recording: Recording, replayed: Replayed) -> bool:
+    """Return whether a trace seems fixed although the protocol does just what it did before."""
+    if replayed.outcome is not Replay.FIXED or replayed.reason or replayed.trace is None:
+        return False
+    if recording.header.assumes is not None:  # a lemma is meant to be changed until it is inductive
+        return False
+    if replayed.kind not in ("invariant", "step invariant", "temporal"):
+        return False
+    if replayed.differs_from is not None or replayed.trace.length != recording.header.length:
+        return False
+    if replayed.kind == "temporal":
+        lasso = Lasso(replace(replayed.trace, violated=replayed.violated, loop=recording.header.loop))
+        if not lasso.satisfies():  # the loop has become unfair, which a new step can cause
+            return False
+    for recorded, moment in zip(recording.steps, replayed.trace.moments, strict=True):
+        assert moment.state is not None
+        now = encode_state(replayed.trace.system, moment.state)
+        if not all(is_as_recorded(recorded["state"][part], now[part]) for part in ("shared", "processes", "network")):
+            return False
+    return True
+
+
 def _may_have_shifted(recording: Recording, replayed: Replayed) -> bool:
     if replayed.trace is None or replayed.kind == "run":
         return False
@@ -232,9 +277,22 @@ def _may_have_shifted(recording: Recording, replayed: Replayed) -> bool:
 
 
 def _replay_detours(recording: Recording, system: System, bounds: RecoveryBounds | None, plain: Replayed) -> Replayed:
-    """Look for the violation close to the recorded steps. Without one, report the step that no detour gets past."""
+    """Look for the violation close to the recorded steps. Without one, report the guard or message that stops them."""
     assert plain.trace is not None
     search = DetourSearch(recording, system, plain.trace.moments[0])
+    result = _judge_detours(search, recording, system, bounds, plain)
+    if result.outcome is not Replay.FIXED:
+        return result
+    # A detour past a guard uses up later messages, whose absence says nothing about the fix.
+    if plain.outcome is Replay.FIXED and plain.reason and not plain.lacks_message and result is not plain:
+        result = replace(plain, detours_reach=result.step if result.reason else plain.recorded_length + 1)
+    return replace(result, tight_bound=search.cut_by)
+
+
+def _judge_detours(
+    search: DetourSearch, recording: Recording, system: System, bounds: RecoveryBounds | None, plain: Replayed
+) -> Replayed:
+    """Return a reproduction or, without one, the replay of the furthest run."""
 
     def judge(variant: Recording) -> Replayed:
         try:
@@ -326,7 +384,8 @@ class _Replayer:
             except Undecided:
                 return self._build_result(Replay.STALE, number, "recovery was neither found nor ruled out")
             except StepDisabled as impossible:
-                return self._finish_without_violation(number, impossible.reason)
+                result = self._finish_without_violation(number, impossible.reason)
+                return replace(result, lacks_message=isinstance(impossible, MissingMessage))
             except PropertyFailed as failed:
                 raise _make_property_error(failed, number) from failed
             except StepFailed as failed:

@@ -30,6 +30,20 @@ def agree(recorded: Json, now: Json) -> bool:
     return recorded == now and type(recorded) is type(now)
 
 
+def is_as_recorded(recorded: Json, now: Json) -> bool:
+    """Return whether every recorded value is still there. A field may have been added, removed or renamed."""
+    if isinstance(recorded, dict) and isinstance(now, dict):
+        added = [value for name, value in now.items() if name not in recorded]
+        for name, value in recorded.items():
+            counterparts = [now[name]] if name in now else added
+            if counterparts and not any(is_as_recorded(value, other) for other in counterparts):
+                return False
+        return True
+    if isinstance(recorded, list) and isinstance(now, list):
+        return len(recorded) == len(now) and all(map(is_as_recorded, recorded, now))
+    return agree(recorded, now)
+
+
 def find_closest_message(recorded: dict[str, Any], messages: Iterable[dict[str, Any]]) -> dict[str, Any] | None:
     """Return the closest match for a recorded message, ranked by type, then fields, then endpoints.
 

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from contextlib import closing
+from dataclasses import replace
 from pathlib import Path
 
 import click
 
 from ...models.language import ModelError
 from ..core import Result
-from ..reporting.cases import format_case_table, format_counterexamples
+from ..reporting.cases import format_case_table, format_counterexamples, format_replay_details
 from ..reporting.console import print_stderr, print_stdout
 from ..reporting.formats import CaseOutcome, ReportCase
 from ..reporting.trace_files import save_counterexamples
@@ -40,8 +41,11 @@ _FAILURES = (CaseOutcome.VIOLATED, CaseOutcome.ERROR, CaseOutcome.INCONCLUSIVE)
     metavar="REV",
     help="Skip checks that are unchanged since the merge base with REV, such as origin/main.",
 )
+@options.strict
 @options.reports
-def command(only_kept: bool, keep_going: bool, revision: str | None, reports: Sequence[ReportTarget]) -> None:
+def command(
+    only_kept: bool, keep_going: bool, revision: str | None, strict: bool, reports: Sequence[ReportTarget]
+) -> None:
     """Replay the saved counterexamples, then run every configured check.
 
     Stops at the first violation and saves its counterexample in the check's trace folder, so that the next run replays
@@ -49,6 +53,8 @@ def command(only_kept: bool, keep_going: bool, revision: str | None, reports: Se
     """
     configuration = load_configuration(Path())
     entries = configuration.entries if revision is None else changed_since(revision, configuration)
+    if strict:
+        entries = [replace(entry, is_strict=True) for entry in entries]
     cases = orphan_traces(configuration)
     try:
         _run_checks(entries, cases, keep_going, only_kept)
@@ -93,10 +99,12 @@ def _print_details(cases: Sequence[ReportCase], entries: Sequence[ConfiguredChec
     """Print errors, warnings and counterexamples, and save the new counterexamples."""
     folders = {entry.name: entry.traces for entry in entries}
     for case in cases:
+        if details := "\n".join(format_replay_details(case)):
+            print_stdout(fit_terminal(f"{details}\n"))
         _print_diagnostics(case)
         for steps in format_counterexamples(case):
             print_stdout(fit_terminal(f"{steps}\n"))
-        if case.new_traces and case.outcome is not CaseOutcome.PASSED:
+        if case.new_traces and case.lenient_outcome is not CaseOutcome.PASSED:
             _save_traces(case, folders[case.name])
 
 

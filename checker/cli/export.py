@@ -9,7 +9,7 @@ import click
 
 from ...models.language import ModelError
 from ...models.language.external import Implementation
-from ...traces import EXPORTERS, Recording, Replay, Trace, read
+from ...traces import EXPORTERS, Recording, Trace, read
 from ..reporting.output import require_not_input, require_writable, write_output
 from ..reporting.trace_files import format_of
 from ..workflows.saved_traces import ModelResolver, read_saved_trace
@@ -61,7 +61,7 @@ def _load(recording: Recording, models: ModelResolver) -> Trace:
         return read(recording, models.system(recording))
     except ModelError:
         replayed = models.replay(recording, loaded)
-        if replayed.trace is None or replayed.outcome is Replay.STALE or replayed.reason:
+        if replayed.trace is None or (replayed.action and replayed.reason):  # some step is not possible
             raise
         click.echo(f"note: the recorded states do not fit the model; exporting the replay ({replayed})", err=True)
         return replace(replayed.trace, model=recording.header.model)

@@ -58,8 +58,9 @@ def command(
     """Replay each TRACE and report whether it still violates its property.
 
     A folder expands to its .json files; traces of other models in it are replayed on their own model or skipped. Each
-    trace is reproduced, fixed (with the reason), or stale (it refers to something that the model no longer has). The
-    exit status is 1 if any violation is reproduced, 2 if any trace is stale or invalid, and 0 otherwise.
+    trace is reproduced, fixed (with the reason), or stale (it refers to something that the model no longer has, or
+    only its property has changed). The exit status is 1 if any violation is reproduced, 2 if any trace is stale or
+    invalid, and 0 otherwise.
     """
     models = ModelResolver(model, candidates, parameters, node)
     results = [_replay_file(file, models) for file in find_trace_files(traces)]
@@ -145,6 +146,10 @@ def _data(result: FileReplay) -> dict[str, Any]:
     remarks: dict[str, Any] = {}
     if replayed.has_detours:
         remarks["has_detours"] = True
+    if replayed.remarks:
+        remarks["remarks"] = list(replayed.remarks)
+    if replayed.detours_reach:
+        remarks["detours_reach"] = replayed.detours_reach
     if replayed.warnings:
         remarks["warnings"] = list(replayed.warnings)
     return header | shown | where | states | remarks

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import replace
 from pathlib import Path
 
@@ -19,6 +20,7 @@ from ..reporting.output import write_into
 from ..reporting.trace_files import save_as
 from ..reporting.wrapping import fit_terminal
 from ..runtime.exit_status import ExitStatus
+from ..workflows.ci.stops import move_stops
 from ..workflows.saved_traces import ModelResolver, TracePath, UnrelatedTrace, find_trace_files, read_saved_trace
 from . import options
 from .command import Subcommand
@@ -29,35 +31,54 @@ def command() -> None:
     """Maintain folders of saved traces."""
 
 
+def _parse_renames(context: click.Context, option: click.Parameter, texts: tuple[str, ...]) -> dict[str, str]:
+    renames = {}
+    for text in texts:
+        old, _, new = text.partition("=")
+        if not old or not new:
+            raise click.BadParameter(f"expected OLD=NEW, such as Revoke=Recall, but got {text}")
+        renames[old] = new
+    return renames
+
+
 @command.command("update", cls=Subcommand)
 @click.argument("traces", nargs=-1, required=True, metavar="FOLDER...", type=click.Path(path_type=Path))
 @options.trace_model
 @options.node
 @options.candidates
 @options.parameter
+@click.option(
+    "--rename",
+    "renames",
+    multiple=True,
+    callback=_parse_renames,
+    metavar="OLD=NEW",
+    help="A rename that cannot be inferred. Repeatable.",
+)
 def update(
     traces: tuple[Path, ...],
     model: str | None,
     node: Implementation | None,
     candidates: tuple[str, ...],
     parameters: dict[str, str],
+    renames: dict[str, str],
 ) -> None:
     """Migrate stale traces after renames in the model.
 
-    A file is replaced only by a trace that replays. Files that are current, unreadable or cannot be migrated stay
-    unchanged. The exit status is 2 if a trace is still stale or invalid, and 0 otherwise.
+    A trace whose bug is fixed keeps its steps under the new names. Files that are current, unreadable or cannot be
+    migrated stay unchanged. The exit status is 2 if a trace is still stale or invalid, and 0 otherwise.
     """
     models = ModelResolver(model, candidates, parameters, node)
-    statuses = {_update(file, models) for file in find_trace_files(traces)}
+    statuses = {_update(file, models, renames) for file in find_trace_files(traces)}
     raise click.exceptions.Exit(
         ExitStatus.HOLDS if statuses <= {ExitStatus.HOLDS, None} != {None} else ExitStatus.ERROR
     )
 
 
-def _update(file: TracePath, models: ModelResolver) -> ExitStatus | None:
+def _update(file: TracePath, models: ModelResolver, renames: Mapping[str, str]) -> ExitStatus | None:
     """Migrate one file and print the outcome. Return None if it belongs to another model."""
     try:
-        status, message = _migrate(file, models)
+        status, message = _migrate(file, models, renames)
     except UnrelatedTrace as other:
         status, message = None, f"skipped: {other}"
     except ModelError as error:
@@ -67,18 +88,25 @@ def _update(file: TracePath, models: ModelResolver) -> ExitStatus | None:
     return status
 
 
-def _migrate(file: TracePath, models: ModelResolver) -> tuple[ExitStatus, str]:
+def _migrate(file: TracePath, models: ModelResolver, renames: Mapping[str, str]) -> tuple[ExitStatus, str]:
     """Migrate a trace if it is stale. Raises: `ModelError`, `UnrelatedTrace`."""
     recording = read_saved_trace(file.path)
     loaded = models.model_among(recording)[0] if file.among else models.model(recording)
-    migration = refind(recording, with_recorded_proofs(loaded.model, recording), models.given(recording, loaded))
-    if migration.replayed.outcome is not Replay.STALE:
-        return ExitStatus.HOLDS, f"unchanged: {migration.replayed}"
-    if migration.found is None:
-        advice = "  if that violation is fixed, remove the file"
+    model = with_recorded_proofs(loaded.model, recording)
+    migration = refind(recording, model, models.given(recording, loaded), renames=renames)
+    if migration.found is not None:
+        text = write(replace(migration.found, model=loaded.name))
+    elif migration.rewritten:
+        text = migration.rewritten
+    elif migration.replayed.outcome is Replay.STALE:
+        advice = "  if something was renamed, add --rename OLD=NEW; if it was changed on purpose, remove the file"
         return ExitStatus.ERROR, f"migration failed: {migration.replayed}\n{advice}"
-    saved = _replace(file.path, recording, write(replace(migration.found, model=loaded.name)))
-    return ExitStatus.HOLDS, "\n".join([*_summary_lines(migration), *[f"  renamed to {saved}"] * (saved != file.path)])
+    else:
+        return ExitStatus.HOLDS, f"unchanged: {migration.replayed}"
+    saved, lines = _replace(file.path, recording, text), _summary_lines(migration)
+    if saved != file.path:
+        lines.append(f"  renamed to {saved}")
+    return ExitStatus.HOLDS, "\n".join(lines)
 
 
 def _replace(path: Path, recording: Recording, text: str) -> Path:
@@ -88,12 +116,14 @@ def _replace(path: Path, recording: Recording, text: str) -> Path:
         return write_into(path.parent, path.name, text)
     saved = save_as(path.parent, name, text)
     path.unlink()
+    move_stops(path, saved)
     return saved
 
 
 def _summary_lines(migration: Refound) -> list[str]:
-    assert migration.found is not None
-    length, before = migration.found.length, migration.replayed.recorded_length
-    instead = f" instead of {before:,}" if length != before else ""
-    first = f"updated: {migration.found.violated} is violated after {pluralise(length, 'step')}{instead}"
+    first = "updated: the same steps, with the names of the current model"
+    if migration.found is not None:
+        length, before = migration.found.length, migration.replayed.recorded_length
+        instead = f" instead of {before:,}" if length != before else ""
+        first = f"updated: {migration.found.violated} is violated after {pluralise(length, 'step')}{instead}"
     return [click.style(first, fg="green"), *(f"  {old} is now {new}" for old, new in migration.renamed.items())]

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from ...models.language import ModelError
-from ...traces import Replayed
+from ...traces import Replay, Replayed
 from ...traces.show import format_bounds, pluralise
 from ..core import Result, Verdict
 from ..core.results.proof import Proof
@@ -22,15 +22,24 @@ _LABEL_WIDTH = max(len(outcome.value) for outcome in CaseOutcome)
 
 def format_case_table(cases: Sequence[ReportCase], skipped: Iterable[tuple[str, str]]) -> str:
     """Format one row per case and skipped check. Passing saved traces share a single row."""
-    replayed = sum(map(_is_passing_replay, cases))
+    replays = [case for case in cases if _is_passing_replay(case)]
     rows = [(_label(case.outcome), case.name, summarise_case(case)) for case in cases if not _is_passing_replay(case)]
-    if replayed:
-        rows.insert(
-            0, (_label(CaseOutcome.PASSED), "saved traces", f"{pluralise(replayed, 'trace')} replayed, as expected")
-        )
+    if replays:
+        count = pluralise(len(replays), "trace")
+        rows.insert(0, (_label(CaseOutcome.PASSED), "saved traces", f"{count} replayed, as expected"))
     rows += [(" " * _LABEL_WIDTH, name, why) for name, why in skipped]
     width = max((len(name) for _, name, _ in rows), default=0)
     return "\n".join(f"{label}  {name:{width}}  {text}" for label, name, text in rows)
+
+
+def format_replay_details(case: ReportCase) -> Iterator[str]:
+    """Yield where a fixed trace stops, and the parameters of a replay that are not the same on both sides."""
+    replayed = case.found
+    if not isinstance(replayed, Replayed):
+        return
+    if replayed.outcome is Replay.FIXED or replayed.remarks:
+        yield f"{case.name}: {replayed}"
+        yield from (f"  {remark}" for remark in replayed.remarks)
 
 
 def _is_passing_replay(case: ReportCase) -> bool:
@@ -43,6 +52,8 @@ def _label(outcome: CaseOutcome) -> str:
 
 def summarise_case(case: ReportCase) -> str:
     """Summarise a case on one line, including the explored bounds if it holds."""
+    if case.fails_on_warnings:
+        return case.strict_failure
     match case.found:
         case ModelError():
             return case.found.what
@@ -86,7 +97,7 @@ def _summarise_result(result: Result) -> str:
 
 def format_counterexamples(case: ReportCase) -> Iterator[str]:
     """Yield the counterexamples of a failing case, each with its reproduction command."""
-    if case.outcome is CaseOutcome.PASSED:
+    if case.lenient_outcome is CaseOutcome.PASSED:
         return
     if isinstance(case.found, Result):
         for violation in case.found.violations:

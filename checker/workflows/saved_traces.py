@@ -9,7 +9,7 @@ from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
-from ...models.language import ModelError
+from ...models.language import ModelError, Protocol
 from ...models.language.external import Implementation, is_external
 from ...models.semantics import System
 from ...traces import Recording, Replayed, open_recording, recorded_parameters
@@ -113,9 +113,10 @@ class ModelResolver:
                 raise
         return self._with_node(_load_bundled(name)), True
 
-    def replay(self, recording: Recording, loaded: LoadedModel) -> Replayed:
-        """Replay a trace on a loaded model. Raises: `ModelError`."""
-        return replay(recording, with_recorded_proofs(loaded.model, recording), self.given(recording, loaded))
+    def replay(self, recording: Recording, loaded: LoadedModel, checked: Protocol | None = None) -> Replayed:
+        """Replay a trace on a loaded model, with the protocol constants of `checked`. Raises: `ModelError`."""
+        model = with_recorded_proofs(loaded.model, recording)
+        return replay(recording, model, self.given(recording, loaded), checked=checked)
 
     def given(self, recording: Recording, loaded: LoadedModel) -> dict[str, object]:
         """Return the parameter overrides for a replay: the user's, and those of a mutant that the trace lacks.

@@ -7,7 +7,7 @@ from enum import Enum
 
 from ....models.language import ModelError
 from ....traces import Replay, Replayed, Trace
-from ....traces.show import format_bounds, show
+from ....traces.show import format_bounds, pluralise, show
 from ...core import Result, Verdict
 from ...core.results.proof import Proof, ProofOutcome
 from ...runtime.exit_status import ExitStatus
@@ -67,6 +67,8 @@ class ReportCase:
     The case passes if only that property is violated. A check that misses the violation is an error, but a fixed trace
     always passes.
     """
+    is_strict: bool = False
+    """Whether a warning turns a pass into an error."""
 
     @property
     def bounds(self) -> str:
@@ -78,8 +80,18 @@ class ReportCase:
 
     @property
     def warnings(self) -> tuple[str, ...]:
-        """The warnings of a check or proof."""
-        return self.found.warnings if isinstance(self.found, Result | Proof) else ()
+        """The warnings of a check, proof or replay."""
+        return () if isinstance(self.found, ModelError) else self.found.warnings
+
+    @property
+    def fails_on_warnings(self) -> bool:
+        """Whether it would pass if it were not strict."""
+        return self.is_strict and bool(self.warnings) and self.lenient_outcome is CaseOutcome.PASSED
+
+    @property
+    def strict_failure(self) -> str:
+        """The reason for a case that `fails_on_warnings`."""
+        return f"{pluralise(len(self.warnings), 'warning')}, and the check is strict"
 
     @property
     def new_traces(self) -> list[tuple[str, Trace]]:
@@ -92,6 +104,11 @@ class ReportCase:
     @property
     def outcome(self) -> CaseOutcome:
         """The outcome, relative to the expected violation if there is one."""
+        return CaseOutcome.ERROR if self.fails_on_warnings else self.lenient_outcome
+
+    @property
+    def lenient_outcome(self) -> CaseOutcome:
+        """The outcome if warnings do not count."""
         outcome = _outcome(self.found)
         if not self.known or outcome in (CaseOutcome.INCONCLUSIVE, CaseOutcome.ERROR):
             return outcome

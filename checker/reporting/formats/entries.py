@@ -53,7 +53,13 @@ class ReportEntry:
 
 
 def report_entries(case: ReportCase) -> tuple[ReportEntry, ...]:
-    """Return one entry per checked property, or a single entry for a replay or an error."""
+    """Return one entry per checked property, or a single entry for a replay or an error.
+
+    Warnings that fail a strict check come last, as one more entry.
+    """
+    if case.fails_on_warnings:
+        message = printable(f"{case.strict_failure}: {'; '.join(case.warnings)}")
+        return (*report_entries(replace(case, is_strict=False)), ReportEntry("strict", CaseOutcome.ERROR, message))
     match case.found:
         case ModelError() as error:
             return (_error_entry(error),)

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Container, Mapping
+from collections.abc import Callable, Container, Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from types import MappingProxyType
 
@@ -10,18 +11,20 @@ from ....models.language import Bag, ModelError, Protocol
 from ....models.language.arithmetic import names_in
 from ....models.language.external import is_external
 from ....models.language.memo import unchanging_models
-from ....models.language.parameters import without_derived
+from ....models.language.parameters import format_parameter_value, without_derived
 from ....models.language.protocol import try_parameters
 from ....models.semantics import System
-from ....traces import Recording, Replay, Replayed, Source, open_recording, recorded_parameters, stale
+from ....traces import Recording, Replay, Replayed, Source, open_recording, recorded_parameters, stale, write
 from ....traces import replay as follow
 from ....traces.similarity import describe_missing_name
 from ...frontend import compile_model
-from ...ir.roles import ParameterRole, classify_parameters
+from ...ir.roles import ParameterRole, classify_parameters, protocol_constants
 from ...loading.trace_matching import with_recorded_proofs
 from ...nodes.lifetime import closing_nodes
 from ...reduction.abstraction import with_capacity
 from ..recovery.bounds import recovery_bounds
+from .recorded_violation import describe_lost_guard
+from .shortest_trace import search_similar_length
 
 NO_PARAMETERS: Mapping[str, object] = MappingProxyType({})
 
@@ -32,29 +35,66 @@ MAX_BOUND_INCREASES = 8
 """Maximum number of times that a replay raises a bound which prunes a recorded step."""
 
 
-def replay(trace: Source, model: type[Protocol], parameters: Mapping[str, object] = NO_PARAMETERS) -> Replayed:
+def replay(
+    trace: Source,
+    model: type[Protocol],
+    parameters: Mapping[str, object] = NO_PARAMETERS,
+    *,
+    checked: Protocol | None = None,
+) -> Replayed:
     """Replay a saved trace on a model: `replay(Path("lost.json"), Raft)`.
 
     The outcome is *reproduced*; *fixed*, with the guard or missing message that now blocks it; or *stale*, if the trace
-    refers to something that the model no longer has. `parameters` overrides the recorded parameters. A bound that
-    prunes a recorded step is raised. The content of a trace never causes code to be imported or run.
+    refers to something that the model no longer has, or only its property has changed. `parameters` overrides the
+    recorded parameters. So do the protocol constants of `checked`, the instance whose check the trace guards. A bound
+    that prunes a recorded step is raised. The content of a trace never causes code to be imported or run.
 
     Raises: `TraceError` for an invalid trace; `OSError` if it cannot be read; `ModelError` for an invalid model.
     """
     recording = open_recording(trace)
     model = with_recorded_proofs(model, recording)
     recorded = recorded_parameters(recording.header, model)
+    own = without_derived(model, recorded)
+    protocol = None
+    if checked is not None:
+        with suppress(ModelError):  # they may suit only the bounds of the check
+            protocol = model(**{**own, **list_constants(checked), **parameters})
     try:
-        protocol = model(**{**without_derived(model, recorded), **parameters})
+        protocol = protocol or model(**{**own, **parameters})
     except ModelError as error:
         model(**parameters)  # raise if the caller's parameters are invalid regardless of the trace
         return stale(recording, f"{model.__name__} no longer accepts the recorded parameters: {error.what}")
     replayed = _replay_on(recording, protocol, parameters)
     missing = [name for name in recording.header.parameters if name not in recorded]
-    if not missing or replayed.outcome is Replay.REPRODUCED:
-        return replayed
-    new = [name for name in protocol.parameters if name not in recorded]
-    return stale(recording, describe_missing_name(model.__name__, "parameter", missing[0], new))
+    if missing and replayed.outcome is not Replay.REPRODUCED:
+        new = [name for name in protocol.parameters if name not in recorded]
+        return stale(recording, describe_missing_name(model.__name__, "parameter", missing[0], new))
+    return replace(replayed, remarks=(*_describe_parameters(own, protocol, checked), *replayed.remarks))
+
+
+def list_constants(protocol: Protocol) -> dict[str, object]:
+    """Return the values of the parameters that define a protocol, as opposed to those that bound its search."""
+    if is_external(protocol):
+        return {}
+    names = protocol_constants(compile_model(protocol)) - protocol._clusters.keys()
+    values = without_derived(type(protocol), protocol.parameters)
+    return {name: value for name, value in values.items() if name in names}
+
+
+def _describe_parameters(recorded: Mapping[str, object], used: Protocol, checked: Protocol | None) -> Iterator[str]:
+    """Yield the values that are not those of the trace, and those that are not the model's or the check's."""
+    current = {**used._clusters, **used._defaults} if checked is None else checked.parameters
+
+    def describe(names: Sequence[str], values: Mapping[str, object]) -> str:
+        return " ".join(f"{name}={format_parameter_value(values[name])}" for name in names)
+
+    replaced = [name for name in recorded if used.parameters[name] != recorded[name]]
+    if replaced:
+        yield f"with {describe(replaced, used.parameters)}, where the trace has {describe(replaced, recorded)}"
+    kept = [name for name in recorded if name not in replaced and current.get(name, recorded[name]) != recorded[name]]
+    if kept:
+        owner = "model" if checked is None else "check"
+        yield f"with {describe(kept, recorded)} from the trace, where the {owner} has {describe(kept, current)}"
 
 
 @unchanging_models()
@@ -70,13 +110,61 @@ def _replay_on(recording: Recording, protocol: Protocol, given: Container[str]) 
     bounds = recovery_bounds(program, protocol) if recording.header.kind == "stuck" else None
     roles, limits = classify_parameters(program), (ParameterRole.CAPACITY, ParameterRole.BOUND)
     raisable = [name for name, role in roles.items() if role in limits and name not in given]
-    replayed = _raise_bounds(lambda each: follow(recording, System(each), bounds, detours=True), protocol, raisable)
+
+    def attempt(instance: Protocol) -> Replayed:
+        return follow(recording, System(instance), bounds, detours=True)
+
+    replayed = _raise_bounds(attempt, protocol, raisable)
+    protocol = protocol.with_parameters(**replayed.raised)
     capacity = program.network.capacity if isinstance(program.network, Bag) else None
     if capacity and capacity not in protocol._defaults and replayed.cut_by in ("capacity", *names_in(capacity)):
         # A check raises a capacity that is no parameter for a counterexample, so its replay must too.
-        roomy = with_capacity(protocol.with_parameters(**replayed.raised), ANY_CAPACITY)
-        return replace(follow(recording, System(roomy), bounds, detours=True), raised=replayed.raised)
-    return replayed
+        protocol = with_capacity(protocol, ANY_CAPACITY)
+        replayed = replace(attempt(protocol), raised=replayed.raised)
+    if replayed.outcome is not Replay.FIXED:
+        return replayed
+    system = System(protocol)
+    if again := _loosen_bounds(attempt, protocol, raisable, replayed) or _search_nearby(recording, system, replayed):
+        return again
+    warning = describe_lost_guard(recording, program, system)
+    return replace(replayed, warnings=(*replayed.warnings, warning)) if warning else replayed
+
+
+def _loosen_bounds(
+    attempt: Callable[[Protocol], Replayed], protocol: Protocol, raisable: Container[str], fixed: Replayed
+) -> Replayed | None:
+    """Return a reproduction at the higher bounds that the detours of a seemingly fixed trace need, if there is one."""
+    replayed, raised = fixed, dict(fixed.raised)
+    for _ in range(MAX_BOUND_INCREASES):
+        bound = replayed.tight_bound or replayed.cut_by
+        if bound not in raisable:
+            break
+        raised[bound] = protocol.parameters[bound] + 1
+        if (larger := try_parameters(protocol, {bound: raised[bound]})) is None:
+            break
+        protocol = larger
+        try:
+            replayed = attempt(protocol)
+        except ModelError:  # the model need not support these bounds
+            break
+        if replayed.outcome is Replay.REPRODUCED:
+            return replace(replayed, raised=raised)
+    return None
+
+
+def _search_nearby(recording: Recording, system: System, fixed: Replayed) -> Replayed | None:
+    """Return a reproduction by a short search, which finds a bug that needs new steps of several processes."""
+    found = search_similar_length(recording, system)
+    if found is None:
+        return None
+    again = follow(write(found), system)
+    if again.outcome is not Replay.REPRODUCED:  # real clocks rule it out
+        return None
+    stop = f"stop at step {fixed.step}" if fixed.reason else "no longer show it"
+    remark = f"a short search found this violation; the recorded steps {stop}"
+    return replace(
+        again, recorded_length=fixed.recorded_length, raised=fixed.raised, has_detours=True, remarks=(remark,)
+    )
 
 
 def _raise_bounds(attempt: Callable[[Protocol], Replayed], protocol: Protocol, raisable: Container[str]) -> Replayed:

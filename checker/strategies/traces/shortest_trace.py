@@ -7,7 +7,8 @@ from typing import NamedTuple
 
 from ....models.language import ModelError
 from ....models.semantics import PropertyEvaluator, System
-from ....traces import Header, Trace
+from ....models.semantics.properties import properties
+from ....traces import Header, Recording, Trace
 from ...core import FinishedRun, Limits, Options, Problem, Result, TracePrefix, symmetry_of
 from ...engines.reference import ReferenceExplorer
 from ..exhaustive import explore
@@ -19,6 +20,8 @@ MAX_REFERENCE_STATES = 2_000
 MAX_NATIVE_STATES = 300_000
 """State limit of the native search: a second or two. A count keeps the result independent of machine speed."""
 
+LENGTH_FACTOR, MAX_EXTRA_STEPS = 2, 4
+"""The length to which a trace may grow when a change adds a round of messages: a multiple, and a few steps more."""
 
 TargetViolation = Trace | Header
 """A trace or trace header that identifies the violation to find."""
@@ -29,6 +32,17 @@ class ShortestTraceResult(NamedTuple):
 
     found: Trace | None
     certain: bool
+
+
+def search_similar_length(recording: Recording, system: System) -> Trace | None:
+    """Search briefly for the violation of a saved trace. Raises: `KeyboardInterrupt`."""
+    header = recording.header
+    known = header.kind == "assertion" or header.violated in [p.name for p in properties(system.shape)]
+    if not known or header.assumes is not None:
+        return None
+    steps, options = LENGTH_FACTOR * header.length + MAX_EXTRA_STEPS, Options(Limits().begun())
+    outcome = find_shortest_reference(system, header, steps, options)
+    return outcome.found if outcome.certain else find_shortest_native(system, header, steps, options).found
 
 
 def find_shortest_reference(

@@ -7,52 +7,101 @@ import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from difflib import SequenceMatcher
+from types import MappingProxyType
 from typing import Any
 
 from ....models.language import ModelError, Protocol
+from ....models.language.external import is_external
 from ....models.language.parameters import without_derived
+from ....models.language.recovery import recovery_goals
+from ....models.language.temporal import temporal_declarations
 from ....models.semantics import System
 from ....models.semantics.properties import properties
 from ....traces import Recording, Replay, Replayed, Source, Trace, open_recording, recorded_parameters, retrace, write
-from ...core import Limits, Options, verify_and_explain
+from ....traces.format import write_recording
+from ....traces.renaming import SIMILAR, follow_renames, has_obsolete_names
+from ...core import verify_and_explain
+from ...frontend import compile_model
+from .recorded_violation import forbids_last_step
 from .replay import NO_PARAMETERS, replay
-from .shortest_trace import find_shortest_native, find_shortest_reference
+from .shortest_trace import search_similar_length
 
-MAX_EXTRA_STEPS = 2
-"""Steps allowed beyond the recorded length: one more message and its reply."""
+NO_RENAMES: Mapping[str, str] = MappingProxyType({})
 
 
 @dataclass(frozen=True)
 class Refound:
     """The result of migrating a trace.
 
-    `replayed` is the replay of the old trace. If that is stale, `found` may hold a new trace, and `renamed` maps each
-    obsolete name to its replacement.
+    `replayed` is the replay of the old trace. If that is stale, `found` may hold a new trace. If its bug is fixed,
+    `rewritten` may hold its text with today's names. `renamed` maps each obsolete name to its replacement.
     """
 
     replayed: Replayed
     found: Trace | None = None
     renamed: Mapping[str, str] = field(default_factory=dict)
+    rewritten: str = ""
 
 
-def refind(trace: Source, model: type[Protocol], parameters: Mapping[str, object] = NO_PARAMETERS) -> Refound:
+def refind(
+    trace: Source,
+    model: type[Protocol],
+    parameters: Mapping[str, object] = NO_PARAMETERS,
+    *,
+    renames: Mapping[str, str] = NO_RENAMES,
+) -> Refound:
     """Migrate a stale trace: match its steps under new names, or else search for a trace of similar length.
 
-    A migrated trace is verified by replay. Raises: as `replay`; `KeyboardInterrupt`.
+    If the violation is gone, only the names change. `renames` has those that cannot be inferred. A migrated trace is
+    verified by replay. Raises: as `replay`; `KeyboardInterrupt`.
     """
     recording = open_recording(trace)
     replayed = replay(recording, model, parameters)
-    if replayed.outcome is not Replay.STALE:
+    if replayed.outcome is Replay.REPRODUCED:
         return Refound(replayed)
-    names = _match_parameters(recording, model)
+    names = _match_parameters(recording, model, renames)
     renamed = _rename_parameters(recording, names)
     system = System(_instantiate(renamed, model, parameters))
-    migrated = retrace(renamed, system) or _search_similar_length(renamed, system)
-    again = None if migrated is None else replay(write(migrated), model, parameters)
-    if migrated is None or again is None or again.trace is None or again.outcome is not Replay.REPRODUCED:
+    if replayed.outcome is Replay.FIXED and not has_obsolete_names(renamed, system):
         return Refound(replayed)
-    migrated = replace(migrated, recovery=again.trace.recovery)
-    return Refound(replayed, verify_and_explain(migrated), {**names, **_match_step_names(renamed, migrated)})
+    migrated = retrace(renamed, system) or search_similar_length(renamed, system)
+    again = None if migrated is None else replay(write(migrated), model, parameters)
+    if migrated is not None and again is not None and again.trace and again.outcome is Replay.REPRODUCED:
+        migrated = replace(migrated, recovery=again.trace.recovery)
+        return Refound(replayed, verify_and_explain(migrated), {**names, **_match_step_names(renamed, migrated)})
+    renamed, step_names = follow_renames(renamed, system, renames)
+    names |= step_names
+    header = renamed.header
+    if successor := _match_property(renamed, system, renames):
+        names[header.violated] = successor
+        header = replace(header, violated=successor)
+    kept = {name: value for name, value in header.parameters.items() if name in system.protocol.parameters}
+    text = write_recording(replace(renamed, header=replace(header, parameters=kept)))
+    if has_obsolete_names(renamed, system) or replay(text, model, parameters).outcome is Replay.STALE:
+        return Refound(replayed)
+    return Refound(replayed, renamed=names, rewritten=text)
+
+
+def _match_property(recording: Recording, system: System, renames: Mapping[str, str]) -> str:
+    """Return the new name of the violated property, or an empty string if it has none."""
+    header, model = recording.header, type(system.protocol)
+    if header.kind in ("invariant", "step invariant"):
+        known = [p.name for p in properties(system.shape) if p.on_step == (header.kind == "step invariant")]
+    elif header.kind == "stuck":
+        known = [goal.name for goal in recovery_goals(model)]
+    else:
+        known = list(temporal_declarations(model)) if header.kind == "temporal" else []
+    if not known or header.violated in known:
+        return ""
+    if header.violated in renames:
+        return renames[header.violated]
+    similarity = {name: SequenceMatcher(None, header.violated, name).ratio() for name in known}
+    can_evaluate = header.kind in ("invariant", "step invariant") and not is_external(system.protocol)
+    for name in sorted(known, key=similarity.__getitem__, reverse=True):
+        forbids = forbids_last_step(recording, compile_model(system.protocol), system, name) if can_evaluate else None
+        if forbids or (forbids is None and similarity[name] >= SIMILAR):
+            return name
+    return ""
 
 
 def _instantiate(recording: Recording, model: type[Protocol], parameters: Mapping[str, object]) -> Protocol:
@@ -63,17 +112,7 @@ def _instantiate(recording: Recording, model: type[Protocol], parameters: Mappin
         return model(**parameters)
 
 
-def _search_similar_length(recording: Recording, system: System) -> Trace | None:
-    header = recording.header
-    known = header.kind == "assertion" or header.violated in [p.name for p in properties(system.shape)]
-    if not known or header.assumes is not None:
-        return None
-    steps, options = header.length + MAX_EXTRA_STEPS, Options(Limits().begun())
-    outcome = find_shortest_reference(system, header, steps, options)
-    return outcome.found if outcome.certain else find_shortest_native(system, header, steps, options).found
-
-
-def _match_parameters(recording: Recording, model: type[Protocol]) -> dict[str, str]:
+def _match_parameters(recording: Recording, model: type[Protocol], renames: Mapping[str, str]) -> dict[str, str]:
     """Map each obsolete parameter or cluster name to the most similar new one."""
     recorded, matched = recording.header.parameters, {}
     old = [name for name in recorded if name not in {**model._clusters, **model._defaults}]
@@ -81,6 +120,8 @@ def _match_parameters(recording: Recording, model: type[Protocol]) -> dict[str, 
     clusters = {name.partition("[")[0] for name in (recording.steps[0]["state"] or {}).get("processes", ())}
     for name in old:
         candidates = [other for other in new if (other in model._clusters) == (name in clusters)]
+        if renames.get(name) in candidates:
+            candidates = [renames[name]]
         if candidates:
             matched[name] = max(candidates, key=lambda other: SequenceMatcher(None, name, other).ratio())
             new.remove(matched[name])

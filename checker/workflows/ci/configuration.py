@@ -135,6 +135,7 @@ def _parse_entry(document: TomlDocument, number: int, table: Mapping[str, object
         folder=folder,
         places=places,
         proof=proof,
+        is_strict=values.get("strict", False),
     )
 
 

@@ -53,6 +53,8 @@ class ConfiguredCheck:
     imported: ModuleScope = field(default_factory=ModuleScope, compare=False)
     proof: ProofRequest | None = None
     """The proof to attempt in place of the search that `request` describes."""
+    is_strict: bool = False
+    """Whether a warning fails the check, or the replay of one of its traces."""
 
     @property
     def is_exact(self) -> bool:
@@ -75,7 +77,10 @@ class ConfiguredCheck:
         if self.proof:
             shared = to_arguments(CheckRequest(no_cache=self.request.no_cache), asked.parameters)
             return shlex.join([*arguments, *shared, *self.proof.arguments()])
-        return shlex.join([*arguments, *to_arguments(self.request, asked.parameters)])
+        arguments += to_arguments(self.request, asked.parameters)
+        if self.is_strict:
+            arguments.append("--strict")
+        return shlex.join(arguments)
 
     def protocol(self) -> Protocol:
         """Load the protocol. Raises: `ModelError`, located in the configuration unless it has its own location."""

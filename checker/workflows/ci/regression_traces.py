@@ -5,12 +5,15 @@ from __future__ import annotations
 import os
 import shlex
 import time
-from collections.abc import Iterator
+from collections.abc import Hashable, Iterator
 from contextlib import suppress
+from dataclasses import replace
 from pathlib import Path
 
 from ....models.language import ModelError
-from ....traces import Header
+from ....models.language.parameters import format_parameter_value, without_derived
+from ....traces import Header, Replay, Replayed
+from ....traces.format import encode_parameters
 from ...loading.importing import importable_from
 from ...loading.model import load, options_for
 from ...loading.model_errors import convert_model_errors
@@ -18,9 +21,11 @@ from ...loading.trace_matching import trace_matches_model
 from ...pipeline.rules import waived_rules
 from ...reporting.formats import CaseResult, ReportCase
 from ...runtime.cache import caching_on_disk
+from ...strategies.traces.replay import list_constants
 from ..saved_traces import ModelResolver, TracePath, UnrelatedTrace, find_trace_files, read_saved_trace
 from .configuration import Configuration
 from .entry import ConfiguredCheck
+from .stops import note_stop
 
 
 def replay_saved_traces(entry: ConfiguredCheck) -> list[ReportCase]:
@@ -32,6 +37,17 @@ def replay_saved_traces(entry: ConfiguredCheck) -> list[ReportCase]:
         return []
     with entry.imported.activate(), importable_from(entry.folder):
         return [*_replay_folder(entry, ModelResolver(entry.asked.model, entry.asked.candidates, {}, entry.asked.node))]
+
+
+def identify_replay(entry: ConfiguredCheck) -> Hashable:
+    """Return a key that is equal for the checks whose replays have the same results."""
+    constants: dict[str, object] = {}
+    if entry.traces.is_dir():
+        # If the model does not compile, its check reports the error.
+        is_cached = not entry.request.no_cache
+        with suppress(ModelError), entry.imported.activate(), convert_model_errors(), caching_on_disk(is_cached):
+            constants = list_constants(entry.protocol())
+    return entry.traces, str(entry.asked), entry.asked.node, repr(constants)
 
 
 def orphan_traces(configuration: Configuration) -> list[ReportCase]:
@@ -75,7 +91,21 @@ def _replay_folder(entry: ConfiguredCheck, models: ModelResolver) -> Iterator[Re
         if case is not None:
             node = entry.asked.node.arguments if entry.asked.node else ()
             command = shlex.join(["quorate", "replay", str(file.path), *options_for(str(entry.asked)), *node])
-            yield ReportCase(str(file.path), command, case, time.monotonic() - started, entry.known)
+            if isinstance(case, Replayed):
+                command += "".join(f" -p {shlex.quote(each)}" for each in _list_overrides(case, file.path))
+            yield ReportCase(str(file.path), command, case, time.monotonic() - started, entry.known, entry.is_strict)
+
+
+def _list_overrides(replayed: Replayed, path: Path) -> Iterator[str]:
+    """Yield the constants that a replay took from its check, as `NAME=VALUE`."""
+    if replayed.trace is None:
+        return
+    recorded = read_saved_trace(path).header.parameters
+    used = replayed.trace.system.protocol
+    for name, value in without_derived(type(used), encode_parameters(replayed.trace.system)).items():
+        default = used._defaults.get(name)
+        if name not in replayed.raised and value != recorded.get(name, default):
+            yield f"{name}={format_parameter_value(used.parameters[name])}"
 
 
 def _replay_file(file: TracePath, models: ModelResolver, entry: ConfiguredCheck) -> CaseResult | None:
@@ -85,8 +115,13 @@ def _replay_file(file: TracePath, models: ModelResolver, entry: ConfiguredCheck)
             recording = read_saved_trace(file.path)
             loaded, is_other = models.model_among(recording)
             waived = waived_rules(entry.protocol(), entry.request) if entry.request.waive_rules else entry.request.waive
-            return None if is_other or recording.header.violated in waived else models.replay(recording, loaded)
+            if is_other or recording.header.violated in waived:
+                return None
+            replayed = models.replay(recording, loaded, entry.protocol())
     except UnrelatedTrace:
         return None
     except ModelError as error:
         return error
+    if replayed.outcome is Replay.FIXED and (warning := note_stop(file.path, entry.name, replayed)):
+        return replace(replayed, warnings=(*replayed.warnings, warning))
+    return replayed

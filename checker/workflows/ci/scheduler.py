@@ -18,7 +18,7 @@ from ...runtime.pool import WorkerPool
 from ...runtime.resources import divide_memory
 from ...strategies.problem import add_never_property
 from .entry import ConfiguredCheck
-from .regression_traces import replay_saved_traces
+from .regression_traces import identify_replay, replay_saved_traces
 from .task import CheckTask, ResourceShare
 
 RunningCallback = Callable[[Sequence[str]], None]
@@ -50,7 +50,8 @@ def _run_all(entries: Sequence[ConfiguredCheck], progress: RunningCallback, only
             tasks.append(CheckTask(entry, entry.protocol()))
         except ModelError as error:
             yield ReportCase(entry.name, entry.command, error, 0.0, entry.known)
-    replays = {(entry.traces, str(entry.asked), entry.asked.node): entry for entry, _ in tasks}
+    # Of the checks that would replay the same, a strict one does it.
+    replays = {identify_replay(entry): entry for entry, _ in sorted(tasks, key=lambda task: task.entry.is_strict)}
     for entry in replays.values():
         yield from replay_saved_traces(entry)
     if not only_kept:

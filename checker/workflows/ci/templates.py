@@ -25,6 +25,7 @@ _CONFIGURATION = """\
 name = "cautious"
 model = "raft"
 with = "protocol/cautious.py"
+strict = true  # fail on a warning, such as a step that is never taken
 """
 
 _CANDIDATE = '''\
@@ -51,7 +52,7 @@ from quorate.testing import assert_holds
 
 
 def test_cautious_server_is_safe() -> None:
-    assert_holds(Raft.with_process(CautiousServer)())
+    assert_holds(Raft.with_process(CautiousServer)(), strict=True)
 '''
 
 _WORKFLOW = """\

@@ -154,6 +154,7 @@ KEYS: Mapping[str, Callable[[object], Any]] = {
     "unbounded": _strings,
     "any": _strings,
     "expect": _expected,
+    "strict": _flag,
     "traces": _path,
 }
 """The parser for each key. Each raises `InvalidConfigValue`."""
@@ -175,6 +176,7 @@ SHARED_KEYS = (
     "threads",
     "no-cache",
     "traces",
+    "strict",
     "prove",
 )
 """The keys that apply to both searches and proofs."""
