@@ -74,10 +74,10 @@ def test_trace_pruned_by_a_bound_is_stale(quorate: Quorate, counted: str) -> Non
     assert mentions(result.stdout, "stale: ", 6, "go_up()", "limit")
 
 
-def test_fixed_because_the_property_holds(quorate: Quorate, counted: str, folder: Path) -> None:
+def test_stale_because_only_the_property_has_changed(quorate: Quorate, counted: str, folder: Path) -> None:
     result = quorate("replay", counted, "--model", changed(folder, "self.count < 6", "self.count < 8"))
-    assert result.exit_code == 0
-    assert mentions(result.stdout, "counted.json: fixed: ", "6 steps")
+    assert result.exit_code == 2
+    assert mentions(result.stdout, "counted.json: stale: ", "the states are as recorded")
 
 
 @pytest.mark.parametrize(

@@ -238,8 +238,9 @@ def test_the_schema_accepts_the_replies_that_the_code_does(members):
 
 
 @pytest.mark.parametrize("name", ["request", "disconnect"])
-def test_the_schema_requires_the_members_of_version_2(name):
-    assert not validator("request").is_valid([*json.loads(START), {"input": name}])
+def test_the_schema_requires_the_members_of_an_input_only_for_raft(name):
+    assert not validator("raft_input").is_valid({"input": name})
+    validator("request").validate([*json.loads(START), {"input": name}])
 
 
 def validator(name):
