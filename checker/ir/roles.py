@@ -15,7 +15,7 @@ from ...models.language.fields import StorageClass
 from ...models.language.memo import once_per_check
 from ...models.language.parameters import Derived, dependent_parameters
 from ...models.semantics.timers.timing import is_generated_file
-from .callgraph import reachable_functions
+from .callgraph import fields_read, reachable_functions
 from .durations import TimeRole, classify_time_parameters
 from .expressions import (
     Arithmetic,
@@ -39,7 +39,7 @@ from .frozen import Node
 from .parameter_uses import IN_STEPS, ParameterUses, Use
 from .program import Program
 from .quorums import counted_types, majority_groups
-from .statements import Assign, ToField
+from .statements import Assign, Require, ToField
 from .thresholds import Threshold, find_thresholds
 from .types import Int, MapT, SeqT, SymbolT, Type
 from .value_flow import Value, ValueFlow
@@ -237,6 +237,29 @@ def protocol_constants(program: Program) -> set[str]:
         for p in program.parameters
         if p.name in read and known.get(p.name, ParameterRole.RULE) is ParameterRole.RULE
     }
+
+
+def counter_limits(program: Program) -> set[str]:
+    """Return the parameters that a guard compares with a counter which never goes back, as in `term < self.last`.
+
+    Such a constant only limits the length of a run, so a lower value fixes nothing.
+    """
+    limits: dict[str, set[str]] = {}
+    shrinking = set[str]()
+    for step in set(program.steps) - set(program.initial):
+        nodes = list(walk(*reachable_functions(program, step)))
+        guards = [node.condition for node in nodes if isinstance(node, Require)]
+        comparisons = [node for node in walk(*guards) if isinstance(node, Order)]
+        for assignment in (node for node in nodes if isinstance(node, Assign)):
+            for target, value in zip(assignment.targets, assignment.values, strict=False):
+                if not isinstance(target, ToField):
+                    continue
+                if _frees_capacity(value):
+                    shrinking.add(target.name)
+                elif _operators(value) & {ArithmeticOp.ADD, Concat}:
+                    own = [test for test in comparisons if target.name in fields_read(program, test)]
+                    limits.setdefault(target.name, set()).update(_reads(own))
+    return {name for field, names in limits.items() if field not in shrinking for name in names}
 
 
 def _is_search_bound(program: Program, name: str, role: ParameterRole) -> bool:

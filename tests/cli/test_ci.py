@@ -66,7 +66,7 @@ def test_counterexample_is_saved_and_replayed_first(quorate: Quorate, folder: Pa
     )
 
     source = (folder / "counter.py").read_text()
-    (folder / "counter.py").write_text(source.replace("self.count < 6", "self.count < 9"))
+    (folder / "counter.py").write_text(source.replace("self.count += 1", "require(self.count < 5); self.count += 1"))
     result = quorate("ci")
     assert result.exit_code == 0
     assert [line[:2] for line in table(result)] == [["PASSED", "saved"], ["PASSED", "counter"]]
@@ -226,7 +226,7 @@ def test_init_creates_only_missing_files(quorate: Quorate, folder: Path) -> None
     assert result.exit_code == 0
     assert result.stdout.splitlines()[:4] == [f"wrote  {name}" for name in GENERATED_FILES]
     assert "\n      - run: quorate ci --report github\n" in (folder / GENERATED_FILES[3]).read_text()
-    assert quorate("config").stdout.endswith("\n  quorate check raft --with protocol/cautious.py\n")
+    assert quorate("config").stdout.endswith("\n  quorate check raft --with protocol/cautious.py --strict\n")
 
     (folder / GENERATED_FILES[1]).write_text("mine")
     (folder / GENERATED_FILES[2]).unlink()

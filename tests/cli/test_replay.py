@@ -161,6 +161,7 @@ def test_as_json(quorate: Quorate, counted: str, folder: Path) -> None:
         "differs_from": None,
         "difference": "",
         "raised": {},
+        "remarks": ["with limit=6 from the trace, where the model has limit=3"],
     }
     assert (bad["file"], bad["outcome"]) == ("bad.json", "not replayed")
     assert bad["error"].startswith("error[bad-trace]: ")

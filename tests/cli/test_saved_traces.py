@@ -130,7 +130,8 @@ def test_stale_trace_is_reported_as_an_error(quorate: Quorate, folder: Path) -> 
 def test_saved_trace_passes_if_expected_or_fixed(quorate: Quorate, folder: Path) -> None:
     quorate(*COUNTER, "traces")
     (saved,) = (folder / "traces").iterdir()
-    (folder / "mended.py").write_text((folder / "counter.py").read_text().replace("count < 6", "count < 9"))
+    source = (folder / "counter.py").read_text()
+    (folder / "mended.py").write_text(source.replace("self.count += 1", "require(self.count < 5); self.count += 1"))
     reproduced, fixed = (replay(saved, load(name).model) for name in ("counter.py", "mended.py"))
 
     def outcome(found: Replayed, known: str) -> CaseOutcome:

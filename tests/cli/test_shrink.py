@@ -34,7 +34,8 @@ def test_trace_can_be_shrunk_in_place(quorate: Quorate, walk: str, folder: Path)
 
 def test_fixed_trace_is_not_overwritten(quorate: Quorate, walk: str, folder: Path) -> None:
     before = (folder / walk).read_text()
-    (folder / "fixed.py").write_text((folder / "counter.py").read_text().replace("self.count != 7", "self.count != 11"))
+    source = (folder / "counter.py").read_text()
+    (folder / "fixed.py").write_text(source.replace("self.count += 1", "require(self.count < 5); self.count += 1"))
     result = quorate("shrink", walk, "--model", "fixed.py", "--output", walk)
     assert result.exit_code == 0
     assert result.stdout.startswith("walk.json: fixed: ")

@@ -73,10 +73,10 @@ def test_migration_inserts_newly_required_steps(quorate: Quorate, kept: Path, ch
 
 def test_failed_migration_leaves_the_file_unchanged(quorate: Quorate, kept: Path, change: Change) -> None:
     before = kept.read_bytes()
-    change({"Ask": "Request", "return Answer.YES": "return Answer.NO"})
+    change({"@action\n    def stand": "def stand"})
     result = quorate("traces", "update", "traces", "--model", "votes.py")
     assert result.exit_code == 2
-    assert mentions(result.stdout, "failed", "stale: ", 3)
+    assert mentions(result.stdout, "failed", "stale: ", "stand")
     assert kept.read_bytes() == before
 
 

@@ -18,7 +18,7 @@ from ....traces import Recording, Replay, Replayed, Source, open_recording, reco
 from ....traces import replay as follow
 from ....traces.similarity import describe_missing_name
 from ...frontend import compile_model
-from ...ir.roles import ParameterRole, classify_parameters, protocol_constants
+from ...ir.roles import ParameterRole, classify_parameters, counter_limits, protocol_constants
 from ...loading.trace_matching import with_recorded_proofs
 from ...nodes.lifetime import closing_nodes
 from ...reduction.abstraction import with_capacity
@@ -76,7 +76,8 @@ def list_constants(protocol: Protocol) -> dict[str, object]:
     """Return the values of the parameters that define a protocol, as opposed to those that bound its search."""
     if is_external(protocol):
         return {}
-    names = protocol_constants(compile_model(protocol)) - protocol._clusters.keys()
+    program = compile_model(protocol)
+    names = protocol_constants(program) - counter_limits(program) - protocol._clusters.keys()
     values = without_derived(type(protocol), protocol.parameters)
     return {name: value for name, value in values.items() if name in names}
 

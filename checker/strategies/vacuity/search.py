@@ -169,12 +169,12 @@ class WitnessSearch:
         line = f"it is set at {_describe_place(setters[0])}"
         advice = "declare a witness with @vacuous_unless"
         if not is_decided and any(map(self._assignments.may_have_run, needed)):
-            cause = f"none of the runs that were tried got there; {line}; to decide it, {advice}"
-            return describe_vacuous(name, f"may be vacuous: it can fail only after {events}, but {cause}")
-        text = f"is vacuous: it can fail only after {events}, but no run got there; {line}"
+            cause = f"none of the runs that were tried got there (to decide it, {advice})"
+            return describe_vacuous(name, f"may be vacuous: it can fail only after {events}, but {cause}; {line}")
+        cause = "no run got there"
         if self._relevance[name].may_be_forbidden.intersection(needed):
-            text += f". This may be a false alarm: if that is an error which must never occur, {advice}"
-        return describe_vacuous(name, text)
+            cause += f" (this may be a false alarm: if that is an error which must never occur, {advice})"
+        return describe_vacuous(name, f"is vacuous: it can fail only after {events}, but {cause}; {line}")
 
 
 def _describe_event(witness: DerivedWitness) -> str:

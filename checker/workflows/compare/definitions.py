@@ -81,8 +81,8 @@ class Definitions:
                 yield (kind, each.name), _Definition((each.between_crashes, *map(self._function, names)), names)
         predicates = {each.name: each.function for each in program.temporal}
         for name, declared in temporal_declarations(program.cls).items():
-            names = tuple(predicates[each] for each in (name, declared.premise) if each in predicates)
-            yield ("property", name), _Definition((declared.operator, *map(self._function, names)), names)
+            parts = tuple(predicates[part] for part in (name, declared.premise) if part in predicates)
+            yield ("property", name), _Definition((declared.operator, *map(self._function, parts)), parts)
         for _, conditions in fairness_settings(program.cls):
             for condition in conditions if isinstance(conditions, tuple) else (conditions,):
                 yield ("assumption", str(condition)), _Definition(())

@@ -47,7 +47,7 @@ class Difference(NamedTuple):
 class BehaviourSample:
     """States of the original each with its successors. They include wider bounds if the check `raises_bounds`."""
 
-    def __init__(self, program: Program, protocol: Protocol, *, raises_bounds: bool) -> None:
+    def __init__(self, program: Program, protocol: Protocol, *, raises_bounds: bool = True) -> None:
         self._graphs = [_Graph(protocol)]
         if not raises_bounds:
             return
