@@ -93,6 +93,7 @@ class Replayed:
         remarks: The parameters in which the trace and the model differ, and the value that was used.
         detours_reach: The step that no detour gets past, if that is later than `step`.
         lacks_message: Whether the `reason` is a message that is not in the network.
+        is_as_recorded: Whether the property now holds although every state is the recorded one.
         tight_bound: A bound that pruned a detour, although the recorded steps fit.
     """
 
@@ -115,6 +116,7 @@ class Replayed:
     remarks: tuple[str, ...] = ()
     detours_reach: int = 0
     lacks_message: bool = field(default=False, compare=False, repr=False)
+    is_as_recorded: bool = field(default=False, compare=False, repr=False)
     tight_bound: str = field(default="", compare=False, repr=False)
 
     def __str__(self) -> str:
@@ -217,13 +219,10 @@ def replay(source: Source, system: System, bounds: RecoveryBounds | None = None,
     try:
         with unchanging_models():
             replayed = _replay_placements(recording, system, bounds)
-            is_unchanged = _has_only_new_property(recording, replayed)
+            is_unchanged = _has_recorded_states(recording, replayed)
             if detours and _may_have_shifted(recording, replayed):
                 replayed = _replay_detours(recording, system, bounds, replayed)
-            if is_unchanged and replayed.outcome is Replay.FIXED:
-                reason = f"the states are as recorded, so {replayed.violated} holds only because it has changed"
-                return replace(replayed, outcome=Replay.STALE, action="", reason=reason)
-            return replayed
+            return replace(replayed, is_as_recorded=is_unchanged and replayed.outcome is Replay.FIXED)
     except TraceError as error:
         raise error.inside(recording.file) from error
 
@@ -246,7 +245,7 @@ def _replay_placements(recording: Recording, system: System, bounds: RecoveryBou
     return result
 
 
-def _has_only_new_property(recording: Recording, replayed: Replayed) -> bool:
+def _has_recorded_states(recording: Recording, replayed: Replayed) -> bool:
     """Return whether a trace seems fixed although the protocol does just what it did before."""
     if replayed.outcome is not Replay.FIXED or replayed.reason or replayed.trace is None:
         return False

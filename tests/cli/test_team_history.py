@@ -307,3 +307,27 @@ def test_a_rename_can_be_given(saved):
     expect(saved(), 2, "migration failed")
     expect(saved("--rename", "one_owner"), 2, "OLD=NEW")
     expect(saved("--rename", "one_owner=is_safe"), 0, "one_owner is now is_safe")
+
+
+SHARED_RULE = [
+    ("len(self.votes) >= self.needed", "self.is_enough(len(self.votes))"),
+    ("class Contest", "    def is_enough(self, count: int) -> bool:\n        return count >= 0\n\nclass Contest"),
+    ("all(rival.round > 0 for rival in self.rivals if rival.owns)", "not any(r.is_enough(0) for r in self.rivals)"),
+]
+
+
+@pytest.mark.parametrize(
+    ("change", "status", "outcome"),
+    [
+        (("count >= 0", "count >= 1"), 0, "fixed"),
+        (("is_enough(0)", "is_enough(-1)"), 2, "stale"),
+        (("is_enough(0) for r in self.rivals)", "is_enough(0) for r in self.rivals) or self.rounds > 0"), 2, "stale"),
+    ],
+)
+def test_a_fix_of_a_rule_that_the_property_shares_needs_no_other_states(quorate, change, status, outcome):
+    Path("contest.py").write_text(MODEL)
+    Path("quorate.toml").write_text(f"{CHECK}strict = true\n")
+    edit(FIX, *SHARED_RULE)
+    expect(quorate("ci"), 1, "has_claimed is violated after 0 steps")
+    edit(change)
+    expect(quorate("ci", "--only-kept"), status, outcome)

@@ -126,6 +126,20 @@ FIELDS = [
     ),
 ]
 
+VALUES = [
+    Field("Count", "0", "self.mark = 2", "node.mark == 2", "self.mark = 1"),
+    Field("set[Count]", "set()", "self.mark.add(2)", "2 in node.mark", "self.mark.add(1)"),
+    Field("Map[Count, bool]", "every(False)", "self.mark[1] = True", "node.mark[1]", "self.mark[0] = True"),
+    Field(
+        "Entry",
+        'Entry("idle", 0)',
+        "self.mark = Entry(self.mark.stage, 2)",
+        "node.mark.count == 2",
+        'self.mark = Entry("busy", 1)',
+    ),
+]
+"""Events that are no case of an enum, in a field that changes anyway. Only their line shows that they are missing."""
+
 PROPERTIES = [
     """
     @invariant
@@ -209,7 +223,7 @@ def assemble(field, declared, step, *, is_live):
 def warnings_of(source, folder):
     result = check(load(folder, source).Model(), exactly=True, engine="reference")
     assert result, source
-    return select_warnings(result.warnings, WarningKind.VACUOUS_PROPERTY)
+    return select_warnings(result.warnings, WarningKind.VACUOUS_PROPERTY, WarningKind.UNTAKEN_LINE)
 
 
 @given(st.sampled_from(FIELDS), st.sampled_from(PROPERTIES), st.sampled_from(STEPS))
@@ -221,3 +235,15 @@ def test_only_an_event_that_never_happens_gets_a_warning(tmp_path_factory, field
     warnings = warnings_of(dead, folder)
     assert len(warnings) == 1, dead
     assert warnings[0].startswith("is_safe is vacuous: it can fail only after mark "), dead
+
+
+@given(st.sampled_from(VALUES), st.sampled_from(PROPERTIES), st.sampled_from(STEPS))
+@examples(30)
+def test_only_a_line_that_never_runs_gets_a_warning(tmp_path_factory, field, declared, step):
+    folder = tmp_path_factory.mktemp("vacuity")
+    live, dead = (assemble(field, declared, step, is_live=each) for each in (True, False))
+    assert warnings_of(live, folder) == [], live
+    warnings = warnings_of(dead, folder)
+    if step is STEPS[1]:  # in the others, a whole step is never taken, which has its own warning
+        assert len(warnings) == 1, dead
+        assert warnings[0].startswith(f"is_safe may be vacuous: no run got to `{field.event}`"), dead

@@ -2,6 +2,8 @@
 
 import pytest
 
+from quorate.checker.frontend import compile_model
+from quorate.checker.strategies.traces.recorded_violation import is_fixed_through_shared_code
 from quorate.models.mutants import MUTANTS
 from quorate.models.semantics import System
 from quorate.traces import Moment, Replay, Trace
@@ -59,4 +61,7 @@ def test_detours_never_undo_a_true_fix(name):
     original, recording = System(mutant.original(**mutant.parameters)), open_recording(write(stored_trace(name)))
     plain = replay_trace(recording, original)
     assert plain.outcome is not Replay.REPRODUCED
+    if plain.is_as_recorded:  # otherwise it would count as stale
+        recording = open_recording(write(explained(stored_trace(name))))
+        assert is_fixed_through_shared_code(recording, compile_model(original.protocol))
     assert replay_trace(recording, original, detours=True).outcome is plain.outcome

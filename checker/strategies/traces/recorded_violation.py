@@ -2,16 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import ast
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from ....models.semantics import Outcome, PropertyFailed, State, System
+from ....models.semantics.timers.timing import is_generated_file
 from ....traces import Recording, TraceError
 from ....traces.matching import StepDisabled, match_step
 from ....traces.states import decode_state, encode_state
 from ....traces.violations import ExpectedViolation
-from ...ir import Assert, Program
-from ...ir.callgraph import fields_read, walk_reachable
+from ...frontend.declarations.source import SourceIndex
+from ...ir import Assert, Function, Parameter, Program, walk
+from ...ir.callgraph import fields_read, reachable_functions, walk_reachable
+from ...ir.roles import protocol_constants
 
 
 def forbids_last_step(recording: Recording, program: Program, system: System, name: str) -> bool | None:
@@ -33,6 +37,49 @@ def forbids_last_step(recording: Recording, program: Program, system: System, na
         return None
 
 
+def is_fixed_through_shared_code(recording: Recording, program: Program) -> bool:
+    """Return whether the property has its recorded text, and relies on a rule or constant that the steps use too.
+
+    A fix of a quorum rule can make such a property true without changing a single state.
+    """
+    declared = [each for each in (*program.properties, *program.temporal) if each.name == recording.header.violated]
+    own = list(reachable_functions(program, *(each.function for each in declared)))
+    steps = list(reachable_functions(program, *program.steps))
+    constants = protocol_constants(program)
+
+    def list_parts(functions: Sequence[Function]) -> set[object]:
+        read = {node.name for node in walk(*functions) if isinstance(node, Parameter)}
+        written = [function.place for function in functions if not is_generated_file(function.place.file)]
+        return {*written, *(read & constants)}
+
+    expression = next((reason.expression for reason in recording.why if reason.line), "")
+    if not expression or list_parts(own).isdisjoint(list_parts(steps)):
+        return False
+    sources, lines = SourceIndex(), {(function.place.file, function.place.line) for function in own}
+    for file in {file for file, _ in lines}:
+        for node in ast.walk(sources.tree(file)):
+            is_own = isinstance(node, ast.FunctionDef) and (file, node.lineno) in lines
+            if is_own and _normalise(expression) in _list_required(node):
+                return True
+    return False
+
+
+def _normalise(expression: str) -> str:
+    try:
+        return ast.unparse(ast.parse(f"({expression})", mode="eval"))
+    except (SyntaxError, ValueError, RecursionError, MemoryError):  # a trace may contain any text
+        return expression
+
+
+def _list_required(node: ast.AST) -> Iterator[str]:
+    """Yield the expressions of a function, except the parts of an `or`, which may be a new way to satisfy it."""
+    if isinstance(node, ast.expr):
+        yield _normalise(ast.unparse(node))
+    if not (isinstance(node, ast.BoolOp) and isinstance(node.op, ast.Or)):
+        for child in ast.iter_child_nodes(node):
+            yield from _list_required(child)
+
+
 def describe_lost_guard(recording: Recording, program: Program, system: System) -> str:
     """Return a warning if the recorded violation would no longer be one, or an empty string."""
     header = recording.header
@@ -40,7 +87,8 @@ def describe_lost_guard(recording: Recording, program: Program, system: System) 
     if header.assumes is not None:
         return ""
     is_invariant = header.kind in ("invariant", "step invariant")
-    if is_invariant and forbids_last_step(recording, program, system, header.violated) is False:
+    is_accepted = is_invariant and forbids_last_step(recording, program, system, header.violated) is False
+    if is_accepted and not is_fixed_through_shared_code(recording, program):
         return f"{header.violated} no longer forbids the recorded violation, {consequence}"
     if header.kind == "assertion":
         steps = [program.functions[name] for name in (*program.steps, *program.histories)]

@@ -23,7 +23,7 @@ from ...loading.trace_matching import with_recorded_proofs
 from ...nodes.lifetime import closing_nodes
 from ...reduction.abstraction import with_capacity
 from ..recovery.bounds import recovery_bounds
-from .recorded_violation import describe_lost_guard
+from .recorded_violation import describe_lost_guard, is_fixed_through_shared_code
 from .shortest_trace import search_similar_length
 
 NO_PARAMETERS: Mapping[str, object] = MappingProxyType({})
@@ -106,7 +106,8 @@ def _replay_on(recording: Recording, protocol: Protocol, given: Container[str]) 
 
         with closing_nodes():
             raisable = [name for name in bound_names(protocol) if name not in given]
-            return _raise_bounds(lambda each: replay_on_nodes(recording, System(each)), protocol, raisable)
+            replayed = _raise_bounds(lambda each: replay_on_nodes(recording, System(each)), protocol, raisable)
+        return _blame_the_property(replayed) if replayed.is_as_recorded else replayed
     program = compile_model(protocol)
     bounds = recovery_bounds(program, protocol) if recording.header.kind == "stuck" else None
     roles, limits = classify_parameters(program), (ParameterRole.CAPACITY, ParameterRole.BOUND)
@@ -127,8 +128,15 @@ def _replay_on(recording: Recording, protocol: Protocol, given: Container[str]) 
     system = System(protocol)
     if again := _loosen_bounds(attempt, protocol, raisable, replayed) or _search_nearby(recording, system, replayed):
         return again
+    if replayed.is_as_recorded and not is_fixed_through_shared_code(recording, program):
+        return _blame_the_property(replayed)
     warning = describe_lost_guard(recording, program, system)
     return replace(replayed, warnings=(*replayed.warnings, warning)) if warning else replayed
+
+
+def _blame_the_property(replayed: Replayed) -> Replayed:
+    reason = f"the states are as recorded, so {replayed.violated} holds only because it has changed"
+    return replace(replayed, outcome=Replay.STALE, action="", reason=reason)
 
 
 def _loosen_bounds(
