@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from abc import ABC, abstractmethod
 from collections.abc import Hashable, Iterable, Sequence
+from functools import cached_property
 from typing import Any, NamedTuple
 
 from ...models.language.fields import StorageClass
@@ -52,7 +53,10 @@ class PlainReader(StateReader):
 
     def __init__(self, system: System) -> None:
         self._system = system
-        self._real_fields = list_real_shared_fields(system)
+
+    @cached_property
+    def _real_fields(self) -> list[int]:
+        return list_real_shared_fields(self._system)
 
     def decode(self, stored: State) -> State:
         return stored

@@ -14,7 +14,7 @@ MODEL = '''\
 from __future__ import annotations
 from typing import Annotated
 from quorate.models.language import *
-import limits
+import numbering
 
 Number = Annotated[int, Range(0, "top")]
 
@@ -56,7 +56,7 @@ class Desk(Process):
     def on_serve(self, m: Serve) -> None:
         require(
             not m.ticket.is_blank()  # mutate: harmless
-            and limits.is_valid(m.ticket.number)
+            and numbering.is_valid(m.ticket.number)
         )
         self.\u00b5_busy = False
 
@@ -94,7 +94,7 @@ class Careful(Desk):
 
 @pytest.fixture(autouse=True)
 def files(folder):
-    for name, text in {"office.py": MODEL, "limits.py": LIMITS, "careful.py": CHANGE}.items():
+    for name, text in {"office.py": MODEL, "numbering.py": LIMITS, "careful.py": CHANGE}.items():
         Path(name).write_text(text, encoding="utf-8")
 
 

@@ -40,7 +40,7 @@ class Counting(Protocol):
     term: Term = shared(0)
 
     @invariant
-    def is_small(self) -> bool:
+    def is_small(self) -> bool:  # pragma: no cover
         return self.term <= self.terms
 
 

@@ -34,16 +34,16 @@ _OWN_PROPERTY = {
 
 class Staged(mirror.Mirroring):
     @invariant
-    def known(self) -> bool:
+    def known(self) -> bool:  # pragma: no cover
         return True
 
     @invariant
-    def guarantee(self) -> bool:
+    def guarantee(self) -> bool:  # pragma: no cover
         return True
 
     @design_rule
     @invariant
-    def rule(self) -> bool:
+    def rule(self) -> bool:  # pragma: no cover
         return True
 
     @recovery_goal()

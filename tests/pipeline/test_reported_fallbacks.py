@@ -80,7 +80,7 @@ class Limited(Greeting):
 
 class Ranked(Greeting):
     @invariant
-    def has_first(self) -> bool:
+    def has_first(self) -> bool:  # pragma: no cover
         return any(rank(each.id) == 0 for each in self.greeters)
 
 

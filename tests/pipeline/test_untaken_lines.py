@@ -166,6 +166,8 @@ def test_a_warning_about_what_may_be_an_error_flag_says_so(tmp_path):
         ("all(n.rank <= 3 for n in self.nodes)", False),
         ("all(s.message.is_good or not s.message.is_good for s in self.sent(Note))", False),
         ("all(n.count <= 2 for n in self.nodes)", True),  # only at higher bounds
+        ("all(n.count < 20 for n in self.nodes)", True),
+        ("sum(n.is_bad for n in self.nodes) <= 5", True),
         (
             "not all(n.seat == Seat(2, True) and n.rank == 3 and n.count == 0 and n.chief == n.id for n in self.nodes)",
             True,

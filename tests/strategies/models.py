@@ -138,7 +138,7 @@ class Endless(Ladders):
     """A safe model whose bounds can always be raised."""
 
     @invariant
-    def low(self) -> bool:
+    def low(self) -> bool:  # pragma: no cover
         return self.up <= self.height
 
 

@@ -26,7 +26,7 @@ class Lift(Protocol):
         self.floor += 2
 
     @invariant
-    def above_ground(self) -> bool:
+    def above_ground(self) -> bool:  # pragma: no cover
         return self.floor >= 0
 
 

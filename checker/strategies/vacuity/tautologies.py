@@ -8,15 +8,20 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 
 from ....models.language import ModelError, Protocol
+from ....models.language.protocol import try_parameters
 from ....models.semantics import System
 from ....traces.show import format_source_path
 from ... import ir
 from ...core.results.vacuity import describe_vacuous
 from ...frontend.declarations.source import is_bundled_file
+from ...ir.callgraph import walk_reachable
+from ...ir.roles import ParameterRole, classify_parameters
 from .derivation import derive_witnesses
 from .lines import is_excused
 from .relevance import Relevance
 from .walks import list_initial_moments, widen
+
+MAX_BOUND, MAX_PROCESSES = 64, 7
 
 ENCODING_SECONDS, SOLVER_UNITS = 5.0, 1_000_000
 """The limits for one property. Without an answer there is no warning."""
@@ -38,12 +43,34 @@ def list_tautologies(program: ir.Program, given: System, names: Collection[str])
         relevance = Relevance(program, system, declared, derive_witnesses(program, system, declared))
         if relevance.fails_in_a_sample(initial) or is_excused(place.file, [place.line]):
             continue
-        if _cannot_fail(program, system.protocol, declared):
+        roomy = _beyond_thresholds(program, system.protocol, declared)
+        if roomy is not None and _cannot_fail(program, roomy, declared):
             where = f"{format_source_path(place.file)}:{place.line}"
-            yield describe_vacuous(
-                declared.name,
-                f"is vacuous: it cannot fail in any state that the types allow; look for a slip in it ({where})",
-            )
+            advice = "look for a slip in it, or mark its def line with # pragma: no cover"
+            finding = f"is vacuous: it cannot fail in any state that the types allow ({where}); {advice}"
+            yield describe_vacuous(declared.name, finding)
+
+
+def _beyond_thresholds(program: ir.Program, protocol: Protocol, declared: ir.Property) -> Protocol | None:
+    """Return the protocol with bounds above the numbers in a property, or None if those are too large to encode.
+
+    `count < 6` cannot fail while the bound of `count` is 3, but it is no tautology.
+    """
+    roles, numbers = classify_parameters(program), [0]
+    for node in walk_reachable(program, program.functions[declared.function]):
+        if isinstance(node, ir.Literal):
+            numbers.append(node.value if type(node.value) is int else 0)
+        elif isinstance(node, ir.Parameter) and roles.get(node.name) is ParameterRole.RULE:
+            numbers.append(protocol.parameters[node.name])
+    wanted = max(map(abs, numbers)) + 2
+    if wanted > MAX_BOUND:
+        return None
+    for name, role in roles.items():
+        value = min(wanted, MAX_PROCESSES) if role is ParameterRole.CLUSTER else wanted
+        is_single = role is ParameterRole.CLUSTER and protocol.parameters[name] == 1
+        if role is not ParameterRole.RULE and not is_single and protocol.parameters[name] < value:
+            protocol = try_parameters(protocol, {name: value}) or protocol
+    return protocol
 
 
 def _cannot_fail(program: ir.Program, protocol: Protocol, declared: ir.Property) -> bool:

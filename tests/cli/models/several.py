@@ -18,7 +18,7 @@ class Left(Protocol):
         self.at = 1
 
     @invariant
-    def near(self) -> bool:
+    def near(self) -> bool:  # pragma: no cover
         """One step away at most."""
         return self.at < 2
 
