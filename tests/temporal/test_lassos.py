@@ -94,7 +94,7 @@ class Jumping(Dial):
         (LoopingDial, Replay.REPRODUCED),
         (Remembering, Replay.REPRODUCED),
         (NoReset, Replay.FIXED),
-        (Satisfied, Replay.FIXED),
+        (Satisfied, Replay.STALE),
         (Jumping, Replay.FIXED),
         (Counting, Replay.STALE),
         (Blinkers, Replay.STALE),
