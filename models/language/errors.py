@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-import ast
 import inspect
 import linecache
 from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
+
+from .class_source import line_of_attribute
 
 
 @dataclass(frozen=True)
@@ -42,29 +43,9 @@ def place_of_attribute(cls: type, name: str) -> Place | None:
     owner = next(base for base in cls.__mro__ if name in vars(base))
     with suppress(OSError, TypeError, SyntaxError):
         lines, first = inspect.getsourcelines(owner)
-        # A nested class is indented, and its strings need not be.
-        wrapper = "if True:\n" if lines[0][0].isspace() else "\n"
-        definition = next(
-            node for node in ast.walk(ast.parse(wrapper + "".join(lines))) if isinstance(node, ast.ClassDef)
-        )
-        if assignment := find_assignment(definition, name):
-            return Place(inspect.getsourcefile(owner) or "", first + assignment.lineno - 2)
+        if (offset := line_of_attribute("".join(lines), name)) is not None:
+            return Place(inspect.getsourcefile(owner) or "", first + offset)
     return None
-
-
-def find_assignment(definition: ast.ClassDef, name: str) -> ast.stmt | None:
-    """Return the last statement of a class that declares an attribute, even inside an `if`."""
-    found, pending = None, list[ast.AST](definition.body)
-    while pending:
-        node = pending.pop(0)
-        if isinstance(node, ast.Assign | ast.AnnAssign):
-            targets = node.targets if isinstance(node, ast.Assign) else [node.target]
-            names = [part.id for target in targets for part in ast.walk(target) if isinstance(part, ast.Name)]
-            if name in names:
-                found = node
-        elif not isinstance(node, ast.FunctionDef | ast.ClassDef):
-            pending[:0] = ast.iter_child_nodes(node)
-    return found
 
 
 def suggest_names(name: str, known: list[str]) -> str:

@@ -13,7 +13,7 @@ from types import FunctionType
 
 from ....models.language import Crash, ModelError, Place, Process, Protocol
 from ....models.language.aliases import is_bundled, rewrite
-from ....models.language.errors import find_assignment
+from ....models.language.class_source import find_assignment
 from ....models.language.fields import FieldDeclaration, StorageClass
 from ....models.language.loops import forget_loops
 from ....models.language.protocol import cluster_classes, source_class, substituted_processes
