@@ -251,6 +251,7 @@ def test_generated_project_passes_and_catches_a_bug(quorate: Quorate, folder: Pa
     (folder / "protocol" / "conftest.py").unlink()
     assert quorate("ci").exit_code == 0
     candidate = folder / GENERATED_FILES[1]
-    rule = "super().is_up_to_date(m) and m.last_index >= self.last_index()"
+    rule = "super().is_up_to_date(m) and m.last_term < m.term"
+    assert rule in candidate.read_text()
     candidate.write_text(candidate.read_text().replace(rule, "True"))
     assert quorate("ci").exit_code == 1

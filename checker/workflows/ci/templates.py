@@ -35,11 +35,11 @@ from quorate.models.raft import RequestVote, Server
 
 
 class CautiousServer(Server):
-    """A server that never votes for a candidate with a shorter log, regardless of terms."""
+    """A server that never votes for a candidate whose log claims an entry of the term that it stands for."""
 
     def is_up_to_date(self, m: RequestVote) -> bool:
-        """Add a length check to the paper's rule. Return True instead to see `quorate ci` fail."""
-        return super().is_up_to_date(m) and m.last_index >= self.last_index()
+        """Add a sanity check to the paper's rule. Return True instead to see `quorate ci` fail."""
+        return super().is_up_to_date(m) and m.last_term < m.term
 '''
 
 _TEST = '''\
