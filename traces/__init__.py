@@ -8,7 +8,8 @@ from .migration import retrace
 from .moments import ASSUMED, Moment, Reason
 from .naming import name_of
 from .network_usage import needs
-from .replay import Replay, Replayed, replay, stale
+from .replay import replay
+from .replayed import Replay, Replayed, stale
 from .trace import Trace
 from .verify import DoesNotReplay, verify
 from .violations import explained

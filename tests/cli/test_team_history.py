@@ -213,6 +213,7 @@ def test_a_replay_takes_constants_from_its_check(quorate, saved):
         "with arbiters=1 from the trace, where the check has arbiters=2",
     )
     expect(quorate("ci", "--only-kept"), 0, "fixed", *used)
+    expect(quorate("ci", "--only-kept", "--strict"), 2, "with its own cluster sizes")
     expect(quorate("replay", "traces/contest", "--model", "contest.py"), 1, "needed=1 from the trace", "needed=2")
     Path("quorate.toml").write_text(f"{CHECK}parameters = {{ needed = 1 }}\n")
     expect(quorate("ci", "--only-kept"), 1, "reproduced")
@@ -331,3 +332,12 @@ def test_a_fix_of_a_rule_that_the_property_shares_needs_no_other_states(quorate,
     expect(quorate("ci"), 1, "has_claimed is violated after 0 steps")
     edit(change)
     expect(quorate("ci", "--only-kept"), status, outcome)
+
+
+def test_a_fix_by_a_constant_alone_passes_a_strict_check(quorate):
+    Path("contest.py").write_text(MODEL)
+    Path("quorate.toml").write_text(f"{CHECK}strict = true\n")
+    edit(FIX, ("cluster(1)", "cluster(2)"))
+    expect(quorate("ci"), 1, "one_owner is violated")
+    edit(("needed: int = 1", "needed: int = 2"))
+    expect(quorate("ci"), 0, "fixed", "with needed=2")

@@ -69,6 +69,12 @@ def replay(
     if missing and replayed.outcome is not Replay.REPRODUCED:
         new = [name for name in protocol.parameters if name not in recorded]
         return stale(recording, describe_missing_name(model.__name__, "parameter", missing[0], new))
+    if replayed.outcome is Replay.FIXED and checked is not None and _mixes_designs(own, protocol, checked):
+        warning = (
+            "it was replayed with the constants of the check, but with its own cluster sizes, so it may stop for that "
+            "reason alone; undo the fix and save the trace again, or remove it"
+        )
+        replayed = replace(replayed, warnings=(*replayed.warnings, warning))
     return replace(replayed, remarks=(*_describe_parameters(own, protocol, checked), *replayed.remarks))
 
 
@@ -80,6 +86,13 @@ def list_constants(protocol: Protocol) -> dict[str, object]:
     names = protocol_constants(program) - counter_limits(program) - protocol._clusters.keys()
     values = without_derived(type(protocol), protocol.parameters)
     return {name: value for name, value in values.items() if name in names}
+
+
+def _mixes_designs(recorded: Mapping[str, object], used: Protocol, checked: Protocol) -> bool:
+    """Return whether a new constant meets a cluster of another size, as when a quorum of two meets one server."""
+    constants = list_constants(checked)
+    has_new_constant = any(used.parameters[name] != value for name, value in recorded.items() if name in constants)
+    return has_new_constant and any(used.parameters[name] != checked.parameters[name] for name in checked._clusters)
 
 
 def _describe_parameters(recorded: Mapping[str, object], used: Protocol, checked: Protocol | None) -> Iterator[str]:
@@ -126,7 +139,7 @@ def _replay_on(recording: Recording, protocol: Protocol, given: Container[str]) 
     if replayed.outcome is not Replay.FIXED:
         return replayed
     system = System(protocol)
-    if again := _loosen_bounds(attempt, protocol, raisable, replayed) or _search_nearby(recording, system, replayed):
+    if again := _search_nearby(recording, system, replayed):
         return again
     if replayed.is_as_recorded and not is_fixed_through_shared_code(recording, program):
         return _blame_the_property(replayed)
@@ -137,28 +150,6 @@ def _replay_on(recording: Recording, protocol: Protocol, given: Container[str]) 
 def _blame_the_property(replayed: Replayed) -> Replayed:
     reason = f"the states are as recorded, so {replayed.violated} holds only because it has changed"
     return replace(replayed, outcome=Replay.STALE, action="", reason=reason)
-
-
-def _loosen_bounds(
-    attempt: Callable[[Protocol], Replayed], protocol: Protocol, raisable: Container[str], fixed: Replayed
-) -> Replayed | None:
-    """Return a reproduction at the higher bounds that the detours of a seemingly fixed trace need, if there is one."""
-    replayed, raised = fixed, dict(fixed.raised)
-    for _ in range(MAX_BOUND_INCREASES):
-        bound = replayed.tight_bound or replayed.cut_by
-        if bound not in raisable:
-            break
-        raised[bound] = protocol.parameters[bound] + 1
-        if (larger := try_parameters(protocol, {bound: raised[bound]})) is None:
-            break
-        protocol = larger
-        try:
-            replayed = attempt(protocol)
-        except ModelError:  # the model need not support these bounds
-            break
-        if replayed.outcome is Replay.REPRODUCED:
-            return replace(replayed, raised=raised)
-    return None
 
 
 def _search_nearby(recording: Recording, system: System, fixed: Replayed) -> Replayed | None:
@@ -177,14 +168,25 @@ def _search_nearby(recording: Recording, system: System, fixed: Replayed) -> Rep
 
 
 def _raise_bounds(attempt: Callable[[Protocol], Replayed], protocol: Protocol, raisable: Container[str]) -> Replayed:
-    """Replay a trace, raising bounds that prune its steps: a change that merely sends more messages is not a fix."""
+    """Replay a trace, raising bounds that prune its steps: a change that merely sends more messages is not a fix.
+
+    Bounds that prune only detours are raised too, but they count only if they reproduce the violation.
+    """
     replayed, raised = attempt(protocol), {}
+    fixed: Replayed | None = None
     for _ in range(MAX_BOUND_INCREASES):
-        if (bound := replayed.cut_by) not in raisable:
+        if fixed is None and replayed.outcome is Replay.FIXED:
+            fixed = replayed
+        if (bound := replayed.cut_by or replayed.tight_bound) not in raisable:
             break
         raised[bound] = protocol.parameters[bound] + 1
         if (larger := try_parameters(protocol, {bound: raised[bound]})) is None:
             break
         protocol = larger
-        replayed = replace(attempt(protocol), raised=dict(raised))
-    return replayed
+        try:
+            replayed = replace(attempt(protocol), raised=dict(raised))
+        except ModelError:
+            if fixed is None:
+                raise
+            break  # the model need not support the bounds of a detour
+    return replayed if fixed is None or replayed.outcome is Replay.REPRODUCED else fixed

@@ -43,11 +43,10 @@ class Reads(NamedTuple):
 
 
 class Effect(NamedTuple):
-    """An assignment, send or assertion, the `block` that has it, and the type of its function's `self`."""
+    """An assignment, send or assertion, and the `block` that has it."""
 
     statement: ir.Stmt
     block: tuple[ir.Stmt, ...]
-    owner: ir.Type | None
 
     @property
     def line(self) -> Line:
@@ -71,12 +70,11 @@ class Effects:
         """The effects in source order."""
         effects: list[Effect] = []
         for name in self._functions:  # grows while it is read
-            function = self._program.functions[name]
-            effects += self._visit(function.body, function.owner)
+            effects += self._visit(self._program.functions[name].body)
         own = [effect for effect in effects if not is_bundled_file(effect.line[0])]
         return sorted(own, key=lambda effect: effect.line)
 
-    def _visit(self, block: tuple[ir.Stmt, ...], owner: ir.Type | None) -> Iterator[Effect]:
+    def _visit(self, block: tuple[ir.Stmt, ...]) -> Iterator[Effect]:
         if any(map(always_stops, block)):
             return
         for statement in block:
@@ -86,14 +84,14 @@ class Effects:
             elif isinstance(statement, ir.Require) and _is_switch(statement.condition):
                 return
             elif isinstance(statement, ir.If):
-                yield from self._visit(statement.then, owner)
-                yield from self._visit(statement.other, owner)
+                yield from self._visit(statement.then)
+                yield from self._visit(statement.other)
             elif isinstance(statement, ir.For):
-                yield from self._visit(statement.body, owner)
+                yield from self._visit(statement.body)
             else:
                 self._functions += [name for name in direct_callees(statement) if name not in self._functions]
                 if isinstance(statement, ir.Assign | ir.Send | ir.Broadcast | ir.Assert):
-                    yield Effect(statement, block, owner)
+                    yield Effect(statement, block)
 
     def source_of(self, effect: Effect) -> str:
         """Return the code of an effect, or an empty string if it is generated or marked as not meant to run."""
