@@ -99,6 +99,15 @@ def test_saving_keeps_every_line_of_the_file(content, folder, run):
     assert (again["outcome"], again["inferred"], (folder / "own.py").read_bytes()) == ("proved", None, saved)
 
 
+def test_a_name_that_the_encoding_lacks_is_reported(folder, quorate):
+    # Python reads the micro sign as a Greek letter, which Latin-1 does not have.
+    content = f"# coding: latin-1\n{RELAY}".replace("shipped", "\xb5_shipped").encode("latin-1")
+    (folder / "own.py").write_bytes(content)
+    result = quorate("prove", "own.py", "--save-lemmas", *UNHURRIED)
+    assert all(part in result.stderr for part in ("iso-8859-1", "U+03BC", "UTF-8")), result.output
+    assert (folder / "own.py").read_bytes() == content
+
+
 def test_saving_again_comments_out_a_lemma_that_has_become_false(folder, run):
     file = folder / "own.py"
     file.write_text(RELAY)
