@@ -160,7 +160,9 @@ def test_result_does_not_depend_on_the_number_of_threads(process):
     model = Mirroring.with_process(process)()
     alone, beside = (check_for(model, properties=["catches_up"], threads=threads) for threads in (1, 2))
     assert (alone.verdict, alone.recovery) == (beside.verdict, beside.recovery)
-    assert alone.recovery[0].sampled > 0
+    (report,) = alone.recovery
+    assert report.parameters != model.parameters  # more runs than the initial search took part
+    assert (report.sampled > 0) == (alone.verdict == "holds")
 
 
 @pytest.mark.parametrize("number", [signal.SIGKILL, signal.SIGTERM])

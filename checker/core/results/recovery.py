@@ -21,7 +21,7 @@ class RecoveryResult:
     exhaustive: bool = False
     """Whether every reachable state within these bounds can recover."""
     sampled: int = 0
-    """The further start states, taken from random walks and unfinished searches at higher bounds."""
+    """The further start states, from random walks and unfinished searches at higher bounds. 0 if one is stuck."""
     undecided: int = 0
     """The start states whose search ran out of budget."""
     certain: bool | None = None

@@ -96,7 +96,8 @@ class StuckSearch:
         name, trace = self._name, self._as_stuck(found.detail.found)
         assert found.result is not None
         is_shortest = found.result.violations[0].shortest
-        result = self._summarise(initial, outcomes)
+        # A violation ends the other runs wherever they happen to be, so their counts would vary with the load.
+        result = self._summarise(initial, outcomes[:1])
         result = replace(result, parameters=dict(trace.system.protocol.parameters), reason=f"{name} is violated")
         result = replace(result, properties={}, stop_reason=StopReason.VIOLATION, interrupted=False)
         return decide(result.with_violations([Violation(name, "stuck", trace, is_shortest)]))
