@@ -30,19 +30,24 @@ class ProcessValidator:
     """Computes the transitions of one process that explain its events.
 
     Attributes:
+        initial: Its first state, for each way in which the model starts it.
         candidates: The states that the process may be in now.
         uncertain: Messages that only some candidates have sent.
         step_counts: Number of logged calls of each method.
     """
 
-    def __init__(self, signature: ProcessSignature, executor: ProcessExecutor, messages: MessageIndex) -> None:
+    def __init__(
+        self, signature: ProcessSignature, executor: ProcessExecutor, messages: MessageIndex, starts: Iterable[Locals]
+    ) -> None:
         self.who = signature.who
         self.signature = signature
         self.executor = executor
         self.messages = messages
-        self.initial = LocalState(signature.shape.initial)
-        self.candidates = [self.initial]
+        self.initial = {fields: LocalState(fields) for fields in starts}
+        self.candidates = list(self.initial.values())
         self.last_step: LogStep | None = None
+        self.first_step: LogStep | None = None
+        """The earliest step, if it may have told initial states apart."""
         self.uncertain: set[Packet] = set()
         self.step_counts: Counter[str] = Counter()
 
@@ -54,18 +59,25 @@ class ProcessValidator:
             step = step.previous
 
     def begin(self, event: Begins) -> None:
-        """Replace the initial state. Raises `ModelError` if the process has already moved."""
-        transitions = [transition for step in self.history() for transition in step.transitions]
+        """Replace fields of the initial states. Raises `ModelError` if the process has already moved."""
+        transitions = [transition for step in self.history() for transition in step.transitions][::-1]
         if self.step_counts or any(transition.moves for transition in transitions):
             raise ModelError(
                 "late-beginning",
                 f"{self.who!r} begins after it has taken steps",
                 instead="put Begins before the other events of the process",
             )
-        defaults = zip(self.signature.field_index, self.signature.shape.initial, strict=True)
-        fields = freeze_value(tuple(event.fields.get(name, default) for name, default in defaults))
-        for state in (self.initial, *(transition.after for transition in transitions)):
-            state.fields = fields
+        for given, state in self.initial.items():
+            named = zip(self.signature.field_index, given, strict=True)
+            state.fields = freeze_value(tuple(event.fields.get(name, value) for name, value in named))
+        for transition in transitions:
+            transition.after.fields = transition.before.fields
+
+    def may_start(self, state: LocalState) -> bool:
+        """Return whether the events so far allow an initial state."""
+        if self.first_step is None:
+            return True
+        return any(transition.before is state for transition in self.first_step.viable)
 
     def satisfies(self, state: LocalState, event: Looks | Sent) -> bool:
         """Return whether a state has the logged fields, or has just sent the logged message."""

@@ -52,19 +52,20 @@ class LogSystem:
             if isinstance(fault, Crash):
                 self._crash_limits[fault] = self._crash_limits.get(fault, 0) + literal_limit(fault.times, shape)
 
-    def initial_state(self) -> GlobalState:
-        """Return the model's first initial state. Raises `ModelError` if there is none."""
+    def initial_states(self) -> list[GlobalState]:
+        """Return the model's first initial state for each way to start its processes. Raises `ModelError` if none."""
         shape = self._shape
-        shared = shape.initial
-        if shape.initials:
-            starts = (
-                each for step, each in System(shape.protocol).attempts(None) if step.faulty == self._messages.faulty
-            )
-            outcome = next((each for each in starts if isinstance(each, Outcome)), None)
-            if outcome is None:
-                raise ModelError("failed-model", "the model has no initial state", instead="fix its @initial methods")
-            shared = outcome.state.shared
-        return GlobalState(tuple(shape.shapes[who.cluster].initial for who in shape.refs), shared, NetworkState({}))
+        if not shape.initials:
+            defaults = tuple(shape.shapes[who.cluster].initial for who in shape.refs)
+            return [GlobalState(defaults, shape.initial, NetworkState({}))]
+        states: dict[tuple[Locals, ...], GlobalState] = {}
+        for step, tried in System(shape.protocol).attempts(None):
+            if step.faulty == self._messages.faulty and isinstance(tried, Outcome):
+                processes = tried.state.processes
+                states.setdefault(processes, GlobalState(processes, tried.state.shared, NetworkState({})))
+        if not states:
+            raise ModelError("failed-model", "the model has no initial state", instead="fix its @initial methods")
+        return list(states.values())
 
     def start(self, base: GlobalState, overrides: Mapping[Ref[Any], Locals]) -> GlobalState | Mismatch:
         """Replace the fields of some processes, and check the resulting start state."""

@@ -78,11 +78,15 @@ class LogValidator:
             p.id: ProcessExecutor(p, shape, messages, self.tracer, self.hearing)
             for p in View(shape, lambda state: frozenset(), lambda state: frozenset()).processes
         }
-        self.processes = {who: ProcessValidator(self.signatures[who], executors[who], messages) for who in shape.refs}
         network = create_network(shape, is_live and not every_state)
         self.monitor = PropertyMonitor(shape, network, messages, every_state) if properties else None
         self.system = LogSystem(shape, network, self.monitor, messages, executors)
-        self.search = WitnessSearch(self.system)
+        starts = self.system.initial_states()
+        self.processes = {}
+        for number, who in enumerate(shape.refs):
+            fields = (start.processes[number] for start in starts)
+            self.processes[who] = ProcessValidator(self.signatures[who], executors[who], messages, fields)
+        self.search = WitnessSearch(self.system, self.processes, starts)
         self.compared: defaultdict[str, set[str]] = defaultdict(set)
         self.was_ambiguous = False
         self.position = _NO_POSITION
@@ -114,11 +118,13 @@ class LogValidator:
             self.compared[event.message.__name__].update(event.fields)
         elif isinstance(event, Begins):
             process.begin(event)
-            self.search.set_initial(event.who, process.initial.fields)
+            self.search.note_beginning(event.who)
             self._may_begin.discard(event.who)
             self._last_begins = event, position
             return True
         step = LogStep(self.search.step_count, event, position, process.last_step, process.candidates)
+        if process.last_step is None and len(process.initial) > 1:
+            process.first_step = step
         if not (self._add_with_unlogged(process, step) if self.unlogged else self._add(process, step)):
             return False
         if isinstance(event, _MOVE_EVENTS):

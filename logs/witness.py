@@ -2,23 +2,23 @@
 
 The search picks one viable transition per step, depth first, with conflict-directed backjumping (Prosser, "Hybrid
 Algorithms for the Constraint Satisfaction Problem", 1993). It is incremental, so a log without ambiguity costs one
-move per step. Old steps are committed, which frees their states: early if they leave no choice, and otherwise when the
-window is full.
+move per step. If no choice helps, it starts again from another initial state. Old steps are committed, which frees
+their states: early if they leave no choice, and otherwise when the window is full.
 """
 
 from __future__ import annotations
 
 from collections import defaultdict, deque
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
 from ..models.language import Ref
-from ..models.semantics.state import Locals
 from .budget import size_of
 from .events import Crashes
 from .global_state import GlobalState, Mismatch
 from .messages import Packet
+from .process import ProcessValidator
 from .steps import LocalState, LocalTransition, LogStep
 from .system import LogSystem
 
@@ -63,14 +63,19 @@ class WitnessSearch:
         backjumped: Whether any choice has been revised after a global mismatch.
     """
 
-    def __init__(self, system: LogSystem) -> None:
-        self.state = self._base = system.initial_state()
+    def __init__(
+        self, system: LogSystem, processes: Mapping[Ref[Any], ProcessValidator], initial: Sequence[GlobalState]
+    ) -> None:
+        self._processes = processes
+        self._initial = list(initial)
+        """The initial states that may explain the log, until a step is committed. The witness has the first."""
+        self.state = self._base = initial[0]
         self.failure: tuple[Mismatch, LogStep | None] | None = None
         self.doubt = ""
         self.backjumped = False
         self.step_count = 0
         self._system = system
-        self._overrides: dict[Ref[Any], Locals] = {}
+        self._begun: set[Ref[Any]] = set()
         self._start: GlobalState | None = None
         self._steps: dict[int, LogStep] = {}
         self._frames: dict[int, _Frame] = {}
@@ -111,6 +116,8 @@ class WitnessSearch:
         end = self._first + len(self._frames) - max(1, self._window // RECENT_SHARE)
         end = min([end, *[number for number in unsaved if number >= self._first]])
         number = self._first
+        if self._other_initial_states():
+            return
         while number < end and not self._is_guess(self._steps[number]):
             number += 1
         for _ in range(self._first, self._crash_horizon(number)):
@@ -137,10 +144,21 @@ class WitnessSearch:
         self._steps[step.number] = step
         self.step_count += 1
 
-    def set_initial(self, who: Ref[Any], fields: Locals) -> None:
-        """Set the fields of a process that has not moved yet."""
-        self._overrides[who] = fields
+    def note_beginning(self, who: Ref[Any]) -> None:
+        """Take the new initial fields of a process that has not moved yet."""
+        self._begun.add(who)
         self.restart()
+
+    def _initial_of(self, who: Ref[Any], initial: GlobalState) -> LocalState:
+        return self._processes[who].initial[initial.processes[self._system.index[who]]]
+
+    def _other_initial_states(self) -> list[GlobalState]:
+        """Return the initial states besides that of the witness which no process has ruled out."""
+        others = []
+        for initial in self._initial[1:]:
+            if all(process.may_start(self._initial_of(who, initial)) for who, process in self._processes.items()):
+                others.append(initial)
+        return others
 
     def restart(self) -> None:
         """Discard all choices in the window."""
@@ -168,9 +186,30 @@ class WitnessSearch:
 
     def solve(self) -> bool:
         """Extend or repair the witness so that it covers all steps. Return whether that succeeded."""
+        if self._solve_from_start():
+            return True
+        given, failures, doubt = self._initial, [self.failure], self.doubt
+        others = self._other_initial_states()
+        for other in others:
+            self._start_from([other, *(initial for initial in given if initial is not other)])
+            if self._solve_from_start():
+                return True
+            failures.append(self.failure)
+            doubt = doubt or self.doubt
+        if others:
+            self._start_from(given)
+            self.failure, self.doubt = max(failures, key=_reach), doubt
+        return False
+
+    def _start_from(self, initial: list[GlobalState]) -> None:
+        self._initial, self._base = initial, initial[0]
+        self.restart()
+
+    def _solve_from_start(self) -> bool:
         self.failure = None
         if self._start is None:
-            start = self._system.start(self._base, self._overrides)
+            overrides = {who: self._initial_of(who, self._initial[0]).fields for who in self._begun}
+            start = self._system.start(self._base, overrides)
             if isinstance(start, Mismatch):
                 self.failure, self.doubt = (start, None), start.doubt
                 return False
@@ -202,7 +241,9 @@ class WitnessSearch:
         frame = self._frames.get(step.previous.number) if step.previous else None
         if frame is not None and frame.chosen is not None:
             return frame.chosen.after
-        return self._committed.get(step.event.who, step.sources[0])
+        if step.event.who in self._committed:
+            return self._committed[step.event.who]
+        return step.sources[0] if step.previous else self._initial_of(step.event.who, self._initial[0])
 
     def _choices(self, step: LogStep, state: GlobalState) -> Iterator[Choice]:
         source = self._source(step)
@@ -264,11 +305,19 @@ class WitnessSearch:
         assert frame.chosen is not None
         self._first += 1
         self._committed[step.event.who] = frame.chosen.after
-        self._committed_a_guess |= self._is_guess(step)
+        self._committed_a_guess |= self._is_guess(step) or bool(self._other_initial_states())
+        del self._initial[1:]
         self._start = self._base = frame.state
-        self._overrides.clear()
+        self._begun.clear()
         frame.state.previous = None
         latest = self._last_committed[step.event.who]
         latest.append(step)
         if len(latest) >= STEPS_PER_PROCESS:
             latest.popleft().previous = None
+
+
+def _reach(failure: tuple[Mismatch, LogStep | None] | None) -> int:
+    """Return the number of the step at which a search failed, or less if there is no such step."""
+    if failure is None:
+        return -2
+    return -1 if failure[1] is None else failure[1].number

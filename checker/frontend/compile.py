@@ -197,7 +197,7 @@ def _raise_first(compiler: FunctionCompiler, file: str) -> None:
 def _is_follow_on(error: ModelError, errors: list[ModelError]) -> bool:
     """Return whether an error is only a consequence of an invalid declaration."""
     if error.code in _EFFECT_ERRORS:
-        return any(m.code in ("sync-place", "lost-writes-in-step") and _is_same_use(m, error) for m in errors)
+        return any(m.code in _PLACE_ERRORS and _is_same_use(m, error) for m in errors)
     if error.code == "no-handler":
         return any(m.code == "handler-signature" for m in errors)
     if error.code not in ("unknown-attribute", "undeclared-field"):
@@ -206,11 +206,13 @@ def _is_follow_on(error: ModelError, errors: list[ModelError]) -> bool:
     return any(m.place and declared.match(m.place.source()) for m in errors)
 
 
-_EFFECT_ERRORS = ("property-side-effect", "history-effect", "foreign-effect", "ghost-in-guard")
+_EFFECT_ERRORS = ("property-side-effect", "history-effect", "foreign-effect", "initial-effect", "ghost-in-guard")
+_PLACE_ERRORS = ("sync-place", "lost-writes-in-step", "foreign-field")
 
 
 def _is_same_use(cause: ModelError, error: ModelError) -> bool:
-    return cause.place == error.place or (cause.code, error.code) == ("sync-place", "foreign-effect")
+    is_called = cause.code == "sync-place" and error.code in ("foreign-effect", "initial-effect")
+    return cause.place == error.place or is_called
 
 
 def _position(error: ModelError, file: str) -> tuple[bool, bool, str, int, int]:

@@ -227,6 +227,17 @@ ERROR_TEMPLATES: Mapping[str, ErrorTemplate] = MappingProxyType(
             "a protocol step may change only the protocol's fields; a process changes only in its own steps",
             "use a shared field, or make it an action of the process",
         ),
+        "initial-effect": ErrorTemplate(
+            "the @initial method {function} calls the process method {helper}, which {does}",
+            "it can only assign fields: no process has taken a step yet, and the network is empty",
+            "set a field here, and let an action of the process send the message while that field is set",
+        ),
+        "process-initial": ErrorTemplate(
+            "@initial is not allowed on the process method {owner}.{method}",
+            "an initial state describes the whole system",
+            "remove the decorator, and call {method} from an @initial method of {protocol}, such as "
+            "def start(self, first: Ref[{owner}]) -> None",
+        ),
         "effect-out-of-order": ErrorTemplate(
             "{helper} {does}, and this expression would evaluate it twice or out of order",
             "keyword arguments, map displays and chained comparisons match Python only without side effects",
@@ -246,7 +257,7 @@ ERROR_TEMPLATES: Mapping[str, ErrorTemplate] = MappingProxyType(
         "unknown-bound": ErrorTemplate("{name} in the bound {bound} is not a parameter of {protocol}", "", "{near}"),
         "process-property": ErrorTemplate(
             "@{mark} is not allowed on the process method {owner}.{method}",
-            "properties, histories and initial states describe the whole system",
+            "properties and histories describe the whole system",
             "move it to {protocol} and iterate over the cluster",
         ),
         "protocol-handler": ErrorTemplate(
@@ -306,7 +317,7 @@ ERROR_TEMPLATES: Mapping[str, ErrorTemplate] = MappingProxyType(
         "foreign-field": ErrorTemplate(
             "cannot assign to {target} outside {owner}",
             "a step may assign only fields of self, and a property may assign none",
-            "assign it in a method of {owner}",
+            "assign it in a method of {owner}{initial}",
         ),
         "not-assignable": ErrorTemplate("cannot assign to {target}", "", "assign a field of self or a local variable"),
         # types

@@ -14,6 +14,16 @@ from .unions import variants
 from .walk import walk
 
 
+def entry_points(program: Program) -> Iterator[str]:
+    """Yield the names of the functions that the checker calls."""
+    yield from (*program.steps, *program.histories, *program.constraints, *program.rules)
+    yield from (condition.function for condition in program.fault_conditions)
+    for predicate in (*program.properties, *program.assumptions, *program.temporal):
+        yield predicate.function
+        if predicate.witness:
+            yield predicate.witness
+
+
 def reachable_functions(program: Program, *names: str) -> Iterator[Function]:
     """Yield these functions and their transitive callees once each, in breadth-first order."""
     for name in BreadthFirst(dict.fromkeys(names), lambda caller: direct_callees(*program.functions[caller].body)):

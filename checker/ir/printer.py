@@ -94,8 +94,14 @@ def _block(body: Sequence[ir.Stmt], margin: str) -> Iterator[str]:
 
 
 def _assign(s: ir.Assign) -> Iterator[str]:
-    targets = ", ".join(f"self.{t.name}" if isinstance(t, ir.ToField) else f"{t.name}: {t.type}" for t in s.targets)
-    yield f"{targets} = {', '.join(map(show_expr, s.values))}"
+    yield f"{', '.join(map(_target, s.targets))} = {', '.join(map(show_expr, s.values))}"
+
+
+def _target(target: ir.Target) -> str:
+    if isinstance(target, ir.ToLocal):
+        return f"{target.name}: {target.type}"
+    owner = "self" if target.process is None else show_expr(target.process)
+    return f"{owner}.{target.name}"
 
 
 def _if(s: ir.If) -> Iterator[str]:

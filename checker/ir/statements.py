@@ -19,10 +19,11 @@ class ToLocal(Node):
 
 
 class ToField(Node):
-    """A field of `self` as the target of an assignment."""
+    """A field as the target of an assignment. It belongs to `self`, unless an `@initial` method names a `process`."""
 
     type: Type
     name: str
+    process: Expr | None = None
 
 
 Target = ToLocal | ToField

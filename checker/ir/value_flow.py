@@ -38,7 +38,8 @@ class ValueFlow:
             case ir.Assign(targets=targets, values=values):
                 for target, value in zip(targets, values, strict=True):
                     if isinstance(target, ir.ToField):
-                        self.stored[function.owner, target.name].append(Value(name, value))
+                        owner = function.owner if target.process is None else target.process.type
+                        self.stored[owner, target.name].append(Value(name, value))
                     else:
                         self._locals[name, target.name].append(Value(name, value))
             case ir.Call(functions=callees, arguments=arguments):

@@ -7,6 +7,7 @@ from typing import Any, NamedTuple
 
 from ...models.language import Fifo, Place, Process
 from .. import ir
+from .callgraph import entry_points
 from .fits import fits, item_of, owner_classes, plain
 from .walk import walk
 
@@ -215,7 +216,9 @@ def _check_references(program: ir.Program, node: ir.Node) -> Iterator[str]:
             if name not in {s.name for s in program.parameters} | {c.name for c in program.clusters}:
                 yield "a parameter that is read is declared"
         case ir.Program():
-            yield from (f"the function {name} exists" for name in _roots(program) if name not in program.functions)
+            yield from (
+                f"the function {name} exists" for name in entry_points(program) if name not in program.functions
+            )
 
 
 def _check_call(program: ir.Program, call: ir.Call) -> Iterator[str]:
@@ -240,13 +243,6 @@ def _declared_fields(program: ir.Program, cls: type) -> frozenset[str]:
     return frozenset(field.name for p in program.processes if cls in p.type.classes for field in p.fields)
 
 
-def _roots(program: ir.Program) -> Iterator[str]:
-    yield from (*program.steps, *program.histories, *program.constraints, *program.rules)
-    yield from (each.function for each in program.fault_conditions)
-    for prop in (*program.properties, *program.assumptions):
-        yield from (prop.function, *([prop.witness] if prop.witness else []))
-
-
 def _check_function(function: ir.Function) -> Iterator[tuple[str, Place]]:
     nodes = list(walk(*function.body))
     bound = {parameter.name for parameter in function.parameters}
@@ -254,7 +250,7 @@ def _check_function(function: ir.Function) -> Iterator[tuple[str, Place]]:
     for node in nodes:
         if isinstance(node, ir.Local) and node.name not in bound:
             yield "a local that is read is bound", node.place
-        if isinstance(node, ir.ToField) and function.owner is None:
+        if isinstance(node, ir.ToField) and node.process is None and function.owner is None:
             yield "only a method assigns fields", node.place
         if isinstance(node, ir.Return) and node.value is not None and not fits(node.value.type, function.returns):
             yield "a returned value has the return type", node.place

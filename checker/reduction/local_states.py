@@ -124,8 +124,8 @@ class LocalReachability:
     def _explore(self, numbers: Collection[int], budget: int) -> None:
         self._tries = self._budget = budget
         for number in numbers:
-            cluster = self._system.refs[number].cluster
-            self._reach(number, self._system.same(cluster, self._system.shape.shapes[cluster].initial))
+            for fields in self._system.initial_fields[number]:
+                self._reach(number, fields)
         while self._states or self._pending:
             self._poll()
             if self._states:

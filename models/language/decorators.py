@@ -86,7 +86,11 @@ def restart(method: F) -> F:
 
 
 def initial(method: F) -> F:
-    """Declare a protocol method that initialises shared fields. Each choice of arguments gives an initial state."""
+    """Declare a protocol method that sets fields before the first step. Each choice of arguments gives a state.
+
+    It may assign those of the protocol and of its processes: `self.nodes[primary].is_primary = True`. A crash resets a
+    volatile field to its declared default, and not to this value.
+    """
     return _set_role(method, MethodRole.INITIAL)
 
 

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import itertools
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
+from functools import cached_property
 from operator import is_
 from typing import TYPE_CHECKING, Any
 
@@ -22,7 +23,7 @@ from .local_transitions import Effect, LocalTransition, LocalTransitions, check_
 from .network import NetworkFull
 from .properties import PropertyFailed, evaluate_predicate
 from .shape import MethodShape
-from .state import Envelope, State, freeze_value
+from .state import Envelope, Locals, State, freeze_value
 from .steps import DUPLICATE, INTERRUPTED, Cut, Kind, Outcome, Step, StepFailed, Tried
 
 if TYPE_CHECKING:
@@ -77,14 +78,22 @@ class System(Instance):
         for faults in itertools.product(*choices):
             yield from self._chosen_with(faults)
 
+    @cached_property
+    def initial_fields(self) -> tuple[tuple[Locals, ...], ...]:
+        """The fields with which each process can start, whatever `first` and the assumptions are."""
+        blank = self._blank(tuple(fault.fresh() for fault in self.fault_semantics))
+        steps = (step for method in self.shape.initials for step in self._choices(Kind.INITIAL, method))
+        results = (self.run_protocol_step(blank, step) for step in steps)
+        starts = [tried.state.processes for tried in results if isinstance(tried, Outcome)] or [blank.processes]
+        return tuple(tuple(dict.fromkeys(of_process)) for of_process in zip(*starts, strict=True))
+
+    def _blank(self, faults: tuple[Any, ...]) -> State:
+        """Return the state in which every field has its default."""
+        processes = tuple(self.same(ref.cluster, self.shape.shapes[ref.cluster].initial) for ref in self.refs)
+        return State(self.shape.initial, processes, self.network_semantics.empty(), faults, frozenset())
+
     def _chosen_with(self, faults: tuple[Any, ...]) -> Iterator[tuple[Step, Tried | StepFailed]]:
-        blank = State(
-            self.shape.initial,
-            tuple(self.same(ref.cluster, self.shape.shapes[ref.cluster].initial) for ref in self.refs),
-            self.network_semantics.empty(),
-            faults,
-            frozenset(),
-        )
+        blank = self._blank(faults)
         faulty = self.faulty(blank)
         if not self.shape.initials:
             step = Step(Kind.INITIAL, "initial", faulty=faulty)
@@ -208,13 +217,34 @@ class System(Instance):
         if not in_every_order(self._call, state, step):
             return None
         shared = freeze_value(left := view.shared())
+        numbers = range(len(self.refs)) if step.kind is Kind.INITIAL else ()
+        processes = [freeze_value(view.locals(number)) for number in numbers]
         if shared is not left:
             view.load(state)  # a leftover set would compare equal to its frozenset and escape reloading
         bound = check_changed_fields(step, self.shape.fields, state.shared, shared)
-        return Cut(bound) if bound else Outcome(state.with_shared(shared))
+        if bound:
+            return Cut(bound)
+        after = state.with_shared(shared)
+        return self._with_initial_fields(after, step, processes) if processes else Outcome(after)
+
+    def _with_initial_fields(self, blank: State, step: Step, assigned: Sequence[Locals]) -> Tried:
+        """Return the state in which the processes have the fields that an `@initial` method has left."""
+        processes = []
+        for ref, defaults, fields in zip(self.refs, blank.processes, assigned, strict=True):
+            try:
+                bound = check_changed_fields(
+                    step._replace(process=ref), self.shape.shapes[ref.cluster].fields, defaults, fields
+                )
+            except StepFailed as failed:
+                raise StepFailed(step, failed.cause) from None
+            if bound:
+                return Cut(bound)
+            processes.append(self.same(ref.cluster, fields))
+        return Outcome(blank._replace(processes=tuple(processes)))
 
     def _call(self, state: State, step: Step) -> bool:
-        method = getattr(self._running.lend_protocol(state), step.name)
+        lend = self._running.lend_all if step.kind is Kind.INITIAL else self._running.lend_protocol
+        method = getattr(lend(state), step.name)
         return run_guarded(step, method, self.shape.thaw_arguments(None, step.name, step.arguments))
 
     def _variants(

@@ -168,6 +168,14 @@ class View:
             self._lent = state
         return self.protocol
 
+    def lend_all(self, state: State) -> Protocol:
+        """Load a state and return the protocol object, for a step that may modify the processes too."""
+        self.load_shared(state)
+        for number, fields in enumerate(state.processes):
+            self.lend(number, fields)
+        self._lent = None
+        return self.protocol
+
     def load_shared(self, state: State) -> Protocol:
         """Load only the protocol's own fields."""
         if self._names:

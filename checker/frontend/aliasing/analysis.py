@@ -39,6 +39,7 @@ class AliasAnalysis:
         self._maps = maps
         self._state = Holders()
         self._plain: set[str] = set()  # functions that, given plain values, return and store only plain values
+        self._is_protocol_step = False
         self._changed: set[object] = set()
         self._stores: dict[object, ir.Place] = {}
         self._leftovers: list[tuple[list[tuple[Holder, ob.Path]], ir.Place]] = []
@@ -54,6 +55,7 @@ class AliasAnalysis:
     def check(self, function: ir.Function, hints: Mapping[str, Any]) -> list[ModelError]:
         """Return the places where a step or property behaves differently in Python than on immutable values."""
         self._state, self._stores = Holders(), {}
+        self._is_protocol_step = isinstance(function.owner, ir.ProtocolT)
         self._state.held = dict(self._fields)
         arguments = [
             ob.declared(hints.get(each.name.partition("$")[0]), self._maps, each) for each in function.parameters
@@ -129,23 +131,37 @@ class AliasAnalysis:
         return True
 
     def _holder(self, frame: Frame, target: ir.Target) -> Holder:
-        return frame if isinstance(target, ir.ToLocal) else self._classes(frame.function.owner)[0], target.name
+        if isinstance(target, ir.ToLocal):
+            return frame, target.name
+        owner = frame.function.owner if target.process is None else target.process.type
+        return self._classes(owner)[0], target.name
+
+    def _stands_for_cluster(self, holder: Holder) -> bool:
+        """Return whether a holder is one field of all processes of a class, as it is in an `@initial` method."""
+        return self._is_protocol_step and isinstance(holder[0], type) and holder[0] is not self._symbols.protocol
 
     def _classes(self, owner: ir.Type | None) -> tuple[type, ...]:
         return (self._symbols.protocol,) if isinstance(owner, ir.ProtocolT) else ir.owner_classes(owner)
 
     def _assign(self, frame: Frame, node: ir.Assign) -> None:
         holders = [self._holder(frame, target) for target in node.targets]
-        if node.values and self._origins.get(node.values[0]) == "in place":
+        is_in_place = bool(node.values) and self._origins.get(node.values[0]) == "in place"
+        if is_in_place:
             values: op.Operands = [(node.values[0], self._augment(frame, node.values[0], holders[0]))]
         else:
             values = self._evaluate(frame, node.values)
         for holder, (operand, value) in zip(holders, values, strict=True):
+            others = self._state.get(holder)
             self._store(holder, operand, value, node.place, ob.identities(value))
+            if self._stands_for_cluster(holder):
+                # The other processes keep their values, and one of them may hold the same object.
+                shared = set() if is_in_place else ob.identities(others) & ob.identities(value)
+                self._state.set(holder, ob.repeat(ob.either(others, self._state.get(holder)), shared))
 
     def _store(self, holder: Holder, operand: ir.Expr, value: Value, place: ir.Place, new: set[object]) -> None:
         if isinstance(holder[0], type):
-            self._stores |= dict.fromkeys(new, place)
+            if not self._stands_for_cluster(holder):  # once they run, processes share no objects
+                self._stores |= dict.fromkeys(new, place)
             if value is not PLAIN or holder in self._fields:
                 wanted = ob.declared(self._symbols.fields[holder[0]][holder[1]].hint, False)
                 self._attempt(op.check_stored, operand, value, wanted, f"self.{holder[1]}")

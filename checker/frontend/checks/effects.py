@@ -9,8 +9,9 @@ from collections.abc import Iterator
 from ....models.language import ModelError
 from ....models.language.fields import StorageClass
 from ... import ir
-from ...ir.callgraph import reachable_functions, walk_reachable
+from ...ir.callgraph import entry_points, reachable_functions, walk_reachable
 from ..errors import make_error
+from ..iteration_order.analysis import source_text
 
 Effect = ir.ToField | ir.Send | ir.Broadcast | ir.Disconnect | ir.Require | ir.Sync
 
@@ -31,6 +32,7 @@ def check_effects(program: ir.Program) -> Iterator[ModelError]:
     yield from _check_comprehensions(program)
     yield from _check_evaluation_order(program)
     yield from _check_process_calls(program)
+    yield from _check_process_fields(program)
     ghosts = {field.name for field in program.shared if field.keeping is StorageClass.GHOST}
     for name in program.histories:
         yield from _changes_previous_state(program, name)
@@ -115,19 +117,40 @@ _COMPREHENSIONS = (ir.Quantified, ir.Sum, ir.ExtremeOf, ir.OnlyOf, ir.SetOf, ir.
 
 
 def _check_process_calls(program: ir.Program) -> Iterator[ModelError]:
-    """Report protocol steps that call a process method with side effects."""
-    for function in reachable_functions(program, *program.initial, *program.actions, *program.histories):
+    """Report protocol steps that call a process method with side effects. Those for initial states may assign."""
+    for function, call in _process_calls(program, *program.actions, *program.histories):
+        yield from _check_process_call(program, function, call, "foreign-effect", (ir.Require,))
+    for function, call in _process_calls(program, *program.initial):
+        yield from _check_process_call(program, function, call, "initial-effect", (ir.Require, ir.ToField))
+
+
+def _process_calls(program: ir.Program, *steps: str) -> Iterator[tuple[ir.Function, ir.Call]]:
+    """Yield the calls by which these steps of the protocol enter a process, each with its caller."""
+    for function in reachable_functions(program, *steps):
+        if isinstance(function.owner, ir.ProcessT):
+            continue
         for call in ir.walk(*function.body):
             if isinstance(call, ir.Call) and call.owner is not None and isinstance(call.owner.type, ir.ProcessT):
-                yield from _check_process_call(program, function, call)
+                yield function, call
 
 
-def _check_process_call(program: ir.Program, function: ir.Function, call: ir.Call) -> Iterator[ModelError]:
-    effects = [e for e in find_effects(program, *call.functions) if not isinstance(e, ir.Require)]
-    if effects and not isinstance(function.owner, ir.ProcessT):
+def _check_process_call(
+    program: ir.Program, caller: ir.Function, call: ir.Call, code: str, allowed: tuple[type[Effect], ...]
+) -> Iterator[ModelError]:
+    effects = [effect for effect in find_effects(program, *call.functions) if not isinstance(effect, allowed)]
+    if effects:
         helper = call.functions[0].rpartition(".")[2]
-        details = {"function": function.name.rpartition(".")[2], "helper": helper, "does": describe_effect(effects[0])}
-        yield make_error("foreign-effect", call.place, **details)
+        details = {"function": _method_name(caller), "helper": helper, "does": describe_effect(effects[0])}
+        yield make_error(code, call.place, **details)
+
+
+def _check_process_fields(program: ir.Program) -> Iterator[ModelError]:
+    """Report assignments to a process from outside, except for those that only `@initial` methods reach."""
+    others = [name for name in entry_points(program) if name not in program.initial]
+    for effect in find_effects(program, *others):
+        if isinstance(effect, ir.ToField) and effect.process is not None:
+            details = {"target": source_text(effect), "owner": ir.describe(effect.process.type)}
+            yield make_error("foreign-field", effect.place, initial=", or in an @initial method", **details)
 
 
 def describe_effect(effect: Effect) -> str:

@@ -63,7 +63,7 @@ class _NonGhostSlice:
                 case ir.Assign(targets=targets, values=values):
                     for target, value in zip(targets, values, strict=True):
                         if not self._is_ghost(target) or self._has_effects(value):
-                            yield from ir.walk(value)
+                            yield from ir.walk(target, value)
                 case ir.If(test=test, then=then, other=other):
                     yield from ir.walk(test)
                     yield from self.visible((*then, *other))
@@ -89,7 +89,10 @@ class _NonGhostSlice:
         return False
 
     def _is_ghost(self, target: ir.Target) -> bool:
-        return isinstance(target, ir.ToField) and all((cls, target.name) in self.ghosts for cls in self.owners)
+        if not isinstance(target, ir.ToField):
+            return False
+        owners = self.owners if target.process is None else ir.owner_classes(target.process.type)
+        return all((cls, target.name) in self.ghosts for cls in owners)
 
     def _has_effects(self, node: ir.Node) -> bool:
         """Return whether a node calls a helper with side effects, which makes the call's condition observable."""

@@ -43,8 +43,10 @@ class _GuardAnalysis:
             if changed and self._calls_mutator(statement):
                 changed.clear()
             match statement:
-                case ir.Assign():
-                    changed |= {t.name: statement for t in statement.targets if isinstance(t, ir.ToField)}
+                case ir.Assign(targets=targets):
+                    fields = [target for target in targets if isinstance(target, ir.ToField)]
+                    changed |= {field.name: statement for field in fields}
+                    _forget(changed, {field.name for field in fields if field.process is not None})
                 case ir.Require(condition=condition):
                     yield from self._guard(condition, changed)
                 case ir.If(then=then, other=other):

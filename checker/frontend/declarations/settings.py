@@ -98,7 +98,12 @@ def check_decorators(symbols: SymbolTable, sources: SourceIndex) -> Iterator[Mod
             elif mark in misplaced:
                 owner = defining_class(cls, name)
                 details = {"owner": owner.__name__, "method": name, "mark": mark.name.lower()}
-                kind = "process-property" if issubclass(cls, Process) else _PROTOCOL_ERROR_CODES[mark]
+                if not issubclass(cls, Process):
+                    kind = _PROTOCOL_ERROR_CODES[mark]
+                elif mark is MethodRole.INITIAL:
+                    kind = "process-initial"
+                else:
+                    kind = "process-property"
                 yield make_error(kind, sources.attribute(owner, name), protocol=symbols.protocol.__name__, **details)
 
 

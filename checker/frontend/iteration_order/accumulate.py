@@ -57,13 +57,22 @@ class LoopWrite(NamedTuple):
 
 def target_key(target: ir.Target) -> Key:
     """Return the kind and name of a target."""
+    if isinstance(target, ir.ToField) and target.process is not None:
+        return _process_key(target.name)
     return type(target), target.name
+
+
+def _process_key(name: str) -> Key:
+    """Return the key of a field that is assigned from outside. `processes` checks that it is always of one process."""
+    return ir.ToField, f"process.{name}"
 
 
 def _key(node: ir.Node) -> Key | None:
     match node:
         case ir.ReadField(owner=ir.Self(), name=name):
             return ir.ToField, name
+        case ir.ReadField(owner=ir.Expr(type=ir.ProcessT()), name=name):
+            return _process_key(name)
         case ir.Local(name=name):
             return ir.ToLocal, name
         case ir.Widen(value=value) | ir.Unwrap(value=value):
@@ -101,7 +110,7 @@ def reads_loop_state(node: ir.Node, carried: LoopState) -> bool:
             # Code that receives `self` may read any field.
             return any(kind is ir.ToField for kind, _ in carried.keys)
         case ir.ReadField(owner=ir.Local(name=owner), name=name) if owner in carried.selves:
-            return (ir.ToField, name) in carried.keys
+            return (ir.ToField, name) in carried.keys or _key(node) in carried.keys
         case ir.Contains(item=index, collection=value) | ir.MapItem(value=value, key=index):
             if (_key(value), find_unique_slot(index, carried.unique)) in carried.keyed.items():
                 return reads_loop_state(index, carried)

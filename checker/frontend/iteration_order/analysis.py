@@ -13,7 +13,6 @@ from .loops import (
     assigned_locals,
     assigned_once,
     find_order_hazards,
-    find_self_aliases,
     has_distinct_keys,
     pattern_names,
 )
@@ -119,6 +118,8 @@ class OrderAnalysis:
                         isinstance(target, ir.ToLocal)
                         and (self._can_defer(value) or self._is_local_list(target, value)),
                     )
+                    if isinstance(target, ir.ToField) and target.process is not None:
+                        self.expr(target.process)
                 known.update(target.name for target in targets if isinstance(target, ir.ToLocal))
             case ir.Return(value=ir.Expr() as value):
                 self.expr(value, self._can_defer(value))
@@ -156,11 +157,7 @@ class OrderAnalysis:
         self._iterable(loop.iterable)
         reported = [each.collection for each in self.found[already:]]
         sources = [source for source in self.inference.ordering(loop.iterable).sources if source not in reported]
-        places = (
-            find_order_hazards(self.program, self._resolved(loop), known, find_self_aliases(self.source))
-            if sources
-            else ()
-        )
+        places = find_order_hazards(self.program, self.source, self._resolved(loop), known) if sources else ()
         for place, advice in places:
             for source in sources:
                 self.report(place, source, advice)

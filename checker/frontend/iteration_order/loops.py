@@ -22,6 +22,7 @@ from .accumulate import (
     target_key,
     value_children,
 )
+from .processes import ProcessAccesses
 from .updates import drop_mirrors, rewrite_updates
 
 
@@ -52,20 +53,22 @@ def assigned_once(function: ir.Function) -> frozenset[str]:
 
 
 def find_order_hazards(
-    program: ir.Program, loop: ir.For, known: set[str], selves: frozenset[str]
+    program: ir.Program, function: ir.Function, loop: ir.For, known: set[str]
 ) -> Iterator[tuple[ir.Place, str]]:
     """Yield the location of each order-dependent operation in a loop, with a suggested fix.
 
-    `known` holds the locals defined before the loop, and `selves` the aliases of `self`.
+    `known` holds the locals that the function defines before the loop.
     """
     loop = drop_mirrors(program, loop)
     nodes = _nodes(program, loop.body)
     unique = frozenset(_unique_locals(loop)) - assigned_locals(nodes)
-    helpers = [
-        (n.place, inside) for n in nodes if isinstance(n, ir.Call) for inside in _callee_bodies(program, n, unique)
-    ]
+    processes = ProcessAccesses(program, function, loop, unique)
+    calls = [node for node in nodes if isinstance(node, ir.Call)]
+    helpers = [(call.place, inside) for call in calls for inside in _callee_bodies(program, call, unique, processes)]
     writes = [w for w in _writes(nodes, unique) if isinstance(w.target, ir.ToField) or w.target.name in known]
     writes += [w for _, inside in helpers for w in _writes(*inside) if isinstance(w.target, ir.ToField)]
+    writes = [write for write in writes if not processes.is_private(write.target)]
+    selves = find_self_aliases(function)
     carried = build_loop_state(writes, unique, selves, partial(_has_effects, program))
     places = [*_find_leaked_targets([loop, *nodes], known), *_find_conflicts(nodes, carried)]
     places += _find_unsafe_exits([*nodes, *(node for _, inside in helpers for node in inside[0])], loop.body, carried)
@@ -73,6 +76,9 @@ def find_order_hazards(
         place for place, (expressions, own) in helpers if any(_find_conflicts(expressions, carried.for_callee(own)))
     )
     yield from ((place, "collect into a set, or use all, any, sum, max, min") for place in places)
+    yield from ((place, "let each iteration use only its own process") for place in processes.conflicts())
+    if processes.are_assigned:
+        yield from ((end.node.place, "choose the process by an argument") for end in find_exits(loop.body))
     points = (node for node in walk_reachable(program, *loop.body) if isinstance(node, ir.Sync))
     yield from ((each.place, "sync after the loop, since a crash shows which items came first") for each in points)
     if isinstance(program.network, Fifo):
@@ -87,13 +93,19 @@ CalleeBody = tuple[list[ir.Node], frozenset[str]]
 """The nodes of a function, and its locals that are unique to each iteration."""
 
 
-def _callee_bodies(program: ir.Program, call: ir.Call, unique: frozenset[str]) -> Iterator[CalleeBody]:
-    """Yield the body of each function that a call may reach."""
+def _callee_bodies(
+    program: ir.Program, call: ir.Call, unique: frozenset[str], processes: ProcessAccesses
+) -> Iterator[CalleeBody]:
+    """Yield the body of each function that a call may reach, except the methods that `processes` accounts for."""
     for function in map(program.functions.__getitem__, call.functions):
+        if processes.are_assigned and isinstance(function.owner, ir.ProcessT):
+            continue
         nodes, pairs = _nodes(program, function.body), zip(function.parameters, call.arguments, strict=False)
         own = frozenset(p.name for p, a in pairs if is_unique(a, unique)) - assigned_locals(nodes)
         yield nodes, own
-        yield from (inside for n in nodes if isinstance(n, ir.Call) for inside in _callee_bodies(program, n, own))
+        for node in nodes:
+            if isinstance(node, ir.Call):
+                yield from _callee_bodies(program, node, own, processes)
 
 
 def _nodes(program: ir.Program, body: Sequence[ir.Stmt]) -> list[ir.Node]:

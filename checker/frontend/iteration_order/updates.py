@@ -209,7 +209,7 @@ def _as_update(stmt: ir.Stmt) -> _Update | None:
     (target,), place = stmt.targets, stmt.place
     root: ir.Expr = ir.Local(place, target.type, target.name)
     if isinstance(target, ir.ToField):
-        root = ir.ReadField(place, target.type, ir.Self(place, ir.Never()), target.name)
+        root = ir.ReadField(place, target.type, target.process or ir.Self(place, ir.Never()), target.name)
     return _innermost(_Update(root, stmt.values[0], lambda new: stmt.replaced(values=(new,))))
 
 

@@ -1,4 +1,4 @@
-"""Translate assignments to fields of `self` and to local variables."""
+"""Translate assignments to fields and to local variables."""
 
 from __future__ import annotations
 
@@ -218,7 +218,7 @@ def _variable_type(value: ir.Expr) -> ir.Type:
 
 
 def resolve_field(scope: LocalScope, target: ast.expr) -> ir.ToField:
-    """Resolve an assignment target to a declared field of `self`."""
+    """Resolve an assignment target to a declared field. `check_effects` says who may assign that of a process."""
     if not isinstance(target, ast.Attribute):
         raise scope.error("not-assignable", target, target=ast.unparse(target))
     owner = scope.non_optional(target.value)
@@ -226,14 +226,27 @@ def resolve_field(scope: LocalScope, target: ast.expr) -> ir.ToField:
         example = f"{ast.unparse(target.value)} = replace({ast.unparse(target.value)}, {target.attr}=...)"
         kind = "record" if ir.variants(owner.type) else "value"
         raise scope.error("in-place", target, type=kind, advice=f"assign a new one: {example}")
-    if not isinstance(owner, ir.Self):
-        raise scope.error("foreign-field", target, target=ast.unparse(target), owner=ir.describe(owner.type))
+    process = None if isinstance(owner, ir.Self) else owner
+    if process is not None:
+        _require_one_process_class(scope, target, process)
     cls = scope.compiler.symbols.class_of(owner.type)[0]
     name = field_name(cls, target.attr)
     declared = scope.compiler.symbols.fields[cls].get(name)
     if declared is None:
         raise _undeclared_error(scope, target, cls)
-    return ir.ToField(scope.place(target), declared.type, name)
+    return ir.ToField(scope.place(target), declared.type, name, process)
+
+
+def _require_one_process_class(scope: LocalScope, target: ast.Attribute, owner: ir.Expr) -> None:
+    text = ast.unparse(target)
+    if not isinstance(owner.type, ir.ProcessT):
+        raise scope.error("foreign-field", target, target=text, owner=ir.describe(owner.type), initial="")
+    if len(owner.type.classes) > 1:
+        reason, advice = f"{ast.unparse(target.value)} may be of several classes", "write a loop for each cluster"
+        raise scope.error("outside-subset", target, construct=f"the assignment to {text}", reason=reason, advice=advice)
+    if scope.has_effects(owner):
+        reason, advice = "the choice of the process has side effects", "put the process in a variable first"
+        raise scope.error("outside-subset", target, construct=f"the assignment to {text}", reason=reason, advice=advice)
 
 
 def _undeclared_error(scope: LocalScope, target: ast.Attribute, cls: type) -> Exception:

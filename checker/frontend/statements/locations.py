@@ -22,7 +22,7 @@ Block = tuple[ir.Stmt, ...]
 
 @dataclass(frozen=True)
 class Location:
-    """A field of `self`, a local variable, or a part of one.
+    """A field, a local variable, or a part of one.
 
     Attributes:
         root: The field or variable.

@@ -8,7 +8,7 @@ from ....models.language import Clocks, ModelError, RestoredDisk
 from ....models.language.fields import StorageClass
 from ....models.language.timers import MAX_TIMERS, RunningTimer
 from ... import ir
-from ...ir.callgraph import walk_reachable
+from ...ir.callgraph import entry_points, walk_reachable
 from ...ir.timers import is_timer
 from ..declarations.symbols import defining_class
 from ..errors import make_error
@@ -95,10 +95,7 @@ def _check_calls(program: ir.Program, notes: Notes) -> Iterator[ModelError]:
         return [each for each in walk_reachable(program, *roots) if isinstance(each, ir.Call)]
 
     functions = program.functions
-    predicates = (*program.properties, *program.assumptions, *program.temporal)
-    roots = {*program.steps, *program.histories, *program.constraints, *program.rules}
-    roots.update(each.function for each in program.fault_conditions)
-    roots.update(name for each in predicates for name in (each.function, each.witness) if name)
+    roots = set(entry_points(program))
     of_processes = {name for process in program.processes for name in process.steps}
     pure: list[ir.Node] = [functions[name] for name in sorted(roots - of_processes)]
     pure += [node for node in ir.walk(*functions.values()) if hasattr(node, "generators")]

@@ -24,6 +24,7 @@ from .modes import MODES
 from .oracle.system import ERROR
 from .quorums import generator as quorums
 from .quorums.system import InboxCase
+from .starts import generator as starts
 from .timers import generator as timers
 from .timers.case import TimedCase
 from .variants import TWINS, VARIANTS
@@ -34,6 +35,7 @@ FAMILIES = {
     "claims": (claims.generate, Case, {}),
     "disks": (disks.generate, SplitCase, {}),
     "quorums": (quorums.generate, InboxCase, {}),
+    "starts": (starts.generate, Case, {}),
     "timers": (timers.generate, TimedCase, {}),
 }
 """For each kind of model: its generator, its oracle, and the variants that apply to it."""

@@ -24,6 +24,9 @@ from ..system.symbolic_state import Fields, SymbolicState
 Expressions = Mapping[type[ir.Expr], Callable[["SymbolicFrame", Any], Value]]
 Statements = Mapping[type[ir.Stmt], Callable[["SymbolicFrame", Any], None]]
 
+SavedFields = list[tuple[dict[str, Any], dict[str, Any]]]
+"""Dictionaries, each with a copy of its contents."""
+
 P = ParamSpec("P")
 T = TypeVar("T")
 
@@ -31,6 +34,12 @@ T = TypeVar("T")
 def unsupported_error(place: Place | None, what: str, because: str = "", instead: str = "") -> ModelError:
     """Return the error for a construct that cannot be encoded."""
     return ModelError("no-symbolic-meaning", what, place=place, because=because, instead=instead)
+
+
+def restore_fields(saved: SavedFields) -> None:
+    """Give fields the values that they had when they were saved."""
+    for fields, values in saved:
+        fields.update(values)
 
 
 @dataclass(frozen=True)
@@ -69,6 +78,8 @@ class Effects:
     """Source branches with their path conditions."""
     tests: set[int] = field(default_factory=set)
     """Identities of the expressions that are branch conditions."""
+    initialised: Sequence[dict[str, Any]] = ()
+    """The fields of all processes, and the `groups` of the state, if the step is an `@initial` method."""
 
 
 @dataclass
@@ -189,18 +200,22 @@ class SymbolicFrame:
         Any value may refer to the process or the protocol, so the fields themselves are set back during the call.
         Failures are not recorded: the caller evaluates the actual items now.
         """
-        fields, then = self.fields, dict(self.fields)
+        then = self.save_fields()
         frame = replace(self.inner(), effects=replace(self.effects))
 
         def run(*arguments: P.args, **named: P.kwargs) -> T:
-            now = dict(fields)
-            fields.update(then)
+            now = frame.save_fields()
+            restore_fields(then)
             try:
                 return evaluate(frame.inner(), *arguments, **named)
             finally:
-                fields.update(now)
+                restore_fields(now)
 
         return run
+
+    def save_fields(self) -> SavedFields:
+        """Return all that the step can assign, for `restore_fields`."""
+        return [(fields, dict(fields)) for fields in (self.fields, *self.effects.initialised)]
 
     def call(self, name: str, owner: Any, arguments: Sequence[Value]) -> Value:
         """Inline a function call, accumulating its effects in this step."""

@@ -24,8 +24,9 @@ from ..system.faults import encode_status
 from ..system.symbolic_state import SymbolicState
 from .collections import COLLECTIONS, iterate_items, normalize_set
 from .comprehensions import COMPREHENSIONS
-from .frame import Effects, GuardedSend, SymbolicFrame, unsupported_error
+from .frame import Effects, GuardedSend, SymbolicFrame, restore_fields, unsupported_error
 from .hearing import HEARING
+from .initial import assign_to_process
 from .maps import MAPS, check_keys, normalize_map
 from .scalars import SCALARS, require_countable
 
@@ -45,13 +46,19 @@ EXPRESSIONS: MappingProxyType[type[ir.Expr], Callable[[SymbolicFrame, Any], Valu
 
 def _assign(f: SymbolicFrame, s: ir.Assign) -> None:
     for target, expr, value in zip(s.targets, s.values, f.all(s.values), strict=True):
-        into, key = f.locals, variable_key(target.name, target.type)
         whole = widen_value(value, expr.type, target.type)
-        if isinstance(target, ir.ToField):
-            into, key = f.fields, target.name
-            whole = normalize_map(f.context, target.type, require_countable(f, whole, s.place))
-            check_keys(f, whole, value)
-        into[key] = normalize_set(f.context, target.type, whole)
+        if isinstance(target, ir.ToLocal):
+            f.locals[variable_key(target.name, target.type)] = normalize_set(f.context, target.type, whole)
+            continue
+        whole = normalize_map(f.context, target.type, require_countable(f, whole, s.place))
+        check_keys(f, whole, value)
+        whole = normalize_set(f.context, target.type, whole)
+        if target.process is not None:
+            assign_to_process(f, f.value(target.process), target.name, whole)
+        elif isinstance(f.owner, v.SymProcess) and f.fields is f.state.shared:  # called by an `@initial` method
+            assign_to_process(f, f.owner, target.name, whole)
+        else:
+            f.fields[target.name] = whole
 
 
 def _require(f: SymbolicFrame, s: ir.Require) -> None:
@@ -136,11 +143,11 @@ def _for(f: SymbolicFrame, s: ir.For) -> None:
 
 def _try_as_first(f: SymbolicFrame, s: ir.For, element: v.GuardedItem) -> None:
     """Record the failures that a loop has if an item comes first, and no other effect."""
-    fields, inner = dict(f.fields), f.inner(element)
+    saved, inner = f.save_fields(), f.inner(element)
     inner.effects = replace(f.effects, sends=[], cut_off=[])
     _run_iteration(inner, s, element.item)
     f.effects.failed = inner.effects.failed
-    f.fields.update(fields)
+    restore_fields(saved)
 
 
 def _run_independently(f: SymbolicFrame, s: ir.For, element: v.GuardedItem) -> None:

@@ -1,4 +1,4 @@
-"""Fresh copies of the bound variables of a guarded item, so that quantifiers over the same set can be nested."""
+"""Fresh copies of the bound variables of a guarded item, so that quantifiers can be nested, and substitution."""
 
 from __future__ import annotations
 
@@ -25,9 +25,19 @@ def with_fresh_variables(element: v.GuardedItem) -> v.GuardedItem:
     return v.GuardedItem(rename(element.guard), rename(element.item), fresh)
 
 
-def _map_terms(value: Value, change: Callable[[z3.ExprRef], z3.ExprRef]) -> Value:
+def with_term_for(value: Value, variable: z3.ExprRef, term: z3.ExprRef) -> Value:
+    """Return a value with a term in place of a variable. The variable must not be used as a key of it later."""
+    if term.eq(variable):
+        return value
+    return _map_terms(value, lambda old: substitute(old, (variable,), (term,)), has_any_size=True)
+
+
+def _map_terms(value: Value, change: Callable[[z3.ExprRef], z3.ExprRef], has_any_size: bool = False) -> Value:
     def inner(part: Value) -> Value:
-        return _map_terms(part, change)
+        return _map_terms(part, change, has_any_size)
+
+    def inner_item(element: v.GuardedItem) -> v.GuardedItem:
+        return v.GuardedItem(inner(element.guard), inner(element.item), element.variables)
 
     match value:
         case None | bool():
@@ -46,4 +56,15 @@ def _map_terms(value: Value, change: Callable[[z3.ExprRef], z3.ExprRef]) -> Valu
             return v.SymArray(inner(length), lambda index: inner(at(index)))
         case v.SymBitSet(of):
             return replace(value, of={key: inner(guard) for key, guard in of.items()})
+        case v.SymTable(of, _, present) if has_any_size:
+            items = {key: inner(stored) for key, stored in of.items()}
+            return replace(value, of=items, present={key: inner(guard) for key, guard in present.items()})
+        case v.SymListSet(members) if has_any_size:
+            return v.SymListSet(tuple((inner(guard), inner(member)) for guard, member in members))
+        case v.SymPredicateSet(contains, elements) if has_any_size:
+            return v.SymPredicateSet(lambda member: inner(contains(member)), lambda: map(inner_item, elements()))
+        case v.SymTotalMap(at, keys) if has_any_size:
+            return v.SymTotalMap(lambda key: inner(at(key)), inner(keys))
+    if has_any_size:
+        raise ModelError("no-symbolic-meaning", "cannot assign this value to each process of a cluster of any size")
     raise ModelError("no-symbolic-meaning", "cannot send a map or an unbounded set an unbounded number of times")

@@ -69,7 +69,7 @@ class TransitionRelation:
         """Yield the transitions that choose an initial state. They run no history methods."""
         unseen, source = TransitionRelation(self.context, ()), VariableFactory(self.context)
         placed = replace(blank, faults=faults.choose_faulty(self.context, source, blank.faults))
-        transitions = [unseen._protocol_action(name, placed, "initial ") for name in self.context.program.initial]
+        transitions = [unseen._initial_method(name, placed) for name in self.context.program.initial]
         for first in transitions or [unseen._steps.complete(placed, placed, Effects(), VariableFactory(self.context))]:
             yield replace(first, facts=[*source.known, *first.facts, *self.parameter_facts])
 
@@ -95,6 +95,16 @@ class TransitionRelation:
         if ref.cluster in self.context.program.asymmetric:
             return True
         return all(Ref(ref.cluster, i) in taken for i in range(ref.index))
+
+    def _initial_method(self, name: str, blank: SymbolicState) -> Transition:
+        source, (state, initialised) = VariableFactory(self.context), blank.copy_for_initial()
+        effects = Effects(initialised=initialised)
+        run(state, name, state, self._steps.arguments(name, source, "initial "), effects)
+        for cluster, group in state.groups.items():
+            if group is not blank.groups[cluster]:
+                self._steps.check_group(Ref(cluster, 0), blank.groups[cluster], group, effects)
+        # Lazy values set the dictionaries back for a moment, so the state that leaves this step gets its own.
+        return self._steps.complete(blank, state.copy_for_initial()[0], effects, source)
 
     def _protocol_action(self, name: str, before: SymbolicState, prefix: str) -> Transition:
         source, state, effects = VariableFactory(self.context), before.copy_for_write(None), Effects()

@@ -10,6 +10,7 @@ import z3
 
 from .....models.language import ModelError, Ref
 from .... import ir
+from ....ir.callgraph import fields_written
 from .. import networks
 from ..code.collections import normalize_set
 from ..code.frame import Effects, SymbolicFrame
@@ -75,10 +76,14 @@ def arbitrary_state(context: EncodingContext, source: VariableFactory, name: str
 
 
 def _idle(state: SymbolicState, ref: Ref[Any]) -> Iterator[Formula]:
-    """Yield what holds for a process that never takes a step: it is up, has its defaults, and has sent nothing."""
+    """Yield what holds for a process that never takes a step: it is up, is unchanged, and has sent nothing."""
     context = state.context
     yield neg(faults.is_down(state.faults, ref))
+    program = context.program
+    initialised = fields_written(program, *(program.functions[name] for name in program.initial))
     for field in context.class_of(ref).fields:
+        if field.name in initialised:
+            continue
         with suppress(ModelError):  # assuming less is sound
             yield equal(state.processes[ref][field.name], default(context, field))
     for message in dict.fromkeys(route.message for route in context.routes if route.source == ref):

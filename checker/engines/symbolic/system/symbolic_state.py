@@ -36,6 +36,14 @@ class SymbolicState:
         messages: v.Set = self.network.under_way(sent, skip)
         return messages
 
+    def copy_for_initial(self) -> tuple[SymbolicState, list[dict[str, Any]]]:
+        """Return a copy in which every field can be assigned, and the dictionaries that hold those of processes."""
+        processes, groups = {ref: dict(fields) for ref, fields in self.processes.items()}, dict(self.groups)
+        return replace(self, shared=dict(self.shared), processes=processes, groups=groups), [
+            *processes.values(),
+            groups,
+        ]
+
     def copy_for_write(self, owner: Ref[Any] | None) -> SymbolicState:
         """Return a copy in which the fields of `owner`, or the shared fields if it is None, can be assigned."""
         if owner is None:

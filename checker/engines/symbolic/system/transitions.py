@@ -7,6 +7,8 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any
 
+import z3
+
 from .....models.language import Place, Ref, proof_ghosts
 from .... import ir
 from ....ir.callgraph import walk_reachable
@@ -17,7 +19,7 @@ from ..context import EncodingContext
 from ..formulas import groups
 from ..formulas import values as v
 from ..formulas.fresh import VariableFactory
-from ..formulas.logic import Formula, conj, disj, neg
+from ..formulas.logic import Formula, conj, disj, exists, forall, neg
 from ..formulas.values import Value
 from .symbolic_state import Fields, SymbolicState
 
@@ -137,6 +139,15 @@ class StepEncoder:
             for ref, fields in after.processes.items()
         }
         return replace(after, shared=shared, processes=processes)
+
+    def check_group(self, ref: Ref[Any], old: groups.GroupFields, new: groups.GroupFields, effects: Effects) -> None:
+        """Check the domains of the fields of all processes in the cluster of `ref`, which may have any size."""
+        process = z3.FreshConst(z3.DeclareSort(ref.cluster), "process")
+        fields, own = self.context.class_of(ref).fields, Effects()
+        before = {field.name: old.read(field.name, process) for field in fields}
+        self._fields(fields, before, {field.name: new.read(field.name, process) for field in fields}, own)
+        effects.failed = disj(effects.failed, conj(effects.enabled, exists((process,), own.failed)))
+        effects.enabled = conj(effects.enabled, forall((process,), own.enabled))
 
     def _fields(self, declared: tuple[ir.Field, ...], old: Fields, new: Fields, effects: Effects) -> Fields:
         if new is old:

@@ -33,12 +33,17 @@ CLAIMS = {properties.fact: 3, properties.message_fact: 1, properties.agreement: 
 def generate(seed):
     """Return the source of a module that defines the protocol `Model`."""
     draft = Draft(seed)
+    add_skeleton(draft)
+    return complete(draft)
+
+
+def complete(draft):
+    """Add behaviours and properties to a skeleton, and return its source."""
 
     def add(features, counts):
         for feature in draft.choices(list(features), list(features.values()), k=draft.choice(counts)):
             feature(draft)
 
-    add_skeleton(draft)
     add(BEHAVIOURS, [1, 1, 2, 2, 3])
     has_goal, is_correct = draft.chance(0.25), draft.chance(0.2)
     if has_goal:

@@ -8,8 +8,8 @@ from functools import cache
 from types import GenericAlias, SimpleNamespace
 from typing import NamedTuple
 
-MARKS = """action assume between_crashes constraint design_rule failure fits from_client history invariant lemma
-operator_action quorum receive recovery_goal restart retransmission step_invariant
+MARKS = """action assume between_crashes constraint design_rule failure fits from_client history initial invariant
+lemma operator_action quorum receive recovery_goal restart retransmission step_invariant
 timer""".split()  # noqa: SIM905  # shorter than a list
 
 

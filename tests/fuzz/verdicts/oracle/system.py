@@ -97,7 +97,22 @@ class System:
 
     @property
     def initials(self):
-        return [self.initial]
+        starts = []
+        for method in marked(self.model, "initial"):
+            for arguments in product(*map(self.domains.values, self.domains.hints(method).values())):
+                starts.append(attempt(self._start, method, arguments))
+        if not starts:
+            return [self.initial]
+        return [start for start in dict.fromkeys(starts) if start not in (None, PRUNED)]
+
+    def _start(self, method, arguments):
+        processes = [self._process(number, fields) for number, fields in enumerate(self.initial.fields[:-1])]
+        protocol = self.view(self.initial)
+        for name in self.sizes:
+            setattr(protocol, name, Cluster(process for process in processes if process.id.cluster == name))
+        method(protocol, *arguments)
+        owners = enumerate([*processes, protocol])
+        return self.initial._replace(fields=tuple(self._store(number, owner) for number, owner in owners))
 
     def _defaults(self, number):
         hints = self.domains.hints(self.owners[number])

@@ -1,0 +1,1 @@
+"""Models whose processes start in different states."""
