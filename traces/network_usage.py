@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 
 from ..models.language import Bag
+from ..models.semantics import Envelope, Kind
 from .message_flow import track_messages
 from .show import pluralise
 from .trace import Trace
@@ -27,3 +28,20 @@ def needs(trace: Trace) -> str:
     times = Counter(len(flight.received) for flight in track_messages(trace) if not flight.forged)
     repeats = [f"{times[n]} delivered {'twice' if n == 2 else f'{n} times'}" for n in sorted(times) if n > 1]
     return ", ".join([f"{pluralise(peak, 'message')} in flight", *repeats])
+
+
+def find_repeats(trace: Trace) -> list[int]:
+    """Return the numbers of the steps that receive a message more often than it was sent, and would consume it."""
+    shape, faulty = trace.system.shape, trace.moments[0].step.faulty
+    in_flight, repeats = Counter[Envelope](), []
+    for number, moment in enumerate(trace.moments):
+        envelope = moment.step.envelope
+        if envelope is not None and moment.step.kind is Kind.RECEIVE and envelope.source not in faulty:
+            handler = shape.shapes[envelope.target.cluster].handlers.get(type(envelope.message))
+            if handler is not None and not handler.keeps:
+                if in_flight[envelope]:
+                    in_flight[envelope] -= 1
+                else:
+                    repeats.append(number)
+        in_flight.update(moment.sent)
+    return repeats

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
@@ -85,6 +86,8 @@ def follow_up_arguments(plan: Plan, result: Result) -> tuple[str, ...]:
         seconds = max(LONGER_SECONDS, 4 * (given.seconds or 0))
         if result.coverage and result.coverage.seen is None and not (given.seconds or result.interrupted):
             seconds = TOO_LARGE_SECONDS
+        if result.elapsed_seconds > seconds:
+            seconds = 2 * 60.0 * math.ceil(result.elapsed_seconds / 60)
         return tuple(to_arguments(replace(request, seconds=seconds, no_recovery=given.no_recovery), parameters))
     violated = [violation.name for violation in result.violations]
     is_property = all(name in result.properties for name in violated) and not {"deadlock", "assertion"} & {*violated}

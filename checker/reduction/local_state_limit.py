@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 from ...models.language.errors import Place, place_of
+from ...models.language.records import MESSAGES
 from ...models.semantics import System
 from ...models.semantics.cardinality import cardinality
-from ...models.semantics.domains import Domain
+from ...models.semantics.domains import Domain, IdentityDomain, MapDomain, RecordDomain
 from .. import ir
 from ..core import NotReducible
 from ..core.reduction.dead_messages import LocalStateLimit
 from ..core.results.warning import TaggedWarning, WarningKind
 from ..ir.instance import Instance
+
+BEST_REPLY = "docs/databases.md#take-the-best-reply-of-a-quorum"
 
 
 def explain_limit(program: ir.Program, system: System, error: LocalStateLimit) -> NotReducible:
@@ -27,6 +30,19 @@ def explain_limit(program: ir.Program, system: System, error: LocalStateLimit) -
         fields = [(name, item, place_of(owner)) for name, item in zip(domain.field_names, domain.items, strict=True)]
     reason, place = str(error), place_of(owner)
     if fields:
-        name, _, place = max(fields, key=lambda each: cardinality(each[1]))
+        name, largest, place = max(fields, key=lambda each: cardinality(each[1]))
+        if error.message is None and _holds_replies(largest):
+            advice = f"if it gathers replies, take the best one with heard(...): see {BEST_REPLY}"
         reason += f" (give {owner.__name__}.{name} fewer values, or {advice})"
     return NotReducible(TaggedWarning(reason, WarningKind.NETWORK_FALLBACK, reason, place))
+
+
+def _holds_replies(domain: Domain) -> bool:
+    """Return whether a field has a compound value for each sender, or holds messages."""
+    if isinstance(domain, MapDomain) and isinstance(domain.index, IdentityDomain):
+        return bool(domain.item.parts)
+    return any(_has_message(part) for part in domain.parts)
+
+
+def _has_message(domain: Domain) -> bool:
+    return (isinstance(domain, RecordDomain) and domain.cls in MESSAGES) or any(map(_has_message, domain.parts))

@@ -17,6 +17,7 @@ from ...models.semantics import System
 from ...models.semantics.properties import properties
 from ...traces import EXPORTERS, Trace, needs
 from ...traces.lasso import describe_loop
+from ...traces.network_usage import find_repeats
 from ...traces.show import format_bounds, pluralise
 from ..core import ANY, Coverage, Result, StartState, StopReason, Verdict, Violation
 from . import coverage_text, shards
@@ -309,11 +310,17 @@ def format_unconfirmed(result: Result, render: Callable[[Trace], str] = EXPORTER
     """Format the counterexample that only the unbounded network is known to allow, if there is one."""
     if result.unconfirmed is None:
         return ""
-    why = "without real times" if result.unconfirmed.is_impossible else "on a network that may repeat any message"
+    why = "without real times" if result.unconfirmed.is_impossible else _MAY_REPEAT
     if result.unconfirmed.kind == "run":
         why = "to a state from which no recovery was found"
     title = click.style(f"unconfirmed counterexample, {why}", bold=True)
-    return f"{title}\n\n{render(result.unconfirmed).rstrip()}"
+    text = f"{title}\n\n{render(result.unconfirmed).rstrip()}"
+    if why is _MAY_REPEAT and (repeats := find_repeats(result.unconfirmed)):
+        text += f"\n\n  a message is repeated in {' and '.join(f'step {number}' for number in repeats)}"
+    return text
+
+
+_MAY_REPEAT = "on a network that may repeat any message"
 
 
 _NO_TRACE = """\

@@ -10,6 +10,7 @@ from contextlib import ExitStack, suppress
 from multiprocessing.connection import Pipe, wait
 from typing import Any, Generic, Self, TypeVar
 
+from .pulse import Pulse
 from .serialisation import serialise
 from .supervisor import ForkedWorker, WorkerLost
 
@@ -88,8 +89,10 @@ class ReusableWorker(ForkedWorker[Any]):
         self, perform: Callable[..., Iterable[Any]], job: tuple[Any, ...], is_reusable: Callable[[], bool]
     ) -> None:
         self.is_idle = False
+        self.pulse = Pulse()
 
         def work() -> Iterator[Any]:
+            self.pulse.adopt()
             yield from perform(*job)
             while is_reusable():
                 yield _Idle()
@@ -105,6 +108,7 @@ class ReusableWorker(ForkedWorker[Any]):
     def receive(self) -> tuple[Any] | None:
         """Wait for the next item; return None after the last of a job. Raises: as `ForkedWorker.receive`."""
         received = super().receive()
+        self.pulse.reset()
         if received is not None and isinstance(received[0], _Idle):
             self.is_idle = True
             return None
@@ -113,6 +117,7 @@ class ReusableWorker(ForkedWorker[Any]):
     def assign(self, job: tuple[Any, ...]) -> None:
         """Start a job in an idle worker. If that has died, `receive` says so."""
         self.is_idle = False
+        self.pulse.reset()
         with suppress(OSError):
             self._jobs.send_bytes(serialise(job))
 

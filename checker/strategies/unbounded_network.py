@@ -45,6 +45,7 @@ from ..reduction.abstraction import abstract_network, count_in_flight, fit_trace
 from ..reduction.builder import build_reduction
 from ..reduction.crashes import uncounted_faults, with_crashes_of
 from ..reduction.local_state_limit import explain_limit
+from ..reduction.repeats import explain_spurious
 from .exhaustive import aborted_run
 from .problem import CompiledProblem, has_safety_properties
 from .vacuity.confirmation import confirm_witnesses
@@ -84,7 +85,7 @@ class SpuriousTrace(NotReducible):
     """
 
     def __init__(self, trace: Trace, protocol: Protocol) -> None:
-        super().__init__("the counterexample on the unbounded network needs a delivery that the network forbids")
+        super().__init__(explain_spurious(trace))
         self.trace, self.protocol, self.needs = trace, protocol, count_in_flight(trace, protocol)
         self.real: Result | None = None
 

@@ -11,14 +11,13 @@ from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from typing import NamedTuple
 
-from ....models.language import Map
-from ....models.language.memo import once_per_check
 from ... import ir
 from ...ir.callgraph import fields_written, walk_reachable
 from ...ir.monotonicity import evaluates_all, is_always_true
 from ...ir.signs import Signs
 from ..expressions.evaluation import free_variables, may_fail
 from .loops import assigned_locals, find_exits, pattern_names
+from .partial_maps import may_lack_keys
 from .updates import extreme_arguments, is_same, strip
 
 Facts = tuple[tuple[ir.Expr, bool], ...]
@@ -176,6 +175,9 @@ class _SkipAnalysis:
                 failures += [failure for name in functions for failure in self.function(name, fatal)]
             case ir.Arithmetic(right=ir.Parameter()) if self._trusts_parameters:
                 pass
+            case ir.MapItem(value=whole, key=key) if may_lack_keys(self._program, self._current, whole):
+                if not _is_tested(key, whole, facts):
+                    failures.append(expr)
             case _ if (may_fail([expr]) and not _is_safe(expr, facts)) or self._rarely_fails(expr, facts):
                 failures.append(expr)
         if hasattr(expr, "generators"):
@@ -185,24 +187,11 @@ class _SkipAnalysis:
     def _rarely_fails(self, expr: ir.Expr, facts: Facts) -> bool:
         if self._signs is None:
             return False
-        match expr:
-            case ir.SeqItem(value=whole, index=index):
-                is_natural = partial(self._signs.is_natural, self._program.functions[self._current])
-                return not _has_lower_limit(index, ir.Length(index.place, ir.Int(), whole), facts, is_natural)
-            case ir.MapItem(value=whole, key=key) if not isinstance(whole.type, ir.DictT):
-                return not _is_tested(key, whole, facts) and not self._is_total(whole)
+        if isinstance(expr, ir.SeqItem):
+            is_natural = partial(self._signs.is_natural, self._program.functions[self._current])
+            length = ir.Length(expr.index.place, ir.Int(), expr.value)
+            return not _has_lower_limit(expr.index, length, facts, is_natural)
         return isinstance(expr, ir.Nth)
-
-    def _is_total(self, table: ir.Expr) -> bool:
-        """Return whether a map has every key of its type. One that a display or comprehension makes need not."""
-        match table:
-            case ir.ReadField() | ir.Every():
-                return True
-            case ir.MapUpdate(value=inner):
-                return self._is_total(inner)
-            case ir.MakeMap() | ir.MapOf() | ir.Literal():
-                return not _is_partial_map(table)
-        return not _has_partial_maps(self._program)
 
     def _comprehension(
         self, expr: ir.Expr, clauses: Sequence[ir.Generator], facts: Facts, fatal: Fatal
@@ -343,24 +332,6 @@ def _is_safe(operation: ir.Expr, facts: Facts) -> bool:
 def _is_tested(key: ir.Expr, table: ir.Expr, facts: Facts) -> bool:
     tested = ir.Contains(key.place, ir.Bool(), key, table)
     return any(outcome and is_same(test, tested) for test, outcome in facts)
-
-
-def _is_partial_map(node: ir.Node) -> bool:
-    """Return whether a node makes a map that may lack keys although its type does not say so."""
-    if not isinstance(node, ir.MakeMap | ir.MapOf | ir.Literal) or type(node.type) is not ir.MapT:
-        return False
-    match node:
-        case ir.Literal(value=Map() as table, type=ir.MapT(key=ir.EnumT(cls=members))):
-            return any(each not in table for each in members)
-    return True
-
-
-@once_per_check
-def _has_partial_maps(program: ir.Program) -> bool:
-    """Return whether a program uses such a map for anything but an update."""
-    nodes = list(ir.walk(*program.functions.values()))
-    updates = {id(node.entries) for node in nodes if isinstance(node, ir.MapUpdate)}
-    return any(_is_partial_map(node) and id(node) not in updates for node in nodes)
 
 
 def _shows_presence(test: ir.Expr, outcome: bool, value: ir.Expr) -> bool:

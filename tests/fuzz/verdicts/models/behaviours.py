@@ -138,3 +138,20 @@ def effect_in_guard(draft):
     role.members.append(function(name, ["self", *step.parameters], "bool", *step.body, f"return {result}"))
     call = f"self.{name}({', '.join(each.partition(':')[0] for each in step.parameters)})"
     step.body = [draft.choice([f"require({call})", f"require({call})", f"require(self.level >= 0 and {call})"])]
+
+
+def level_in_collection(draft):
+    """The origin sends its level in a collection. A step that the bound prunes then needs room in the message."""
+    if not draft.copies:
+        return
+    name, receiver = draft.fresh("Collected"), draft.choice(draft.copies)
+    annotation, value = draft.choice(
+        [
+            ("frozenset[Level]", "frozenset({self.level})"),
+            ('Annotated[tuple[Level, ...], AtMost("top")]', "(0,) * self.level"),
+        ]
+    )
+    draft.definitions[name] = f"@message\nclass {name}:\n    levels: {annotation}"
+    draft.origin.steps[0].body.append(f"self.broadcast({name}({value}), to={receiver.name})")
+    count = draft.add_field(receiver, draft.fresh("count"), "bool", False)
+    add_handler(draft, receiver, name, draft.origin).body.append(f"{count} = len(m.levels) > 0")

@@ -52,4 +52,5 @@ def complete(draft):
     add(BUGS, [0] if is_correct else [1, 1, 1, 2])
     add(CLAIMS, [1, 2] if is_correct else [0, 1])
     add({behaviours.effect_in_guard: 1}, [0, 0, 0, 0, 1])
+    add({behaviours.level_in_collection: 1}, [0] * 7 + [1])
     return draft.source()
