@@ -12,6 +12,11 @@ from .configurations import (
     elected_by_members,
     one_configuration_in_flight,
 )
+from .consistency import (
+    linearizable,
+    monotonic_reads,
+    read_your_writes,
+)
 from .decisions import (
     Casts,
     Chooses,
@@ -95,6 +100,10 @@ from .reads import (
     read_covers_predecessors,
     read_current,
 )
+from .recording import (
+    ClientHistory,
+    RecordedClient,
+)
 from .replicated_slots import (
     acknowledged_votes_cast,
     decided_slot_stable,
@@ -125,6 +134,7 @@ __all__ = [
     "Casts",
     "Chooses",
     "ChoosesProposed",
+    "ClientHistory",
     "Commits",
     "Decides",
     "Elects",
@@ -132,6 +142,7 @@ __all__ = [
     "Leads",
     "Learns",
     "Numbered",
+    "RecordedClient",
     "RemembersCommits",
     "RemembersLeaders",
     "Tracks",
@@ -176,6 +187,7 @@ __all__ = [
     "leader_votes_for_itself",
     "learned_is_chosen",
     "lease_excludes_others",
+    "linearizable",
     "linearizable_log",
     "linearizable_register",
     "local_primary_order",
@@ -185,6 +197,7 @@ __all__ = [
     "logs_agree_within_epoch",
     "match_monotonic",
     "match_sound",
+    "monotonic_reads",
     "next_after_match",
     "one_command_per_slot_and_ballot",
     "one_configuration_in_flight",
@@ -199,6 +212,7 @@ __all__ = [
     "read_confirmed",
     "read_covers_predecessors",
     "read_current",
+    "read_your_writes",
     "single_leader_per_epoch",
     "single_leader_per_epoch_ever",
     "slot_agreement",

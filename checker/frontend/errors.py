@@ -253,6 +253,14 @@ ERROR_TEMPLATES: Mapping[str, ErrorTemplate] = MappingProxyType(
             "{property} applies to processes that define {members}",
             "add the missing members to a process class, or remove the property",
         ),
+        "no-recorded-client": ErrorTemplate(
+            "{protocol} records a client history, but has no cluster of those clients",
+            "",
+            "declare a cluster of the class in ClientHistory[...]",
+        ),
+        "missing-method": ErrorTemplate(
+            "{protocol} has no method {name}, which a property that it lists needs", "", "{description}"
+        ),
         "bad-setting": ErrorTemplate("{setting} must be {wanted}, got {actual}"),
         "unknown-bound": ErrorTemplate("{name} in the bound {bound} is not a parameter of {protocol}", "", "{near}"),
         "process-property": ErrorTemplate(

@@ -12,6 +12,15 @@ PLACEHOLDER = re.compile(r"\{([^{}]+)\}")
 _EXPLANATIONS = "__quorate_explanations__"
 
 
+class Phrase(str):
+    """Words that an expression in an explanation has put together. They are shown without quotes."""
+
+    __slots__ = ()
+
+    def __repr__(self) -> str:
+        return str.__str__(self)
+
+
 def explanation(*sentences: str) -> Callable[[F], F]:
     """Describe a violation of a property in one sentence: `@explanation("{a} and {b} both lead term {a.term}")`.
 

@@ -90,6 +90,19 @@ class Cluster(Generic[P_co]):
         return member
 
 
+class ProcessesOf:
+    """A class attribute of a protocol that gives the processes of a class, whatever their clusters are called."""
+
+    def __init__(self, cls: type[Process]) -> None:
+        self.cls = cls
+
+    def __get__(self, protocol: Protocol | None, owner: type[Protocol]) -> Any:
+        if protocol is None:
+            return self
+        names = (name for name, cls in cluster_classes(owner).items() if issubclass(cls, self.cls))
+        return tuple(process for name in names for process in getattr(protocol, name))
+
+
 class Has(typing.Protocol[I_co]):
     """The argument type of a reusable property: a state in which some processes implement the interface `I`."""
 

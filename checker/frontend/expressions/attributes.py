@@ -10,15 +10,17 @@ from types import FunctionType
 
 from ....models.language import Process, Protocol
 from ....models.language.aliases import field_name
+from ....models.language.errors import place_of
 from ....models.language.fields import FieldDeclaration
 from ....models.language.parameters import parameter_type
+from ....models.language.protocol import ProcessesOf
 from ....models.language.timers import RunningTimer
 from ... import ir
 from ..aliasing.origins import Operation
 from ..declarations.inheritance import is_super, resolve_super
 from ..declarations.static import MISSING, lower_global, resolve_static, unsupported_error
 from ..declarations.symbols import find_method, is_builtin, is_property
-from ..errors import suggest_name
+from ..errors import make_error, suggest_name
 from ..scope import LocalScope
 from . import dicts
 from .compare import check_order, check_positions
@@ -186,7 +188,18 @@ def _lower_protocol_member(
     if name in symbols.clusters:
         item = ir.ProcessT((symbols.clusters[name],))
         return ir.Processes(scope.place(node), ir.SeqT(item), owner, (name,))
+    if isinstance(selection := inspect.getattr_static(symbols.protocol, name, None), ProcessesOf):
+        return _lower_selection(scope, node, owner, selection.cls)
     return _lower_field(scope, node, owner, (symbols.protocol,), name)
+
+
+def _lower_selection(scope: LocalScope, node: ast.Attribute, owner: ir.Expr, wanted: type) -> ir.Expr:
+    symbols = scope.compiler.symbols
+    clusters = tuple(name for name, cls in symbols.clusters.items() if issubclass(cls, wanted))
+    if not clusters:
+        raise make_error("no-recorded-client", place_of(symbols.protocol), protocol=symbols.protocol.__name__)
+    classes = tuple(dict.fromkeys(symbols.clusters[name] for name in clusters))
+    return ir.Processes(scope.place(node), ir.SeqT(ir.ProcessT(classes)), owner, clusters)
 
 
 def _lower_field(

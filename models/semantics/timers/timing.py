@@ -44,8 +44,8 @@ def is_generated_file(name: str) -> bool:
 
 
 def declared_only(fields: Mapping[str, T]) -> dict[str, T]:
-    """Return the fields that the model itself declares."""
-    return {name: value for name, value in fields.items() if not name.startswith(PREFIX)}
+    """Return the fields that the model itself declares, without those of timers and of `RecordedClient`."""
+    return {name: value for name, value in fields.items() if not name.startswith((PREFIX, "_recorded_"))}
 
 
 class Durations(NamedTuple):
