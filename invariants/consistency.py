@@ -26,10 +26,11 @@ class Stores(typing.Protocol):
     """A protocol that records reads and writes of keys."""
 
     def past_operations(self) -> tuple[Any, ...]:
-        """Return all operations so far, in invocation order. Derive the protocol from `ClientHistory` to record them.
+        """Return all operations so far, in invocation order.
 
         Each has a `client`, a `writes` flag, a `key`, the `value` written or read (None for the initial value), and the
-        logical times `begun` and `ended` (None while pending).
+        logical times `begun` and `ended` (None while pending). To have them recorded, derive the protocol from
+        `quorate.invariants.ClientHistory`.
         """
         ...
 
@@ -131,7 +132,7 @@ def _reads_own_writes(past: tuple[Any, ...]) -> bool:
 def _goes_back(past: tuple[Any, ...], sources: list[int], first: int, second: int) -> bool:
     """Return whether the second of two reads of a session shows that the order of the writes has changed."""
     old, new = sources[first], sources[second]
-    if old == new or old == INITIAL:
+    if old in (new, INITIAL):
         return False
     if new == INITIAL or _is_earlier_in_session(past[new], past[old]):
         return True
@@ -158,7 +159,7 @@ def _has_monotonic_reads(past: tuple[Any, ...]) -> bool:
 
 
 def _describe_conflict(past: tuple[Any, ...], holds: Callable[[tuple[Any, ...]], bool]) -> Phrase:
-    """Name a few operations that violate a property by themselves. Only explanations call this, so it is not compiled."""
+    """Name a few operations that violate a property by themselves. Only explanations call it: it is not compiled."""
     needed = list(past)
     # A write goes last and only if no read that is left may have seen it, so the rest is a history of its own.
     for operation in sorted(past, key=lambda candidate: (candidate.writes, -candidate.begun)):
@@ -198,8 +199,8 @@ def _something_was_read(p: Stores) -> bool:
 def linearizable(p: Stores) -> bool:
     """Each read and write appears to take effect at one moment between its invocation and its response.
 
-    Herlihy and Wing, "Linearizability: A Correctness Condition for Concurrent Objects", 1990. A write without a response
-    may take effect at any later time, or never.
+    Herlihy and Wing, "Linearizability: A Correctness Condition for Concurrent Objects", 1990. A write without a
+    response may take effect at any later time, or never.
     """
     return _is_linearizable(p.past_operations())
 

@@ -63,7 +63,9 @@ def _two_normal_logs_exist(p: Has[Operates]) -> bool:
 
 
 @vacuous_unless(_two_normal_logs_exist)
-@explanation("{one} and {other} operate normally in view {one.epoch()}, but have {mine} and {theirs} at the same index")
+@explanation(
+    "{one} and {other} operate normally in view {one.epoch()}, but have {mine} and {theirs} at index {zip_index + 1}"
+)
 def logs_agree_within_epoch(p: Has[Operates]) -> bool:
     """For any two processes in normal operation in the same epoch, one log is a prefix of the other.
 

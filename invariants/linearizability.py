@@ -21,7 +21,8 @@ class Operates(typing.Protocol):
         """Return all operations so far, in invocation order.
 
         Each has a `client`, a `writes` flag, the `value` written or read (None for the initial value), and the logical
-        times `begun` and `ended` (None while pending). The clock counts all invocations and responses.
+        times `begun` and `ended` (None while pending). The clock counts all invocations and responses. To have them
+        recorded, derive the protocol from `quorate.invariants.ClientHistory`.
         """
         ...
 

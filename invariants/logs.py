@@ -201,7 +201,7 @@ def _two_have_committed(p: Has[Commits]) -> bool:
 
 
 @vacuous_unless(_two_have_committed)
-@explanation("{one} has committed {mine} where {other} has committed {theirs}")
+@explanation("at index {zip_index + 1}, {one} has committed {mine} where {other} has committed {theirs}")
 def committed_prefix_agreement(p: Has[Commits]) -> bool:
     """Of any two committed logs, one is a prefix of the other.
 

@@ -75,7 +75,7 @@ def integrity(p: Broadcasts) -> bool:
 
 
 @vacuous_unless(_two_delivered)
-@explanation("one process delivered {mine} where another delivered {theirs}")
+@explanation("at position {zip_index + 1}, one process delivered {mine} where another delivered {theirs}")
 def prefix_consistency(p: Delivers) -> bool:
     """For any two processes, one delivered sequence is a prefix of the other.
 

@@ -141,7 +141,7 @@ def _two_executed(p: Has[Executes]) -> bool:
 
 
 @vacuous_unless(_two_executed)
-@explanation("{one} executed {mine} where {other} executed {theirs}")
+@explanation("as command {zip_index + 1}, {one} executed {mine} where {other} executed {theirs}")
 def executed_logs_agree(p: Has[Executes]) -> bool:
     """For any two processes, one sequence of executed commands is a prefix of the other.
 

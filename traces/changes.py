@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, TypeGuard
 
 from ..models.semantics.timers.timing import TAG, declared_only
-from .encoded import EncodedDict, EncodedDictPairs, EncodedPairs, EncodedSet
+from .encoded import EncodedDict, EncodedDictPairs, EncodedPairs, EncodedRecord, EncodedSet
 from .errors import Json
 from .formatting import format_encoded
 from .show import printable
+
+LONG_CHANGE = 60
+"""The characters beyond which a change of a list leaves out the items that stay."""
 
 
 class FieldChange(NamedTuple):
@@ -27,6 +30,32 @@ class FieldChange(NamedTuple):
             return f"{format_encoded(self.old)} -> {format_encoded(self.new)}"
         gained, lost = [each for each in new if each not in old], [each for each in old if each not in new]
         return "; ".join(f"{verb} {', '.join(each)}" for verb, each in (("gains", gained), ("loses", lost)) if each)
+
+    def narrowed(self) -> Iterator[FieldChange]:
+        """Yield the parts of a list that change, such as `log[2].term` or `log[3:]`, or else this change."""
+        old, new = self.old, self.new
+        if isinstance(old, EncodedRecord) and isinstance(new, EncodedRecord):
+            for name in new:
+                if old[name] != new[name]:
+                    yield from FieldChange(self.owner, f"{self.path}.{name}", old[name], new[name]).narrowed()
+        elif _is_sequence(old) and _is_sequence(new):
+            yield from self._narrow_sequence(old, new)
+        else:
+            yield self
+
+    def _narrow_sequence(self, old: list[Json], new: list[Json]) -> Iterator[FieldChange]:
+        changed = [index for index, (was, now) in enumerate(zip(old, new, strict=False)) if was != now]
+        kept = changed[0] if changed else min(len(old), len(new))
+        if len(old) == len(new) and len(changed) == 1:
+            yield from FieldChange(self.owner, f"{self.path}[{kept}]", old[kept], new[kept]).narrowed()
+        elif kept > 0 and len(self.describe()) > LONG_CHANGE:
+            yield FieldChange(self.owner, f"{self.path}[{kept}:]", old[kept:], new[kept:])
+        else:
+            yield self
+
+
+def _is_sequence(value: Json) -> TypeGuard[list[Json]]:
+    return isinstance(value, list) and not isinstance(value, EncodedSet | EncodedPairs)
 
 
 def _format_members(value: Json) -> list[str] | None:
@@ -53,6 +82,11 @@ def diff_states(before: dict[str, Any] | None, after: dict[str, Any] | None) -> 
         for name in new:
             if old[name] != new[name]:
                 yield FieldChange("", f"{new['kind']} {name}", old[name], new[name])
+
+
+def list_changed_parts(before: dict[str, Any] | None, after: dict[str, Any] | None) -> list[FieldChange]:
+    """Return `diff_states` as people read it: down to the item of a list that changes."""
+    return [part for change in diff_states(before, after) for part in change.narrowed()]
 
 
 def diff_fields(owner: str, old: dict[str, Json], new: dict[str, Json]) -> Iterator[FieldChange]:

@@ -7,7 +7,7 @@ from typing import Any
 
 from ..models.language.external import RESET
 from ..models.language.forwarding import FORWARDED
-from .encoded import EncodedPairs, EncodedRecord, EncodedSet
+from .encoded import EncodedPairs, EncodedRecord, EncodedSet, EncodedTuple
 from .errors import Json
 from .show import pluralise, printable
 
@@ -22,6 +22,8 @@ def format_encoded(value: Json) -> str:
         return "{" + ", ".join(f"{format_encoded(key)}: {format_encoded(item)}" for key, item in value) + "}"
     if isinstance(value, EncodedRecord):
         return format_encoded_call(value.name, value)
+    if isinstance(value, EncodedTuple):
+        return "(" + ", ".join(map(format_encoded, value)) + ")"
     if isinstance(value, list):
         return "[" + ", ".join(map(format_encoded, value)) + "]"
     if isinstance(value, dict) and value.keys() == {"type", "fields"} and isinstance(value["fields"], dict):

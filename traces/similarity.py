@@ -7,6 +7,7 @@ from difflib import SequenceMatcher
 from typing import Any
 
 from ..models.semantics.timers.timing import declared_only
+from .encoded import in_form_of
 from .errors import Json
 from .formatting import format_encoded
 from .show import printable
@@ -67,7 +68,8 @@ def describe_differences(recorded: dict[str, Any], now: dict[str, Any]) -> Itera
         for name in declared_only(fields):
             if name in old and not agree(old[name], fields[name]):
                 path = f"{owner}.{name}" if owner else name
-                yield f"{path} is {format_encoded(fields[name])}, not {format_encoded(old[name])}"
+                was = in_form_of(old[name], fields[name])
+                yield f"{path} is {format_encoded(fields[name])}, not {format_encoded(was)}"
     yield from (words for part, words in _REST.items() if not agree(recorded[part], now[part]))
 
 

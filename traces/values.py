@@ -33,7 +33,7 @@ from ..models.semantics.domains import (
     UnionDomain,
 )
 from ..models.semantics.opaque import HistoryDomain, OpaqueDomain
-from .encoded import EncodedDict, EncodedDictPairs, EncodedPairs, EncodedRecord, EncodedSet
+from .encoded import EncodedDict, EncodedDictPairs, EncodedPairs, EncodedRecord, EncodedSet, EncodedTuple
 from .errors import Json, TraceError, as_array, as_object, join_pointer, make_mismatch_error
 
 
@@ -145,7 +145,7 @@ def _(domain: OptionalDomain, data: Json, at: str) -> Any:
 
 @encode.register
 def _(domain: TupleDomain, value: Any) -> Json:
-    return [encode(d, v) for d, v in zip(domain.items, value, strict=True)]
+    return EncodedTuple(encode(d, v) for d, v in zip(domain.items, value, strict=True))
 
 
 @decode.register

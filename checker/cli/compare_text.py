@@ -10,7 +10,7 @@ import click
 
 from ...models.language.parameters import format_parameter_value
 from ...models.semantics.timers.timing import declared_only
-from ...traces.changes import FieldChange, diff_states
+from ...traces.changes import FieldChange, diff_states, list_changed_parts
 from ...traces.formatting import format_encoded, format_encoded_message, format_encoded_step
 from ...traces.show import format_bounds, pluralise
 from ..core import Result, Verdict
@@ -152,7 +152,7 @@ def _effects(outcome: StepOutcome) -> Iterator[str]:
 
 
 def _changes(before: dict[str, Any], step: Mapping[str, Any]) -> Iterator[str]:
-    for change in diff_states(before, step["state"]):
+    for change in list_changed_parts(before, step["state"]):
         yield f"{_field_path(change, step)}  {change.describe()}"
 
 

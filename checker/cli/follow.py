@@ -41,7 +41,7 @@ from .watchdog import command_limits
 @click.option("--live", is_flag=True, help="Wait for more lines until one is refused or you press Ctrl-C.")
 @click.option("--no-properties", is_flag=True, help="Skip invariants and assumptions, which are slow on long logs.")
 @click.option("--every-state", is_flag=True, help="Evaluate even expensive properties in every state of a long log.")
-@options.time_and_memory
+@options.time_and_memory()
 @options.reporting
 @options.strict
 def command(

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import fields, replace
 from functools import wraps
 from pathlib import Path
@@ -139,21 +139,22 @@ text_or_json = click.option(
     "--format", "style", type=click.Choice(["text", "json"]), default="text", show_default=True, help="Output format."
 )
 
-time_and_memory = compose(
-    click.option(
-        "--time-limit",
-        callback=as_seconds,
-        metavar="TIME",
-        help="Stop after this time: 90 (s), 5m, 2h.",
-    ),
-    click.option("--memory-limit", callback=as_bytes, metavar="SIZE", help="Stop at this memory use: 500M, 2G."),
-)
+
+def time_and_memory(*other_names: str) -> Callable[[F], F]:
+    """Return the options that limit time and memory. The first has `other_names` if a command has no time budget."""
+    time_help = "Stop after this time: 90 (s), 5m, 2h."
+    return compose(
+        click.option("--time-limit", *other_names, "time_limit", callback=as_seconds, metavar="TIME", help=time_help),
+        click.option("--memory-limit", callback=as_bytes, metavar="SIZE", help="Stop at this memory use: 500M, 2G."),
+    )
 
 
-def limits(max_states_help: str = "Stop after N distinct states.") -> Callable[[F], F]:
+def limits(
+    max_states_help: str = "Stop after N distinct states.", *, time_names: Sequence[str] = ()
+) -> Callable[[F], F]:
     """Return the options that limit states, time and memory."""
     max_states = click.option("--max-states", type=click.IntRange(min=1), metavar="N", help=max_states_help)
-    return compose(max_states, time_and_memory)
+    return compose(max_states, time_and_memory(*time_names))
 
 
 def _parse_names(context: click.Context, option: click.Parameter, given: tuple[str, ...]) -> tuple[str, ...]:

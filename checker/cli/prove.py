@@ -14,13 +14,13 @@ from ...models.language import ModelError, Protocol
 from ...models.language.proofs import with_proofs_defining
 from ...models.language.protocol import as_instance_of
 from ...models.semantics import System
+from ...traces.summaries import property_summaries
 from ..core.results.proof import Obligation, Proof
 from ..loading.model import ModelSpec
 from ..reporting.console import keep_verdict, print_stderr
 from ..reporting.proof_brief import brief_report
 from ..reporting.proof_json import as_json
 from ..reporting.proof_text import ProofReport, counterexamples, report, summary
-from ..reporting.text import property_summaries
 from ..runtime.exit_status import ExitStatus
 from . import options
 from .command import Subcommand

@@ -48,7 +48,7 @@ from .reporting import ReportTarget, report_result
     type=click.Path(path_type=Path),
     help="Save a few short traces in FOLDER that cover the model's steps and branches, to test a real system.",
 )
-@options.limits()
+@options.limits(time_names=["--time"])
 @options.engine
 @options.reporting
 @options.verbose

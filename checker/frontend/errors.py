@@ -259,7 +259,7 @@ ERROR_TEMPLATES: Mapping[str, ErrorTemplate] = MappingProxyType(
             "declare a cluster of the class in ClientHistory[...]",
         ),
         "missing-method": ErrorTemplate(
-            "{protocol} has no method {name}, which a property that it lists needs", "", "{description}"
+            "{protocol} has no method {name}, which a property that it lists needs", "", "define it: {description}"
         ),
         "bad-setting": ErrorTemplate("{setting} must be {wanted}, got {actual}"),
         "unknown-bound": ErrorTemplate("{name} in the bound {bound} is not a parameter of {protocol}", "", "{near}"),

@@ -11,6 +11,7 @@ import click
 from ...traces import needs
 from ...traces.export.text import format_causes, format_steps
 from ...traces.show import format_bounds, pluralise
+from ...traces.summaries import property_summaries
 from ..core import ANY, Coverage, Parameters, Result, StopReason, Verdict, Violation
 from ..core.results.recovery import RecoveryResult
 from . import coverage_text, shards, text
@@ -48,7 +49,7 @@ def _violation_rows(result: Result, violation: Violation) -> Rows:
     trace = violation.found
     name = violation.name + " is unreachable: stuck" * (violation.kind == "stuck")
     yield headline_label(result), f"{name} {text.format_length(violation, result.beginning).strip()}".rstrip()
-    if trace and (meaning := text.property_summaries(trace.system).get(violation.name)):
+    if trace and (meaning := property_summaries(trace.system).get(violation.name)):
         yield "expected", meaning
     for cause, *bindings in format_causes(trace) if trace else ():
         yield "because", cause
@@ -150,5 +151,7 @@ def _conclusion(result: Result) -> str:
         return f"{model}: {result.reason}"
     counts = Counter(result.properties.values())
     held = "1 property" if counts[Verdict.HOLDS] == 1 else f"{counts[Verdict.HOLDS]} properties"
+    if goals := [recovery for recovery in result.recovery if recovery.goal not in result.properties]:
+        held += f" and {pluralise(len(goals), 'recovery goal')}"
     undecided = f" ({counts[Verdict.INCONCLUSIVE]} more inconclusive)" if counts[Verdict.INCONCLUSIVE] else ""
     return f"{model}: {held if counts else result.reason}{undecided} in {result.elapsed_seconds:.1f} s"

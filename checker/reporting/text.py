@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import inspect
-import re
 import shlex
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping
@@ -11,14 +9,11 @@ from dataclasses import replace
 
 import click
 
-from ...models.language.recovery import recovery_goals
-from ...models.language.temporal import temporal_docstrings
-from ...models.semantics import System
-from ...models.semantics.properties import properties
 from ...traces import EXPORTERS, Trace, needs
 from ...traces.lasso import describe_loop
 from ...traces.network_usage import find_repeats
 from ...traces.show import format_bounds, pluralise
+from ...traces.summaries import property_summaries
 from ..core import ANY, Coverage, Result, StartState, StopReason, Verdict, Violation
 from . import coverage_text, shards
 from .fallbacks import fallback_rows
@@ -102,19 +97,6 @@ def _violation_lines(violation: Violation, result: Result) -> Iterator[str]:
         yield f"  {'design rule':{VERDICT_WIDTH}}  {advise_on_rule(result, violation.name)}"
     elif result.design_rules:
         yield f"  {'guarantee':{VERDICT_WIDTH}}  the protocol promises this to its users"
-
-
-def property_summaries(system: System) -> dict[str, str]:
-    """Return the first sentence of each property's docstring, by property name."""
-    goals = {goal.name: inspect.getdoc(goal.method) or "" for goal in recovery_goals(type(system.protocol))}
-    documented = {each.name: each.documentation for each in properties(system.shape)} | goals
-    documented |= temporal_docstrings(type(system.protocol))
-    return {name: _first_sentence(documentation) for name, documentation in documented.items()}
-
-
-def _first_sentence(documentation: str) -> str:
-    paragraph = " ".join(documentation.strip().partition("\n\n")[0].split())
-    return re.split(r"(?<=[.!?]) (?=[A-Z`])", paragraph, maxsplit=1)[0]
 
 
 def _other_properties(result: Result) -> Iterator[tuple[str, str]]:

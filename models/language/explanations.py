@@ -26,7 +26,8 @@ def explanation(*sentences: str) -> Callable[[F], F]:
 
     Braces hold Python expressions. They see the function's variables, and those of the loops and of the `all(...)` or
     `any(...)` in which it fails. If it can fail in several places, give a sentence for each: the first that can be
-    evaluated is shown. A helper that the property calls may have sentences too. They never affect a verdict.
+    evaluated is shown. `zip_index` is the position in a `zip`. A helper that the property calls may have sentences too.
+    They never affect a verdict.
 
     Raises: `ModelError` if an argument is not a string, or an expression is invalid.
     """

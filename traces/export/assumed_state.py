@@ -1,4 +1,4 @@
-"""Description of the assumed first state of a counterexample to induction."""
+"""Description of a trace's first state, if it is assumed or has processes that start differently."""
 
 from __future__ import annotations
 
@@ -25,6 +25,15 @@ def list_assumed_entries(trace: TraceData) -> list[StateEntry]:
     """List the fields, fault budgets and messages of the first state, or nothing if it is an initial state."""
     first = trace.moments[0].state
     return list(_list_entries(trace.system, first)) if trace.from_anywhere and first is not None else []
+
+
+def list_initialised_entries(trace: TraceData) -> list[StateEntry]:
+    """List the fields of processes that an `@initial` method has changed."""
+    first = trace.moments[0].state
+    if first is None or not trace.system.shape.initials:
+        return []
+    defaults = set(_list_entries(trace.system, _build_default_state(trace.system)))
+    return [entry for entry in _list_entries(trace.system, first) if entry.owner and entry not in defaults]
 
 
 def group_non_default_entries(trace: TraceData) -> dict[str, list[str]]:

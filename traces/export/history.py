@@ -30,7 +30,8 @@ def list_events(trace: TraceData) -> list[Event]:
     """Return invocations and completions, with the keys `index`, `type`, `process`, `f` and `value`.
 
     A pending operation completes as `info` because it may or may not have taken effect. Values are numbered from 1 in
-    order of first write. An unwritten register holds None.
+    order of first write. An unwritten register holds None. If operations have keys, each value is a pair with the
+    number of its key, as Jepsen's checker of independent keys expects.
     """
     if trace.from_anywhere:
         raise ModelError(
@@ -41,7 +42,13 @@ def list_events(trace: TraceData) -> list[Event]:
         )
     past = _read_operations(trace)
     listed = any(hasattr(operation, "seen") for operation in past)
-    timed = [event for operation in past for event in _list_timed_events(operation, _ValueNumbering(past), listed)]
+    keys = list(dict.fromkeys(getattr(operation, "key", None) for operation in past))
+    timed = []
+    for operation in past:
+        for time, event in _list_timed_events(operation, _ValueNumbering(past), listed):
+            if keys != [None]:
+                event["value"] = [keys.index(operation.key), event["value"]]
+            timed.append((time, event))
     return [{"index": index, **event} for index, (_, event) in enumerate(sorted(timed, key=lambda one: one[0]))]
 
 

@@ -6,7 +6,7 @@ import itertools
 from collections.abc import Iterator
 from typing import Any
 
-from ..changes import FieldChange, diff_states
+from ..changes import FieldChange, list_changed_parts
 from ..data import TraceData
 from ..formatting import format_encoded_message, format_encoded_step, format_envelope, format_sender
 from ..lasso import describe_loop
@@ -15,7 +15,7 @@ from ..moments import Reason
 from ..phases import PHASE_MEANINGS
 from ..show import pluralise, printable
 from ..states import encode_envelope
-from .assumed_state import list_assumed_entries
+from .assumed_state import list_assumed_entries, list_initialised_entries
 
 LOOP_STARTS = "the loop starts here"
 
@@ -74,12 +74,13 @@ def format_trace_title(trace: TraceData) -> str:
 
 
 def format_first_state(trace: TraceData) -> Iterator[str]:
-    """Yield the lines for step 0, including the whole state if it is assumed."""
+    """Yield the lines for step 0, with the whole state if it is assumed, and else what `@initial` gave processes."""
     if trace.from_anywhere:
         satisfied = f"satisfies {', '.join(map(printable, trace.assumes))}" if trace.assumes else "is any"
         yield f"counterexample to induction: the first state {satisfied}; it need not be reachable"
     yield f"   0  {format_encoded_step(trace.steps[0])}"
-    parts = [(f"{part.owner}.{part.name}".removeprefix("."), part.value) for part in list_assumed_entries(trace)]
+    entries = list_assumed_entries(trace) or list_initialised_entries(trace)
+    parts = [(f"{part.owner}.{part.name}".removeprefix("."), part.value) for part in entries]
     width = max((len(name) for name, _ in parts), default=0)
     yield from (f"        {name:<{width}}  {value}" for name, value in parts)
     yield from (f"        {text}  {value}" for text, value in trace.values[0].items())
@@ -122,7 +123,7 @@ def format_cut(step: dict[str, Any]) -> Iterator[str]:
 
 
 def _format_changes(before: dict[str, Any], step: dict[str, Any], lost: list[dict[str, Any]]) -> Iterator[str]:
-    changes = list(diff_states(before["state"], step["state"]))
+    changes = list_changed_parts(before["state"], step["state"])
     width = max((len(_format_path(change, step)) for change in changes), default=0)
     for change in changes:
         yield f"{_format_path(change, step):<{width}}  {change.describe()}"

@@ -8,6 +8,8 @@ from ...models.semantics.timers.timing import declared_only
 from ..data import TraceData
 from ..formatting import format_encoded, format_envelope, list_fault_entries
 from ..graph import build_causality_graph
+from ..show import format_bounds
+from ..summaries import property_summaries
 from .text import annotate_steps, format_headline, format_violation_lines
 
 Fields = dict[str, dict[str, Any]]
@@ -33,9 +35,12 @@ def build_viewer_data(trace: TraceData) -> dict[str, Any]:
         about = {"said": format_headline(trace, number), "process": step["process"], "notes": notes.get(number, [])}
         steps.append({**about, "causes": causes, "fields": _diff_fields(known, fields)})
         known = fields
+    violated = list(format_violation_lines(trace))
+    if expected := property_summaries(trace.system).get(trace.violated):
+        violated.insert(1, f"  expected: {expected}")
     return {
-        "model": trace.name,
-        "violated": list(format_violation_lines(trace)),
+        "model": f"{trace.name}  {format_bounds(trace.system.protocol.parameters)}".rstrip(),
+        "violated": violated,
         "steps": steps,
         "messages": list(messages),
     }

@@ -5,14 +5,13 @@ from __future__ import annotations
 import ast
 import inspect
 import types
-from collections.abc import Iterator
 from dataclasses import replace
-from types import UnionType
 from typing import Any
 
 from ...models import language
 from ..moments import Reason
-from ..show import order_values, show
+from ..show import order_values
+from .operands import format_quantified, make_reason
 from .scope import (
     EvaluationScope,
     Function,
@@ -194,16 +193,18 @@ def _blame_return(statement: ast.stmt, value: ast.expr | None, scope: Evaluation
         raise Unexplained("the function returns something else now")
     if isinstance(value, ast.Constant):
         if not scope.tests:
-            text, bindings = scope.source.segment(statement), _format_quantified(value, scope)
+            text, bindings = scope.source.segment(statement), format_quantified(value, scope)
             return [Reason(text, *locate_node(scope, statement), bindings, sentence=scope.describe())]
         return blame(scope.tests[-1][0], scope, scope.tests[-1][1])
     return blame(value, scope, truth)
 
 
 def _run_loop(statement: ast.For, scope: EvaluationScope, truth: bool) -> list[Reason] | None:
-    for value in order_values(scope.value(statement.iter)):
+    for position, value in enumerate(order_values(scope.value(statement.iter))):
         try:
-            reasons = _run_block(statement.body, scope.loop(statement.target, value), truth)
+            reasons = _run_block(
+                statement.body, scope.loop(statement.target, value).at(statement.iter, position), truth
+            )
         except _LoopContinue:
             continue
         except _LoopBreak:
@@ -211,73 +212,3 @@ def _run_loop(statement: ast.For, scope: EvaluationScope, truth: bool) -> list[R
         if reasons is not None:
             return reasons
     return _run_block(statement.orelse, scope, truth)
-
-
-def make_reason(node: ast.expr, scope: EvaluationScope, truth: bool) -> Reason:
-    """Build a reason for a whole expression, with the values of its operands."""
-    values = dict(_format_quantified(node, scope))
-    for part in (*_list_operands(node), *_list_heard_calls(node, scope)):
-        text = scope.source.segment(part)
-        if text not in values and not _is_redundant(part, scope):
-            values[text] = show(scope.value(part))
-    return Reason(scope.source.segment(node), *locate_node(scope, node), tuple(values.items()), truth, scope.describe())
-
-
-def _list_operands(node: ast.expr) -> Iterator[ast.expr]:
-    match node:
-        case ast.Compare(left=left, comparators=right):
-            yield from (side for side in (left, *right) if not isinstance(side, ast.Constant))
-        case ast.BoolOp(values=operands):
-            for operand in operands:
-                yield from _list_operands(operand)
-        case ast.UnaryOp(operand=operand):
-            yield from _list_operands(operand)
-        case ast.Call(
-            func=ast.Name(id="all" | "any"), args=[ast.GeneratorExp() | ast.ListComp() | ast.SetComp() as body]
-        ):
-            yield body.generators[0].iter
-        case ast.Call(args=arguments):
-            yield from (a for a in arguments if isinstance(a, ast.Name | ast.Attribute | ast.Subscript | ast.Call))
-
-
-def _list_heard_calls(node: ast.AST, scope: EvaluationScope) -> Iterator[ast.expr]:
-    """Yield the calls of `heard` that an expression has evaluated for certain. They show who is missing."""
-    for child in ast.iter_child_nodes(node) if isinstance(node, ast.Compare | ast.Call | ast.BinOp) else ():
-        match child:
-            case ast.Call(func=ast.Name(id=name)) if scope.names.get(name) is language.heard:
-                yield child
-            case _:
-                yield from _list_heard_calls(child, scope)
-
-
-def _is_redundant(part: ast.expr, scope: EvaluationScope) -> bool:
-    """Return whether an operand is a constant or is already shown with its quantified variable."""
-    if isinstance(part, ast.Name):
-        return isinstance(scope.value(part), type | UnionType)
-    if isinstance(part, ast.Call) and not part.args:
-        part = part.func
-    if isinstance(part, ast.Attribute):
-        part = part.value
-        return isinstance(part, ast.Name) and (part.id in scope.quantified or isinstance(scope.value(part), type))
-    return False
-
-
-def _format_quantified(node: ast.expr, scope: EvaluationScope) -> tuple[tuple[str, str], ...]:
-    nodes = [n for part in (*scope.filters, node) for n in ast.walk(part)]
-    return tuple(
-        (name, show(value) + _format_accessed_fields(name, nodes, scope)) for name, value in scope.quantified.items()
-    )
-
-
-def _format_accessed_fields(name: str, nodes: list[ast.AST], scope: EvaluationScope) -> str:
-    if not isinstance(scope.quantified[name], language.Process):
-        return ""
-    accessed = {}
-    for node in nodes:
-        match node:
-            case ast.Call(func=ast.Attribute(value=ast.Name(id=owner), attr=method), args=[]) if owner == name:
-                accessed[f"{method}()"] = show(scope.value(node))
-            case ast.Attribute(value=ast.Name(id=owner), attr=field) if owner == name and field != "id":
-                accessed[field] = show(scope.value(node))
-    plain = {f: v for f, v in accessed.items() if not callable(getattr(scope.quantified[name], f, None))}
-    return f" ({', '.join(f'{k}={v}' for k, v in plain.items())})" if plain else ""

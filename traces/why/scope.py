@@ -18,6 +18,9 @@ from ..show import format_source_path, order_values, printable, show
 
 Function = ast.FunctionDef | ast.Lambda
 
+ZIP_INDEX = "zip_index"
+"""The name by which an `@explanation` knows the position in a `zip`."""
+
 
 class Unexplained(Exception):
     """The source is unavailable or uses an unsupported construct."""
@@ -126,6 +129,14 @@ class EvaluationScope:
         self.names.update(chosen)
         return replace(self, quantified={**self.quantified, **chosen})
 
+    def at(self, iterable: ast.expr, position: int) -> EvaluationScope:
+        """Return this scope with the position of a `zip`, which says where two logs differ."""
+        match iterable:
+            case ast.Call(func=ast.Name(id="zip")):
+                self.names[ZIP_INDEX] = position  # `choose` has copied the names, and a loop shares them
+                return replace(self, quantified={**self.quantified, "index in zip": position})
+        return self
+
     def branch(self, test: ast.expr, taken: bool) -> EvaluationScope:
         """Return this scope with a branch decision recorded."""
         return replace(self, tests=(*self.tests, (test, taken)))
@@ -160,8 +171,8 @@ def iterate_bindings(generators: list[ast.comprehension], scope: EvaluationScope
         yield scope
         return
     first, *rest = generators
-    for value in order_values(scope.value(first.iter)):
-        inner = scope.choose(first.target, value, first.ifs)
+    for position, value in enumerate(order_values(scope.value(first.iter))):
+        inner = scope.choose(first.target, value, first.ifs).at(first.iter, position)
         if all(inner.value(test) for test in first.ifs):
             yield from iterate_bindings(rest, inner)
 

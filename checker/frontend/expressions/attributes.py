@@ -8,10 +8,11 @@ from collections.abc import Callable
 from enum import Enum
 from types import FunctionType
 
-from ....models.language import Process, Protocol
+from ....models.language import ModelError, Process, Protocol
 from ....models.language.aliases import field_name
 from ....models.language.errors import place_of
 from ....models.language.fields import FieldDeclaration
+from ....models.language.hints import type_hints
 from ....models.language.parameters import parameter_type
 from ....models.language.protocol import ProcessesOf
 from ....models.language.timers import RunningTimer
@@ -140,9 +141,21 @@ def call_value_method(
     return result
 
 
-def _attribute_error(scope: LocalScope, node: ast.Attribute, owner: str, name: str, known: list[str]) -> Exception:
+def _attribute_error(scope: LocalScope, node: ast.expr, owner: str, name: str, known: list[str]) -> Exception:
     advice = suggest_name(name, known) if known else ""
-    return scope.error("unknown-attribute", node, owner=owner, name=name, near=advice)
+    return interface_error(scope, name) or scope.error("unknown-attribute", node, owner=owner, name=name, near=advice)
+
+
+def interface_error(scope: LocalScope, name: str) -> ModelError | None:
+    """Return the error for a method that a reusable property expects of the protocol, which says what it must do."""
+    protocol = scope.compiler.symbols.protocol
+    for hint in type_hints(scope.unit.function).values():
+        is_interface = getattr(hint, "_is_protocol", False)
+        description = inspect.getdoc(getattr(hint, name)) if is_interface and hasattr(hint, name) else None
+        if description and not hasattr(protocol, name):
+            details = {"protocol": protocol.__name__, "name": name, "description": " ".join(description.split())}
+            return make_error("missing-method", place_of(protocol), **details)
+    return None
 
 
 def _lower_process_member(
@@ -274,8 +287,7 @@ def call_methods(
     for cls in classes:
         method = find_method(cls, name)
         if method is None:
-            known = suggest_name(name, scope.compiler.symbols.names(cls))
-            raise scope.error("unknown-attribute", node, owner=cls.__name__, name=name, near=known)
+            raise _attribute_error(scope, node, cls.__name__, name, scope.compiler.symbols.names(cls))
         one: ir.Type = ir.ProtocolT(scope.compiler.symbols.protocol)
         if isinstance(owner.type, ir.ProcessT):
             one = ir.ProcessT(tuple(c for c in owner.type.classes if c is cls))

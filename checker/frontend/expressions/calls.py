@@ -35,7 +35,7 @@ from ..rewriting.closures import call_closure, closure_signature
 from ..scope import LocalScope, Signature
 from ..statements.variables import ClassArgument, Closure
 from .arguments import check_arguments, check_not_starred, expand_starred
-from .attributes import call_methods, call_value_method, value_classes, wrap_method
+from .attributes import call_methods, call_value_method, interface_error, value_classes, wrap_method
 from .builtins import BUILTINS, lower_replace
 from .collections import lower_collection_method
 from .evaluation import may_fail
@@ -290,7 +290,8 @@ def _lower_helper_call(
         if name in scope.compiler.symbols.fields[classes[0]]:
             raise scope.error("unknown-call", node, name=f"the field {name}", advice="remove the parentheses")
         known = suggest_name(name, scope.compiler.symbols.names(classes[0]))
-        raise scope.error("unknown-attribute", node.func, owner=classes[0].__name__, name=name, near=known)
+        unknown = scope.error("unknown-attribute", node.func, owner=classes[0].__name__, name=name, near=known)
+        raise interface_error(scope, name) or unknown
     arguments = bind_arguments(scope, node, scope.compiler.signature(method[0], True))
     overrides = [(cls, other[0]) for cls in classes if (other := find_method(cls, name)) and other[0] is not method[0]]
     for cls, override in overrides:
