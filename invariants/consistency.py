@@ -190,11 +190,18 @@ def _show(value: Any) -> str:
     return value.name if isinstance(value, Enum) else repr(value)
 
 
-def _something_was_read(p: Stores) -> bool:
-    return any(_is_answered_read(operation) for operation in p.past_operations())
+def _read_follows_write(p: Stores) -> bool:
+    # Any history is linearizable in which no write gets its response, as happens if a model forgets to record that.
+    past = p.past_operations()
+    return any(
+        write.writes and write.key == read.key and _precedes(write, read)
+        for read in past
+        if _is_answered_read(read)
+        for write in past
+    )
 
 
-@vacuous_unless(_something_was_read, required=True)
+@vacuous_unless(_read_follows_write, required=True)
 @explanation("{_describe_conflict(p.past_operations(), _is_linearizable)}")
 def linearizable(p: Stores) -> bool:
     """Each read and write appears to take effect at one moment between its invocation and its response.

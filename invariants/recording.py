@@ -7,11 +7,12 @@ Each subscript makes a subclass whose fields have the user's types. That needs a
 so this module does not import `annotations` from `__future__`.
 """
 
+import sys
 from dataclasses import replace
 from functools import cache
 from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Generic, Literal
 
-from ..models.language import AtMost, ModelError, Process, Protocol, Range, Ref, ghost, history, only, record
+from ..models.language import AtMost, ModelError, Place, Process, Protocol, Range, Ref, ghost, history, only, record
 from ..models.language.protocol import ProcessesOf
 
 if TYPE_CHECKING:
@@ -26,6 +27,7 @@ else:
 Value = TypeVar("Value")
 Client = TypeVar("Client", bound="RecordedClient[Any, Any]")
 
+Kind = Literal["read", "write"]
 Count = Annotated[int, Range(0, "operations")]
 Moment = Annotated[int, Range(0, "2 * operations")]
 
@@ -52,16 +54,22 @@ class RecordedClient(Process, Generic[Value, Key]):
         def __class_getitem__(cls, types: Any) -> type:
             types = types if isinstance(types, tuple) else (types, None)
             if cls is not RecordedClient or len(types) != 2:
-                raise ModelError("client-history", f"{cls.__name__}[...] has the wrong types", instead=_CLIENT_EXAMPLE)
+                raise _declaration_error(f"{cls.__name__}[...] has the wrong types", _CLIENT_EXAMPLE)
+            if unbounded := {int, str, bytes, float}.intersection(types):
+                what, example = (
+                    f"{unbounded.pop().__name__} is not a finite domain",
+                    'Annotated[int, Range(1, "values")]',
+                )
+                raise _declaration_error(what, f"use a Symbol class, a Literal, or {example}")
             return _client_class(*types)
 
     def __init_subclass__(cls) -> None:
         super().__init_subclass__()
         if not hasattr(cls, "_recorded_types"):
             what = f"{cls.__name__} does not say what its values are"
-            raise ModelError("client-history", what, instead=_CLIENT_EXAMPLE)
+            raise _declaration_error(what, _CLIENT_EXAMPLE)
 
-    def invoke(self, kind: Literal["read", "write"], value: Value | None = None, key: Key | None = None) -> None:
+    def invoke(self, kind: Kind, value: Value | None = None, key: Key | None = None) -> None:
         """Record that an operation begins: `self.invoke("write", value, key)` or `self.invoke("read", key=key)`.
 
         If the previous one has had no response, it stays pending: it may take effect at any time, or never.
@@ -99,22 +107,30 @@ class ClientHistory(Protocol, Generic[Client]):
         def __class_getitem__(cls, client: Any) -> type:
             if cls is not ClientHistory or not hasattr(client, "_recorded_types"):
                 what = f"{cls.__name__}[...] needs a process class that derives from RecordedClient[...]"
-                raise ModelError("client-history", what, instead=_CLIENT_EXAMPLE)
+                raise _declaration_error(what, _CLIENT_EXAMPLE)
             return _protocol_class(*client._recorded_types)
 
     def __init_subclass__(cls) -> None:
         super().__init_subclass__()
         if not hasattr(cls, "past"):
             what = f"{cls.__name__} does not say who its clients are"
-            raise ModelError("client-history", what, instead=f"write class {cls.__name__}(ClientHistory[Client])")
+            raise _declaration_error(what, f"write class {cls.__name__}(ClientHistory[Client])")
 
     def past_operations(self) -> tuple[Any, ...]:
         """Return the operations so far. Each has `client`, `writes`, `key`, `value`, `begun` and `ended`."""
         return self.past
 
 
+def _declaration_error(what: str, instead: str) -> ModelError:
+    """Return an error at the user's class statement, which has called the function that raises it."""
+    statement = sys._getframe(2)
+    place = Place(statement.f_code.co_filename, statement.f_lineno)
+    return ModelError("client-history", what, place=place, instead=instead)
+
+
 def _optional(hint: Any) -> Any:
-    return None if hint is None else hint | None
+    """Return the type of a field that may be unset. One that is always None would have no domain."""
+    return (Literal["no key"] if hint is None else hint) | None
 
 
 @cache
@@ -126,6 +142,13 @@ def _client_class(value_type: Any, key_type: Any) -> type:
         _recorded_key: optional_key = ghost(None)  # type: ignore[valid-type]
         _recorded_value: optional_value = ghost(None)  # type: ignore[valid-type]
         _recorded_result: optional_value = ghost(None)  # type: ignore[valid-type]
+
+        # With these annotations, the error for an argument of another type is at the user's call.
+        def invoke(self, kind: Kind, value: optional_value = None, key: optional_key = None) -> None:  # type: ignore[valid-type]
+            super().invoke(kind, value, key)
+
+        def respond(self, value: optional_value = None) -> None:  # type: ignore[valid-type]
+            super().respond(value)
 
     return TypedClient
 
@@ -161,8 +184,9 @@ def _protocol_class(value_type: Any, key_type: Any) -> type:
     operation_class = _operation_class(value_type, key_type)
 
     class TypedHistory(ClientHistory):  # type: ignore[type-arg]
-        past: Annotated[tuple[operation_class, ...], AtMost("operations")] = ghost(())  # type: ignore[valid-type]
-        _recorded_clients = ProcessesOf(_client_class(value_type, key_type))
+        if not TYPE_CHECKING:
+            past: Annotated[tuple[operation_class, ...], AtMost("operations")] = ghost(())
+        _recorded_clients = ProcessesOf(RecordedClient)
 
         @history
         def _record_operations(self, before: Protocol) -> None:

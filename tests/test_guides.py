@@ -18,6 +18,7 @@ GUIDES = [
     "docs/how-it-works.md",
     "docs/quick-reference.md",
     "docs/change.md",
+    "docs/databases.md",
     "docs/faults.md",
     "docs/timers.md",
     "docs/liveness.md",

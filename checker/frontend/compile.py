@@ -59,7 +59,7 @@ from .errors import ModelErrors, make_error
 from .expressions.convert import convert
 from .forwarding import add_forwarding
 from .iteration_order.analysis import check_order_free
-from .iteration_order.probing import probe_skipped_items
+from .iteration_order.probing import can_probe, probe_skipped_items
 from .scope import CompilationAborted
 from .statements.functions import FunctionCompiler, forget_signatures, has_interface
 from .timers.lowering import lower_timers
@@ -138,7 +138,8 @@ def _check(program: ir.Program, compiler: FunctionCompiler) -> ir.Program:
 
 def _probe(program: ir.Program, compiler: FunctionCompiler) -> ir.Program:
     """Let the iterations that could skip a failure evaluate every item."""
-    unordered = [skip.iterable for skip in find_hiding_skips(program)]
+    skips = find_hiding_skips(program)
+    unordered = [skip.iterable for skip, must in skips if must or can_probe(skip.iterable, compiler.sources)]
     if hearing := list(list_doubtful_iterables(program)):
         # If that settles the doubts, the guards need not be tried with fewer messages, which is much slower.
         probed, refusals = probe_skipped_items(program, [*unordered, *hearing], compiler.sources)

@@ -7,8 +7,9 @@ from types import SimpleNamespace
 
 import pytest
 
-from quorate.checker.core import Stop, StopReason
+from quorate.checker.core import Limits, Stop, StopReason
 from quorate.checker.core.runs import Outcome, Run, Search, Walks
+from quorate.checker.runtime import pulse
 from quorate.checker.runtime.deadline import Deadline
 from quorate.checker.strategies import scheduler
 from quorate.checker.strategies.scheduler import Scheduler, Work, alone
@@ -172,3 +173,33 @@ def test_a_reused_worker_reports_a_violation_and_an_error():
     assert (purposes(log), len(log.results)) == (["first", "violated"], 1)
     with pytest.raises(ValueError, match="second run"):
         finish(named("first", "fails"), perform, is_reusable=lambda: True)
+
+
+def test_a_slow_run_goes_on_while_it_makes_progress(monkeypatch):
+    def perform(run):
+        for generated in range(1, 16):
+            time.sleep(0.1)
+            Limits().check_counts(generated)
+        return Outcome(run)
+
+    monkeypatch.setattr(scheduler, "GRACE_SECONDS", 0.0)
+    monkeypatch.setattr(scheduler, "RUN_SECONDS", 1.0)
+    assert finish(named("slow"), perform).shortfall == ""
+
+
+def test_polls_without_progress_do_not_keep_a_run_alive(monkeypatch):
+    def perform(run):
+        while True:
+            time.sleep(0.01)
+            Limits().check_counts(7)
+
+    monkeypatch.setattr(scheduler, "RUN_SECONDS", 0.2)
+    assert finish(named("stuck"), perform).shortfall == "a run made no progress for 0.2 s"
+
+
+def test_a_pause_of_the_machine_is_no_lack_of_progress(monkeypatch):
+    now = [0.0]
+    monkeypatch.setattr(pulse.time, "monotonic", lambda: now[0])
+    watched = pulse.Pulse()
+    now[0] = 3600.0
+    assert watched.still_seconds() == pulse.LONGEST_LOOK

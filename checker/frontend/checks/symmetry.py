@@ -60,8 +60,11 @@ def _find_distinctions(program: ir.Program) -> Iterator[ir.Asymmetry]:
         )
 
 
-def find_hiding_skips(program: ir.Program) -> Iterator[Skip]:
-    """Yield the iterations over a set or map whose order may hide a failure from the search."""
+def find_hiding_skips(program: ir.Program) -> Iterator[tuple[Skip, bool]]:
+    """Yield the iterations over a set or map whose order decides if they fail, and whether it can hide that for good.
+
+    The others hide it only in some states. But the engines have different orders, and would disagree about which.
+    """
     analyses: dict[str, OrderAnalysis] = {}
     distinguished = cache(lambda: {each.name for each in _find_distinctions(program)})
     iterations: dict[int, int] = {}
@@ -74,8 +77,7 @@ def find_hiding_skips(program: ir.Program) -> Iterator[Skip]:
             # Two iterations would need different orders in one state.
             is_second = iterations.setdefault(id(skip.failure), id(source)) != id(source)
             name = _ordering_members(program, source)
-            if is_second or not name or name in distinguished():
-                yield skip
+            yield skip, is_second or not name or name in distinguished()
 
 
 def _ordering_members(program: ir.Program, source: ir.Expr) -> str:

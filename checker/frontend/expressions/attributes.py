@@ -154,7 +154,7 @@ def interface_error(scope: LocalScope, name: str) -> ModelError | None:
         description = inspect.getdoc(getattr(hint, name)) if is_interface and hasattr(hint, name) else None
         if description and not hasattr(protocol, name):
             details = {"protocol": protocol.__name__, "name": name, "description": " ".join(description.split())}
-            return make_error("missing-method", place_of(protocol), **details)
+            return make_error("missing-method", place_of(protocol) or scope.place(scope.unit.definition), **details)
     return None
 
 
@@ -210,7 +210,9 @@ def _lower_selection(scope: LocalScope, node: ast.Attribute, owner: ir.Expr, wan
     symbols = scope.compiler.symbols
     clusters = tuple(name for name, cls in symbols.clusters.items() if issubclass(cls, wanted))
     if not clusters:
-        raise make_error("no-recorded-client", place_of(symbols.protocol), protocol=symbols.protocol.__name__)
+        raise make_error(
+            "no-recorded-client", place_of(symbols.protocol) or scope.place(node), protocol=symbols.protocol.__name__
+        )
     classes = tuple(dict.fromkeys(symbols.clusters[name] for name in clusters))
     return ir.Processes(scope.place(node), ir.SeqT(ir.ProcessT(classes)), owner, clusters)
 

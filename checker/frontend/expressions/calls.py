@@ -303,6 +303,9 @@ def _lower_helper_call(
 
 
 def _lower_process_builtin(scope: LocalScope, node: ast.Call, owner: ir.Expr, name: str) -> ir.Expr:
+    if name in _ONLY_STATEMENTS and not isinstance(owner, ir.Self) and isinstance(scope.unit.owner, ir.ProtocolT):
+        reason, advice = "only a step of the process itself can do that", "set a field that enables an action of it"
+        raise scope.error("outside-subset", node, construct=f"{name} by the protocol", reason=reason, advice=advice)
     if name in _ONLY_STATEMENTS:
         details = {"reason": _ONLY_STATEMENTS[name], "advice": f"write self.{name}(...) on its own line"}
         raise scope.error("outside-subset", node, construct=f"{name} inside an expression", **details)

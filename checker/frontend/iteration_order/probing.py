@@ -35,6 +35,11 @@ def probe_skipped_items(
     return program.replaced(reorderings=tuple(reorderings), loops=frozenset(loops)), errors
 
 
+def can_probe(iterable: ir.Expr, sources: SourceIndex) -> bool:
+    """Return whether the reference engine can run an iteration in every order."""
+    return _find_owner(iterable.place, sources) is not None
+
+
 def _list_iterations(program: ir.Program, marked: Collection[int]) -> Iterator[tuple[ir.Expr, Sequence[ir.Node]]]:
     """Yield each marked iterable with the code that runs for its items."""
     for node in ir.walk(*program.functions.values()):

@@ -57,8 +57,8 @@ def _map_terms(value: Value, change: Callable[[z3.ExprRef], z3.ExprRef], has_any
         case v.SymBitSet(of):
             return replace(value, of={key: inner(guard) for key, guard in of.items()})
         case v.SymTable(of, _, present) if has_any_size:
-            items = {key: inner(stored) for key, stored in of.items()}
-            return replace(value, of=items, present={key: inner(guard) for key, guard in present.items()})
+            table = {key: inner(stored) for key, stored in of.items()}
+            return replace(value, of=table, present={key: inner(guard) for key, guard in present.items()})
         case v.SymListSet(members) if has_any_size:
             return v.SymListSet(tuple((inner(guard), inner(member)) for guard, member in members))
         case v.SymPredicateSet(contains, elements) if has_any_size:
