@@ -9,6 +9,7 @@ from quorate.checker import Verdict, check
 from quorate.models.language import Protocol
 from quorate.models.mutants import MUTANTS
 
+from .test_recording import Anything
 from .toys import DecreasingTerms, Disagreement, FutureTerms, NoDecision, UnproposedChoice, UnstableDecision
 
 
@@ -41,6 +42,9 @@ BROKEN: list[tuple[str, Protocol, int]] = [
     ("decisions_agree", Disagreement(), 2),
     ("decision_stable", UnstableDecision(), 2),
     ("validity", UnproposedChoice(), 2),
+    ("linearizable", Anything(operations=1), 1),
+    ("monotonic_reads", Anything(operations=1), 1),
+    ("read_your_writes", Anything(callers=1, operations=2), 3),
 ]
 
 

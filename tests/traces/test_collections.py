@@ -80,7 +80,7 @@ class Filling(Protocol):
         return all(not h.items for h in self.holders)
 
 
-SHOWN = "items=[Item(n=1)]", "group={1, 2}", "table={2: True}", "by_pair={[True, False]: True}"
+SHOWN = "items=[Item(n=1)]", "group={1, 2}", "table={2: True}", "by_pair={(True, False): True}"
 
 
 def trace_of(name):

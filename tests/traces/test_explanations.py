@@ -85,4 +85,4 @@ def test_an_invalid_sentence_is_an_error(arguments):
 
 def test_sets_and_dicts_show_their_differences():
     lines = [" ".join(line.split()) for line in format_steps(counterexample("apart")).splitlines()]
-    assert lines[-3:] == ["taken gains 1", "owners gains {1: True}; loses {0: True}", "queue [0, 0] -> [0, 1]"]
+    assert lines[-3:] == ["taken gains 1", "owners gains {1: True}; loses {0: True}", "queue[1] 0 -> 1"]

@@ -82,7 +82,7 @@ def test_text_shows_only_what_changed(violation: Trace) -> None:
         "        sends Ask(term=1) to servers[1], servers[2]",
     ]
     assert "   3  servers[1] receives Ask(term=1) from servers[0]" in lines
-    assert "        seen[servers[0]]  [False, 0] -> [True, 1]" in lines
+    assert "        seen[servers[0]]  (False, 0) -> (True, 1)" in lines
     end = lines.index("violated after 6 steps: one_leader")
     assert lines[end + 1].startswith("  because (a.id == b.id or a.term != b.term) is false  (")
     assert lines[end + 2 :] == ["    a = servers[0] (term=1)", "    b = servers[1] (term=1)"]

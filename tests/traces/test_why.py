@@ -214,7 +214,12 @@ EXPECTED: list[tuple[str, list[tuple[str, dict[str, str]]]]] = [
     ),
     (
         "any_is_false",
-        [("any(n.level == 7 for n in self.nodes)", {"self.nodes": "[nodes[0], nodes[1], nodes[2]]"})],
+        [
+            (
+                "any(n.level == 7 for n in self.nodes)",
+                {"self.nodes": "[nodes[0] (level=0), nodes[1] (level=2), nodes[2] (level=0)]"},
+            )
+        ],
     ),
     ("quantified_pairs", [("level < 2", {"_": ONE, "level": "2"})]),
     ("in_a_set", [("n.id not in n.friends", {"n": f"{ONE} (friends={{{ONE}}})"})]),

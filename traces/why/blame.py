@@ -203,7 +203,7 @@ def _run_loop(statement: ast.For, scope: EvaluationScope, truth: bool) -> list[R
     for position, value in enumerate(order_values(scope.value(statement.iter))):
         try:
             reasons = _run_block(
-                statement.body, scope.loop(statement.target, value).at(statement.iter, position), truth
+                statement.body, scope.loop(statement.target, value).at(statement.iter, position, value), truth
             )
         except _LoopContinue:
             continue

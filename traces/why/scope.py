@@ -12,6 +12,7 @@ from functools import lru_cache
 from types import CodeType, FunctionType, GeneratorType
 from typing import Any
 
+from ...models.language import Process
 from ...models.language.explanations import PLACEHOLDER, explanations_of
 from ...models.language.parsing import parse_python, synthetic_tree
 from ..show import format_source_path, order_values, printable, show
@@ -129,10 +130,10 @@ class EvaluationScope:
         self.names.update(chosen)
         return replace(self, quantified={**self.quantified, **chosen})
 
-    def at(self, iterable: ast.expr, position: int) -> EvaluationScope:
+    def at(self, iterable: ast.expr, position: int, value: Any) -> EvaluationScope:
         """Return this scope with the position of a `zip`, which says where two logs differ."""
         match iterable:
-            case ast.Call(func=ast.Name(id="zip")):
+            case ast.Call(func=ast.Name(id="zip")) if not any(isinstance(item, Process) for item in value):
                 self.names[ZIP_INDEX] = position  # `choose` has copied the names, and a loop shares them
                 return replace(self, quantified={**self.quantified, "index in zip": position})
         return self
@@ -172,7 +173,7 @@ def iterate_bindings(generators: list[ast.comprehension], scope: EvaluationScope
         return
     first, *rest = generators
     for position, value in enumerate(order_values(scope.value(first.iter))):
-        inner = scope.choose(first.target, value, first.ifs).at(first.iter, position)
+        inner = scope.choose(first.target, value, first.ifs).at(first.iter, position, value)
         if all(inner.value(test) for test in first.ifs):
             yield from iterate_bindings(rest, inner)
 

@@ -52,15 +52,23 @@ def find_skips(program: ir.Program, *, trusts_parameters: bool = False) -> list[
 def find_failures(program: ir.Program, function: ir.Function, signs: Signs | None = None) -> list[ir.Node]:
     """Return the operations of a function that may fail, and one for each call that may.
 
-    With `signs`, also return those that are too unlikely to fail for a warning, such as a negative index.
+    With `signs`, also return those that are too unlikely to fail for a warning, such as a negative index or
+    a lookup in a local map.
     """
-    return _SkipAnalysis(program, signs).failures(function)
+    return _SkipAnalysis(program, signs, trusts_maps=signs is None).failures(function)
 
 
 class _SkipAnalysis:
     """A traversal whose methods return the operations that may fail."""
 
-    def __init__(self, program: ir.Program, signs: Signs | None = None, trusts_parameters: bool = False) -> None:
+    def __init__(
+        self,
+        program: ir.Program,
+        signs: Signs | None = None,
+        trusts_parameters: bool = False,
+        trusts_maps: bool = False,
+    ) -> None:
+        self._trusts_maps = trusts_maps
         self._signs = signs
         self._trusts_parameters = trusts_parameters
         self.found: list[Skip] = []
@@ -175,7 +183,7 @@ class _SkipAnalysis:
                 failures += [failure for name in functions for failure in self.function(name, fatal)]
             case ir.Arithmetic(right=ir.Parameter()) if self._trusts_parameters:
                 pass
-            case ir.MapItem(value=whole, key=key) if may_lack_keys(self._program, self._current, whole):
+            case ir.MapItem(value=whole, key=key) if self._may_lack_keys(whole):
                 if not _is_tested(key, whole, facts):
                     failures.append(expr)
             case _ if (may_fail([expr]) and not _is_safe(expr, facts)) or self._rarely_fails(expr, facts):
@@ -183,6 +191,9 @@ class _SkipAnalysis:
         if hasattr(expr, "generators"):
             return failures + self._comprehension(expr, expr.generators, facts, fatal)
         return failures + self._operands(expr, facts)
+
+    def _may_lack_keys(self, table: ir.Expr) -> bool:
+        return not self._trusts_maps and may_lack_keys(self._program, self._current, table)
 
     def _rarely_fails(self, expr: ir.Expr, facts: Facts) -> bool:
         if self._signs is None:
