@@ -20,7 +20,19 @@ from quorate.checker.strategies.auto_bounds import budget, driver, overtime
 from quorate.checker.strategies.auto_bounds.budget import Part, single, usual_allowance, within
 from quorate.checker.strategies.perform import perform
 from quorate.checker.strategies.scheduler import Scheduler, Work
-from quorate.models.language import AtMost, Protocol, Range, action, invariant, shared
+from quorate.models.language import (
+    AtMost,
+    Cluster,
+    Process,
+    Protocol,
+    Range,
+    action,
+    cluster,
+    durable,
+    invariant,
+    rank,
+    shared,
+)
 from quorate.models.paxos import Paxos
 from quorate.models.raft import Raft
 
@@ -195,6 +207,29 @@ def test_too_large_names_the_bounds_that_pass_and_the_way_on():
     assert f"quorate check LargeGrid -p top={top}" in brief.report(result, str)
     assert check(LargeGrid(top=top))
     assert result_json.as_data(result)["coverage"]["passes_with"] == {"top": top}
+
+
+class Dial(Process):
+    position: Annotated[int, Range(0, 15)] = durable(0)
+
+    @action
+    def turn(self) -> None:
+        self.position = (self.position + 1 + 2 * rank(self.id)) % 16
+
+
+class Dials(Protocol):
+    dials: Cluster[Dial] = cluster(7)
+
+    @invariant
+    def is_natural(self) -> bool:
+        return all(dial.position >= 0 for dial in self.dials)
+
+
+@pytest.mark.usefixtures("small_budget")
+def test_too_large_names_a_smaller_cluster_if_no_bound_can_be_lower():
+    result = check_for(Dials())
+    size = result.coverage.passes_with["dials"]
+    assert (result.verdict, result.passing, size < 7) == ("inconclusive", ("-p", f"dials={size}"), True)
 
 
 def test_spare_time_repeats_every_kind_of_long_walk_with_new_seeds():

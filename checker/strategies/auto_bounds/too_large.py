@@ -22,13 +22,15 @@ LOWER_LIMIT = int(LOWER_SECONDS / 4 / SECONDS_PER_STATE)
 def search_below(bounds: Bounds, initial: Search) -> Series:
     """Raise each bound in turn from its least value towards the declared one, until it is too large.
 
-    Only bounds that merely prune are lowered, so a violation there is one at the declared bounds.
+    Only bounds that merely prune are lowered, so a violation there is one at the declared bounds. If even their
+    least values are too large, the clusters shrink.
     """
     best = _least(bounds)
     names = [name for name in bounds.order if best[name] < bounds.given[name]]
     names.sort(key=lambda name: bounds.roles[name] is ParameterRole.FAULTS)
     run = Search(best, "lower bounds", any_messages=initial.any_messages, limit=LOWER_LIMIT, bounded_limit=LOWER_LIMIT)
     if not names or not (yield from search(run)).is_exhaustive:
+        yield from _search_smaller_clusters(bounds, run)
         return
     while names:
         name = names.pop(0)
@@ -39,6 +41,21 @@ def search_below(bounds: Bounds, initial: Search) -> Series:
         if outcome.is_exhaustive:
             best = higher
             names.append(name)
+
+
+def _search_smaller_clusters(bounds: Bounds, least: Search) -> Series:
+    """Take a third of the processes from the largest cluster, until a search finishes."""
+    current = least.parameters
+    while bounds.clusters:
+        largest = max(bounds.clusters, key=current.__getitem__)
+        sizes = range(current[largest] * 2 // 3, 1, -1)
+        allowed = (bounds.resize(current, [largest], size) for size in sizes)
+        current = next((smaller for smaller in allowed if smaller != current), current)
+        if not sizes or current[largest] not in sizes:
+            return
+        outcome: Outcome = yield from search(replace(least, parameters=current, stands_for=least.parameters))
+        if outcome.is_exhaustive:
+            return
 
 
 def _least(bounds: Bounds) -> Parameters:
