@@ -9,7 +9,7 @@ from ...traces import Trace
 from ...traces.export.text import annotate_steps, format_headline
 from ...traces.show import pluralise
 from ..core.results.proof import InductionGap, Proof
-from .proof_text import ProofReport, headline, limit_rows, reason, report
+from .proof_text import ProofReport, format_refuting_run, headline, limit_rows, reason, report
 from .text import format_labelled_rows
 
 WIDTH = 110
@@ -23,6 +23,9 @@ def brief_report(account: ProofReport, explain: Callable[[Trace], InductionGap])
     proof = account.proof
     if proof or proof.violation or proof.interrupted:
         return report(account)
+    if run := format_refuting_run(proof):  # a reachable state says more than a counterexample to induction
+        rows = [*limit_rows(proof), ("next", "decide whether the run below is intended; if so, add lemmas of your own")]
+        return f"{headline(proof)}\n\n{format_labelled_rows(rows)}\n\n{run}"
     rows = [("proved", ", ".join(proof.proved))] if proof.proved else []
     rows += [("reason", reason(proof)), ("next", _next_step(proof))]
     if proof.failure and proof.failure.trace and proof.failure.trace.from_anywhere:

@@ -8,7 +8,7 @@ from typing import Any
 
 from ...traces import write
 from ..core import Violation
-from ..core.results.proof import ObligationResult, Proof
+from ..core.results.proof import FailedArgument, ObligationResult, Proof
 from ..loading.parameters import parameter_to_json
 from .proof_text import ProofReport, reason
 
@@ -44,6 +44,7 @@ def _header(proof_report: ProofReport) -> dict[str, Any]:
         "established": list(proof.established),
         "proved": list(proof.invariants if proof else proof.proved),
         "inexpressible": list(proof.inexpressible),
+        "argument": proof.argument and _argument(proof.argument),
         "meanings": dict(proof_report.meanings),
     }
 
@@ -60,6 +61,11 @@ def _outcomes(proof: Proof) -> dict[str, Any]:
         "failure": None if failure is None else _outcome(failure),
         "obligations": [_outcome(outcome) for outcome in proof.outcomes],
     }
+
+
+def _argument(argument: FailedArgument) -> dict[str, Any]:
+    run = argument.run and json.loads(write(argument.run))
+    return {"roles": argument.roles, "broken": argument.broken, "doubts": list(argument.doubts), "run": run}
 
 
 def _violation(violation: Violation) -> dict[str, Any]:

@@ -31,6 +31,7 @@ PROOF_STATUSES = {
     ProofOutcome.VIOLATED: ExitStatus.VIOLATED,
     ProofOutcome.NOT_PROVED: ExitStatus.INCONCLUSIVE,
 }
+MAX_DOUBTS = 3
 _LABEL_WIDTH = max(len(answer.value) for answer in Answer)
 
 
@@ -56,6 +57,7 @@ def report(proof_report: ProofReport) -> str:
         _inferred(proof),
         "\n".join(f"{click.style('warning', fg='yellow')}: {warning}" for warning in proof.warnings),
         format_proof_counterexample(proof),
+        format_refuting_run(proof),
     ]
     return "\n\n".join(block for block in blocks if block)
 
@@ -159,8 +161,12 @@ def _summary_rows(proof: Proof) -> Iterator[tuple[str, str]]:
 
 
 def limit_rows(proof: Proof) -> Iterator[tuple[str, str]]:
-    """Yield the row that says what inference lacked, if it gave up."""
-    if proof.inexpressible:
+    """Yield the rows that say what inference lacked, if it gave up."""
+    if argument := proof.argument:
+        yield "roles", argument.roles
+        yield "argument", argument.broken
+        yield from (("", doubt) for doubt in argument.doubts[:MAX_DOUBTS])
+    elif proof.inexpressible:
         yield "limit", f"inference cannot express {'; nor '.join(proof.inexpressible)}"
 
 
@@ -288,6 +294,13 @@ def format_proof_counterexample(proof: Proof) -> str:
     if failure.obligation.part == "execution" and failure.trace.from_anywhere:
         title += "; if the first state is unreachable, add a lemma that excludes it"
     return format_titled_trace(title, failure.trace)
+
+
+def format_refuting_run(proof: Proof) -> str:
+    """Format the run that refutes a lemma of the argument for commit safety. Return "" if there is none."""
+    if proof.violation or proof.argument is None or proof.argument.run is None:
+        return ""
+    return format_titled_trace(f"possible bug: after this run, {proof.argument.broken}", proof.argument.run)
 
 
 def counterexamples(proof: Proof) -> list[tuple[str, Trace]]:

@@ -1,11 +1,12 @@
-"""Forwarding of Ctrl-Z. A terminal suspends only its foreground process group, and each worker leads another."""
+"""Suspension of workers. On Ctrl-Z a terminal stops only its foreground group, and each worker leads another."""
 
 from __future__ import annotations
 
 import os
 import signal
 import threading
-from contextlib import suppress
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 
 from .resources import list_processes
 
@@ -36,7 +37,9 @@ def _is_main_thread() -> bool:
     return threading.current_thread() is threading.main_thread()
 
 
-def _suspend(number: int, frame: object) -> None:
+@contextmanager
+def suspended_workers() -> Iterator[None]:
+    """Stop the present workers and their descendants until the block ends."""
     # This process signals all descendants itself: a worker that relayed the signal could be busy in Z3, or could stop
     # only after the signal to continue has arrived.
     stopped: set[int] = set()
@@ -46,11 +49,18 @@ def _suspend(number: int, frame: object) -> None:
             stopped |= pending
             _signal_groups(pending, signal.SIGSTOP)
             pending = _child_groups(stopped) - stopped
-        signal.signal(number, signal.SIG_DFL)
-        signal.raise_signal(number)
+        yield
     finally:
-        signal.signal(number, _suspend)
         _signal_groups(stopped, signal.SIGCONT)
+
+
+def _suspend(number: int, frame: object) -> None:
+    with suspended_workers():
+        try:
+            signal.signal(number, signal.SIG_DFL)
+            signal.raise_signal(number)
+        finally:
+            signal.signal(number, _suspend)
 
 
 def _child_groups(groups: set[int]) -> set[int]:

@@ -79,6 +79,8 @@ class ObligationResult:
     """The solver's explanation of an unknown result."""
     trace: Trace | None = None
     """A violating initial state or a counterexample to induction; None if none was found in a small cluster."""
+    needs: frozenset[str] | None = field(default=None, repr=False, compare=False)
+    """The hypotheses from which it was proved, if they are known."""
 
 
 @dataclass(frozen=True)
@@ -99,6 +101,19 @@ class LeftOut:
     name: str
     kind: Literal["invariant", "step invariant", "recovery goal", "temporal property"]
     searched: bool = False
+
+
+@dataclass(frozen=True)
+class FailedArgument:
+    """An attempt at the argument for commit safety, in the model's words."""
+
+    roles: str
+    broken: str
+    """The first lemma that is false or could not be proved."""
+    doubts: tuple[str, ...] = ()
+    """The fields of messages that have none of the usual meanings."""
+    run: Trace | None = None
+    """A run from an initial state that ends where that lemma is false."""
 
 
 @dataclass(frozen=True)
@@ -164,6 +179,8 @@ class Proof:
     """The invariants that have a complete proof with those lemmas, although the others have none."""
     inexpressible: tuple[str, ...] = ()
     """The features of the failed invariant and step that inferred lemmas cannot express, such as arithmetic."""
+    argument: FailedArgument | None = None
+    """Where the argument for commit safety broke, if it was tried and the invariants are not proved."""
 
     def __bool__(self) -> bool:
         return self.answer is Answer.PROVED

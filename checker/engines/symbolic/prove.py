@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 from collections import Counter
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import closing, suppress
 from dataclasses import dataclass, field, replace
 from functools import partial
@@ -12,6 +12,7 @@ from functools import partial
 from ....models.language import ModelError, Protocol
 from ....models.language.errors import suggest_names
 from ....models.language.parameters import dependent_parameters
+from ....models.language.proofs import proof_ghosts
 from ....models.semantics import Outcome as Taken
 from ....models.semantics import PropertyEvaluator, PropertyFailed, State, Step, StepFailed, System
 from ....models.semantics.timers.timing import describe_assumption
@@ -29,6 +30,7 @@ from ...core import (
     symmetry_of,
 )
 from ...core.results.proof import Answer, Obligation, ObligationResult, Proof
+from ...ir.callgraph import fields_written
 from ...runtime.pool import run_forked
 from .context import EncodingContext
 from .crosschecks.bounded import CrossCheck
@@ -81,6 +83,9 @@ class HardSuspect:
 
     postponed: DecisionEvent
 
+
+Known = Mapping[Obligation, SolverDecision]
+"""The obligations that an earlier attempt has proved."""
 
 Event = HardSuspect | Agenda | ProgressEvent | DecisionEvent
 """A message from the solver subprocess."""
@@ -139,15 +144,22 @@ class Prover:
             raise ModelError("no-symbolic-meaning", what, instead="omit --k, or prove the property for a fixed size")
         return context
 
-    def prove(self, invariants: Sequence[ir.Property], lemmas: Sequence[ir.Property]) -> Proof:
-        """Prove invariants using lemmas. Raises: `ModelError` if there is no initial state."""
+    def prove(
+        self, invariants: Sequence[ir.Property], lemmas: Sequence[ir.Property], proved: Sequence[ObligationResult] = ()
+    ) -> Proof:
+        """Prove invariants using lemmas. The obligations in `proved` need only hypotheses among these.
+
+        Raises: `ModelError` if there is no initial state.
+        """
         self._require_initial_state()
         started, context = time.monotonic(), self.context()
         axioms = tuple(require_quorums(context, self.protocol))
         collector = _ProofCollector(self)
+        known = {old.obligation: SolverDecision(old.answer, old.seconds, needs=old.needs) for old in proved}
+        work = partial(self._events, context, invariants, lemmas, known)
         interrupted = False
         try:
-            with closing(run_forked(lambda: self._events(context, invariants, lemmas), collector.heartbeat)) as events:
+            with closing(run_forked(work, collector.heartbeat)) as events:
                 for event in events:
                     collector.record(event)
                     failed = _failed_obligation(event) if len(collector.agenda.work) >= LARGE_PROOF else None
@@ -243,6 +255,21 @@ class Prover:
             collector.record(event)
         return collector.in_order
 
+    def failing_ghosts(self, proof: Proof) -> list[str]:
+        """Return the ghost fields of proof classes whose update may fail in a step that would otherwise succeed."""
+        program, ghosts = self.program, proof_ghosts(type(self.protocol))
+        tasks = self._tasks(replace(self.context(), failures=True), self._established(proof), (), k=1)
+        unproved = (outcome.obligation for outcome in proof.outcomes if outcome.answer is not Answer.PROVED)
+        titles = {obligation.action for obligation in unproved}
+
+        def work() -> Iterator[str]:
+            for number, history in enumerate(program.histories):
+                written = ghosts & fields_written(program, program.functions[history])
+                if written and tasks.history_may_fail(number, titles):
+                    yield from sorted(written)
+
+        return list(dict.fromkeys(run_forked(work))) if ghosts else []
+
     def _decide(
         self, decide: Callable[[Obligation, bool], SolverDecision], work: Sequence[Obligation]
     ) -> Iterator[Event]:
@@ -284,16 +311,16 @@ class Prover:
         return None
 
     def _events(
-        self, context: EncodingContext, invariants: Sequence[ir.Property], lemmas: Sequence[ir.Property]
+        self, context: EncodingContext, invariants: Sequence[ir.Property], lemmas: Sequence[ir.Property], known: Known
     ) -> Iterator[Event]:
         """Solve the obligations and yield events. If encoding takes too long, the proof is undecided."""
         try:
-            yield from self._solve(context, invariants, lemmas)
+            yield from self._solve(context, invariants, lemmas, known)
         except EncodingTimeout:
             yield from (_undecided(Obligation("consecution", p.name, "a step"), ENCODING_TIMEOUT) for p in invariants)
 
     def _solve(
-        self, context: EncodingContext, invariants: Sequence[ir.Property], lemmas: Sequence[ir.Property]
+        self, context: EncodingContext, invariants: Sequence[ir.Property], lemmas: Sequence[ir.Property], known: Known
     ) -> Iterator[Event]:
         """Yield the events of a proof. Properties that follow from lemmas need no induction."""
         on_states = [p for p in invariants if p not in self.program.step_invariants and p not in lemmas]
@@ -303,6 +330,8 @@ class Prover:
             alone.induction.prepare()
 
         def derive(obligation: Obligation) -> SolverDecision:
+            if obligation in known:
+                return known[obligation]
             property_ = self.properties[obligation.property]
             return alone.derive(property_) if property_ in lemmas else alone.decide(obligation, property_, quick=True)
 
@@ -316,10 +345,10 @@ class Prover:
         is_same = self.options.k == 1 and len(assumed) == len(lemmas)  # then the hypothesis is already encoded
         tasks = alone if is_same else self._tasks(context, assumed, invariants, self.options.k)
         steps = [p for p in invariants if p in self.program.step_invariants]
-        yield from self._by_induction(tasks, [p for p in assumed if p.name not in implied], steps)
+        yield from self._by_induction(tasks, [p for p in assumed if p.name not in implied], steps, known)
 
     def _by_induction(
-        self, tasks: ObligationSolver, induced: Sequence[ir.Property], steps: Sequence[ir.Property]
+        self, tasks: ObligationSolver, induced: Sequence[ir.Property], steps: Sequence[ir.Property], known: Known
     ) -> Iterator[Event]:
         # The inductive step does not cover the first k - 1 steps, so step invariants need a base case.
         first = [*induced, *steps] if self.options.k > 1 else induced
@@ -331,6 +360,8 @@ class Prover:
         yield Agenda(work, tuple(p.name for p in tasks.induction.assumed), weakened)
 
         def decide(obligation: Obligation, quick: bool) -> SolverDecision:
+            if obligation in known:
+                return known[obligation]
             property_ = self.properties[obligation.property]
             return tasks.decide(obligation, property_, property_ in steps, quick)
 
@@ -346,7 +377,7 @@ class Prover:
         """Convert a decision to a result, with a counterexample that lists `assumed`. Raises: as `_trace`."""
         obligation, decision = decided
         trace = self._trace(obligation, decision, assumed) if decision.states else None
-        return ObligationResult(obligation, decision.answer, decision.seconds, decision.reason, trace)
+        return ObligationResult(obligation, decision.answer, decision.seconds, decision.reason, trace, decision.needs)
 
     def _trace(self, obligation: Obligation, decision: SolverDecision, assumed: tuple[str, ...]) -> Trace | None:
         """Replay a counterexample on the reference engine and return its trace.

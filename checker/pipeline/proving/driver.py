@@ -10,25 +10,33 @@ from typing import NamedTuple
 
 from ....models.language import ModelError, Protocol
 from ....models.language.parameters import dependent_parameters
-from ....models.language.proofs import declared_proof, proof_ghosts
+from ....models.language.proofs import declared_proof, is_saved, proof_classes, proof_ghosts
 from ...core import ModelFailed, SelfCheckFailed, Violation
-from ...core.results.proof import DOES_NOT_COMPILE, IS_FALSE, Answer, Proof
+from ...core.results.proof import DOES_NOT_COMPILE, IS_FALSE, Answer, Obligation, Proof
 from ...engines.symbolic.prove import Progress, ProofOptions, Prover
 from ...engines.symbolic.solving.houdini import drop_reasons
 from ...frontend.checks.caveats import model_caveats
 from ...ir import Broadcast, Send, Sent, walk
 from ...runtime.resources import available_cpus
 from ..real_time import describe_impossible, repair
+from .commit_safety import CommitArgument
 from .goal import ProofModel, choose_goal, describe_error, has_own_lemmas, left_out
 from .induction import ProofAttempt
 from .inference import Inferred, infer_lemmas
 from .request import ProofRequest
 from .scope import Scope, Scopes, disabled_faults, fixed_limits
 from .search import ViolationSearch
+from .side_jobs import Heartbeat, Refuted, SideJobs
 from .stops import with_partial_proof, with_stops
 
 INFERENCE_SECONDS = 300.0
 """The time for each pass of lemma inference unless the user sets a limit."""
+
+LAST_RESORT_SECONDS = 25.0
+"""That time after the argument for commit safety has failed on a protocol with votes. The search has no quorum lemmas."""
+
+ARGUMENT_SECONDS = 20.0
+"""The time for each obligation of that argument unless the user sets a limit. Those that hold take a few seconds."""
 
 REMAINDER_SECONDS = 10.0
 """The time for each obligation of the lemmas that a failed inference leaves."""
@@ -47,6 +55,13 @@ class _Result(NamedTuple):
     model: ProofModel
     scope: Scope
     notes: tuple[str, ...]
+
+
+class _Searched(NamedTuple):
+    """The lemmas that a search has found for all invariants, or else what it has achieved."""
+
+    complete: Inferred | None
+    remainders: list[Inferred]
 
 
 class ProofDriver:
@@ -103,18 +118,22 @@ class ProofDriver:
         scopes: Sequence[Scope],
         *,
         must_encode: bool = False,
+        tentative: ProofOptions | None = None,
     ) -> _Result:
         """Attempt the proof in the first scope that can be encoded and in which the solver sees no spurious failure.
 
         A failed induction never narrows the scope, since the narrower one may merely hide a bug. For the same
-        reason, a second attempt `must_encode` its scope.
+        reason, a second attempt `must_encode` its scope. Nor does a ghost field of the proof narrow it: the steps in
+        which that overflows are missing from the induction. Lemmas from samples come with `tentative` options.
         """
         reasons: list[str] = []
+        ghosts: list[str] = []
         while True:
             scope, *scopes = scopes
+            options = replace(tentative or self._options, unbounded=scope)
+            attempt = ProofAttempt(self._goal, model, options, self._search, is_tentative=tentative is not None)
             try:
-                options = replace(self._options, unbounded=scope)
-                proof = ProofAttempt(self._goal, model, options, self._search).run(lemmas, houdini)
+                proof = attempt.run(lemmas, houdini)
             except ModelError as error:
                 if error.code not in ENCODING_ERRORS or not scopes or must_encode:
                     raise
@@ -123,7 +142,7 @@ class ProofDriver:
             if proof or proof.violation or not scopes or not _is_inductive(proof):
                 break
             try:
-                if self._search.thorough:
+                if self._search.thorough or (ghosts := attempt.failing_ghosts(proof)):
                     break
             except KeyboardInterrupt:
                 proof = replace(proof, interrupted=True)
@@ -132,7 +151,9 @@ class ProofDriver:
             reasons.append(f"the lemmas do not show that {first}")
             scopes = [each for each in scopes if each in self._scopes.fallbacks]
         kept = ", ".join(name for name in self._scopes.widest if name not in scope)
-        return _Result(proof, model, scope, tuple(f"bound kept on {kept}; without it, {why}" for why in reasons[:1]))
+        notes = [f"bound kept on {kept}; without it, {why}" for why in reasons[:1]]
+        notes += [f"the update of the proof's ghost field {name} may fail; widen its type" for name in ghosts]
+        return _Result(proof, model, scope, tuple(notes))
 
     def _repair(self, failed: _Result) -> _Result | None:
         """Look for other lemmas if the induction failed and the invariants seem true."""
@@ -168,25 +189,95 @@ class ProofDriver:
         return request.invariants is None or bool(model.lemmas or declared_proof(type(model.protocol)))
 
     def _infer(self, failed: _Result, seeds: Sequence[str]) -> _Result:
-        """Infer lemmas about each view of the messages in turn. Without a proof, add those that hold to the result."""
-        views = [False]
-        if _uses(failed.model, Send, Broadcast):
-            views = [False, True] if seeds and not _uses(failed.model, Sent) else [True, False]
+        """Look for lemmas, unless a default check finds a counterexample meanwhile."""
+        try:
+            with SideJobs(self._search.as_default_check, self._options.jobs) as side_jobs:
+                return self._argue_or_search(failed, seeds, side_jobs)
+        except Refuted as refuted:
+            self._search.record(refuted.evidence)
+            return failed
+
+    def _argue_or_search(self, failed: _Result, seeds: Sequence[str], side_jobs: SideJobs) -> _Result:
+        """Try the argument for commit safety, and then search for lemmas about each view of the messages.
+
+        Without a proof, add the lemmas that hold to the result.
+        """
+        commits = self._derive_commit_argument(failed)
+        seconds = self._request.time_limit or INFERENCE_SECONDS
+        if commits is not None and set(seeds) <= set(self._goal.saved):
+            seeds = ()  # the search is too slow on the ghost fields of a saved argument
+            if commits.argument.roles.is_voted:
+                seconds = self._request.time_limit or LAST_RESORT_SECONDS
+        searches = [side_jobs.add(partial(self._search_lemmas, failed, seeds, view, seconds)) for view in _views(failed, seeds)]
         remainders: list[Inferred] = []
+        if commits is not None:
+            failed = self._prove_commits(failed, commits, side_jobs, remainders)
+            if failed.proof or failed.proof.violation:
+                return failed
+            side_jobs.hurry()
         errors: list[ModelError] = []
-        for history in views:
+        for search in searches:
             try:
-                if result := self._infer_with(failed, seeds, history, remainders):
+                self._stage("inferring lemmas")
+                inferred = search.result(side_jobs.heartbeat)
+                remainders += inferred.remainders
+                if inferred.complete and (result := self._prove_inferred(failed, inferred.complete)):
                     return result
             except ModelError as error:
                 errors.append(error)
+        side_jobs.finish_check()
         if errors:
             self._warnings.append(f"lemma inference failed: {describe_error(errors[0])}")
-        elif any(each.is_late for each in remainders):
+        elif any(remainder.is_late for remainder in remainders):
             self._warnings.append("lemma inference found no proof within its time; raise --time-limit")
         else:
             self._warnings.append("lemma inference found no proof")
         return failed._replace(proof=self._with_remainder(failed, remainders))
+
+    def _derive_commit_argument(self, failed: _Result) -> CommitArgument | None:
+        """Return the argument if it applies. A proof class that someone wrote is repaired by the search instead."""
+        plain, invariants = self._goal.plain, failed.proof.invariants
+        is_written = not all(map(is_saved, proof_classes(type(plain.protocol), invariants)))
+        if is_written and self._request.lemmas is None:
+            return None
+        self._stage("deriving the argument for commit safety")
+        try:
+            return CommitArgument.derive(plain, invariants, failed.scope, self._request.seed)
+        except ModelError as error:
+            self._warnings.append(f"the argument for commit safety does not fit this model: {error.what}")
+            return None
+
+    def _prove_commits(
+        self, failed: _Result, commits: CommitArgument, side_jobs: SideJobs, remainders: list[Inferred]
+    ) -> _Result:
+        """Return a proof by the argument, a violation, or else the failed result with the reason."""
+        if violation := commits.violation():
+            return failed._replace(proof=replace(failed.proof, violation=violation))
+        if commits.argument.gaps:
+            side_jobs.hurry()
+            side_jobs.finish_check()
+            return failed._replace(proof=replace(failed.proof, argument=commits.describe_gap()))
+
+        def progress(done: int, total: int, obligation: Obligation) -> None:
+            self._options.progress(done, total, obligation)
+            side_jobs.use_spare_cores()
+
+        options = replace(self._options, progress=progress, time_limit=self._request.time_limit or ARGUMENT_SECONDS)
+        try:
+            model = ProofModel.compile(commits.inferred().protocol)
+            result = self._attempt_in_scope(failed, model, commits.required, commits.optional, options)
+        except ModelFailed:
+            raise
+        except ModelError as error:
+            self._warnings.append(f"the argument for commit safety does not fit this model: {error.what}")
+            return failed
+        proof = result.proof
+        if proof or proof.violation:
+            source = commits.inferred(without=proof.dropped).source
+            dropped = {**dict.fromkeys(failed.proof.lemmas, "inference did not keep"), **failed.proof.dropped}
+            return result._replace(proof=replace(proof, inferred=source, dropped=dropped))
+        remainders += commits.remainders(proof)
+        return failed._replace(proof=replace(failed.proof, argument=commits.describe_failure(proof)))
 
     def _with_remainder(self, failed: _Result, remainders: Sequence[Inferred]) -> Proof:
         """Add the best that the failed inferences left: proved invariants, or else lemmas, and where they stopped."""
@@ -227,24 +318,26 @@ class ProofDriver:
             raise KeyboardInterrupt
         return bool(proof)
 
-    def _infer_with(
-        self, failed: _Result, seeds: Sequence[str], history: bool, remainders: list[Inferred]
-    ) -> _Result | None:
-        """Infer lemmas, starting from the seeds, and prove them in the ordinary way."""
-        request, proof = self._request, failed.proof
-        self._stage("inferring lemmas")
+    def _search_lemmas(
+        self, failed: _Result, seeds: Sequence[str], history: bool, seconds: float, heartbeat: Heartbeat
+    ) -> _Searched:
+        remainders: list[Inferred] = []
         inferred = infer_lemmas(
             failed.model.protocol,
-            proof.invariants,
+            failed.proof.invariants,
             seeds,
             unbounded=failed.scope,
-            seconds=request.time_limit or INFERENCE_SECONDS,
-            seed=request.seed,
+            seconds=seconds,
+            seed=self._request.seed,
             history=history,
             on_failure=remainders.append,
+            heartbeat=heartbeat,
         )
-        if inferred is None:
-            return None
+        return _Searched(inferred, remainders)
+
+    def _prove_inferred(self, failed: _Result, inferred: Inferred) -> _Result | None:
+        """Prove the lemmas that a search has found in the ordinary way."""
+        proof = failed.proof
         result = self._attempt_again(failed, ProofModel.compile(inferred.protocol), inferred.lemmas, ())
         if result is None:
             return None
@@ -261,10 +354,16 @@ class ProofDriver:
         return result if result.proof or result.proof.violation else None
 
     def _attempt_in_scope(
-        self, failed: _Result, model: ProofModel, lemmas: Sequence[str] | None, houdini: Sequence[str]
+        self,
+        failed: _Result,
+        model: ProofModel,
+        lemmas: Sequence[str] | None,
+        houdini: Sequence[str],
+        tentative: ProofOptions | None = None,
     ) -> _Result:
         scopes = self._scopes.descending()
-        result = self._attempt(model, lemmas, houdini, scopes[scopes.index(failed.scope) :], must_encode=True)
+        scopes = scopes[scopes.index(failed.scope) :]
+        result = self._attempt(model, lemmas, houdini, scopes, must_encode=True, tentative=tentative)
         if result.proof.interrupted:
             raise KeyboardInterrupt
         return result._replace(notes=tuple(dict.fromkeys((*failed.notes, *result.notes))))
@@ -327,6 +426,13 @@ def _describe_stale(dropped: Mapping[str, str]) -> Iterator[str]:
     for reason in dict.fromkeys(dropped.values()):
         names = ", ".join(name for name, why in dropped.items() if why == reason)
         yield f"a saved lemma that {reason} is not used: {names}"
+
+
+def _views(failed: _Result, seeds: Sequence[str]) -> list[bool]:
+    """Return for each pass of the search whether its lemmas speak of all messages sent so far."""
+    if not _uses(failed.model, Send, Broadcast):
+        return [False]
+    return [False, True] if seeds and not _uses(failed.model, Sent) else [True, False]
 
 
 def _uses(model: ProofModel, *kinds: type) -> bool:

@@ -38,6 +38,8 @@ class ProofAttempt:
     model: ProofModel
     options: ProofOptions
     search: ViolationSearch
+    is_tentative: bool = False
+    """Whether the lemmas were inferred from samples. The attempt then ends at the first that is needed and fails."""
 
     @cached_property
     def _prover(self) -> Prover:
@@ -49,13 +51,14 @@ class ProofAttempt:
         if fixed is None:
             fixed = [name for name in self.model.lemmas if name not in houdini]
             dispensable.update(OPTIONAL_LEMMAS)
-        refuted = _refute_by_search(self.goal, self.model.protocol, houdini)
+        refuted = [] if self.is_tentative else _refute_by_search(self.goal, self.model.protocol, houdini)
 
         def is_refuted(name: str) -> bool:
-            return name not in dispensable and isinstance(self.search.thorough, Violation)
+            return name not in dispensable and (self.is_tentative or isinstance(self.search.thorough, Violation))
 
         changed = Change(self.goal.plain.program, self.goal.plain.protocol).focus().titles
-        prover = replace(self._prover, options=replace(self.options, gives_up=is_refuted, suspects=changed))
+        suspects = frozenset() if self.is_tentative else changed
+        prover = replace(self._prover, options=replace(self.options, gives_up=is_refuted, suspects=suspects))
         proof = prove_with_candidates(prover, self.goal.invariants, fixed, houdini, refuted)
         try:
             if lemmas is None:
@@ -63,6 +66,10 @@ class ProofAttempt:
             return self._validate(proof) if proof else proof
         except KeyboardInterrupt:
             return replace(proof, interrupted=True)
+
+    def failing_ghosts(self, proof: Proof) -> list[str]:
+        """Return the ghost fields of the proof whose update may be the reason why a step can fail."""
+        return self._prover.failing_ghosts(proof)
 
     def _drop_optional_lemmas(self, proof: Proof) -> Proof:
         """Repeat the induction without the optional lemmas if nothing else failed."""

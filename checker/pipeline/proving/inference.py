@@ -16,7 +16,7 @@ from ....models.language.parameters import dependent_parameters, without_derived
 from ....models.language.parsing import parse_python, register_source
 from ....models.language.proofs import with_lemmas
 from ....models.language.protocol import explicit_parameters, model_globals
-from ....models.semantics import System
+from ....models.semantics import State, System
 from ... import ir
 from ...frontend.compile import lower_protocol
 from ...frontend.scope import CompilationAborted
@@ -70,6 +70,7 @@ def infer_lemmas(
     seed: int,
     history: bool = False,
     on_failure: Callable[[Inferred], object] = lambda lemmas: None,
+    heartbeat: Callable[[], None] = lambda: None,
 ) -> Inferred | None:
     """Search for lemmas that make the invariants inductive and, if possible, show that no step fails.
 
@@ -84,7 +85,7 @@ def infer_lemmas(
     work = partial(_drafts, protocol, invariants, seeds, unbounded, seed, history, deadline)
     drafts = [_Draft("", {}, ())]
     try:
-        for each in run_forked(work, seconds=seconds):
+        for each in run_forked(work, heartbeat, seconds):
             drafts.append(each)
     except TimeoutError:  # the last draft stands
         drafts.append(drafts[-1]._replace(is_late=True))
@@ -92,14 +93,15 @@ def infer_lemmas(
     lemmas = tuple(name for name in goals if name not in invariants)
     dropped = tuple(name for name in seeds if name not in (*lemmas, *invariants))
     inductive = tuple(name for name in invariants if name in goals)
-    inferred = Inferred(_extended(protocol, source, names), lemmas, source, dropped, inductive, stops, is_late)
+    inferred = Inferred(extended_by(protocol, source, names), lemmas, source, dropped, inductive, stops, is_late)
     if len(inductive) == len(invariants):
         return inferred
     on_failure(inferred)
     return None
 
 
-def _extended(protocol: Protocol, source: str, names: Mapping[str, Any]) -> Protocol:
+def extended_by(protocol: Protocol, source: str, names: Mapping[str, Any]) -> Protocol:
+    """Return the protocol with the members of a class body, which reads the global `names`."""
     if not source:
         return protocol
     cls = with_lemmas(type(protocol), source, names)
@@ -133,7 +135,7 @@ def _drafts(
     ghosts = list((source.history if history else source.ghosts)(compiler.program, names))
     if ghosts:
         text = "\n\n".join(ghost.source for ghost in ghosts)
-        protocol = _extended(protocol, text, source.globals_used(text, names))
+        protocol = extended_by(protocol, text, source.globals_used(text, names))
         compiler = _IncrementalCompiler(type(protocol), names.values)
     free = dependent_parameters(cls, tuple(unbounded))
     program, hidden = sliced(compiler.program, (*invariants, *seeds), [ghost.name for ghost in ghosts])
@@ -153,10 +155,15 @@ def _drafts(
 def _on_model(stop: Stop, model: Protocol) -> Stop:
     """Remove what the search has added to the states of a model."""
     protocol = model.with_parameters(**without_derived(type(model), stop.protocol.parameters))
-    system, names = System(protocol), (each.name for each in System(stop.protocol).shape.fields)
-    values = dict(zip(names, stop.state.shared, strict=True))
-    state = stop.state.with_shared(tuple(values[each.name] for each in system.shape.fields))
-    return stop._replace(protocol=protocol, state=state if system.keeps_sent else state._replace(sent=frozenset()))
+    return stop._replace(protocol=protocol, state=without_additions(stop.state, stop.protocol, protocol))
+
+
+def without_additions(state: State, extended: Protocol, model: Protocol) -> State:
+    """Return a state of an extended protocol without the ghost fields and the history that a model lacks."""
+    system, names = System(model), (field.name for field in System(extended).shape.fields)
+    values = dict(zip(names, state.shared, strict=True))
+    state = state.with_shared(tuple(values[field.name] for field in system.shape.fields))
+    return state if system.keeps_sent else state._replace(sent=frozenset())
 
 
 class _IncrementalCompiler:

@@ -104,8 +104,20 @@ class ViolationSearch:
                 evidence = None
         if evidence or is_small:
             return evidence
+        return self._explore(walks_far=False)
+
+    def as_default_check(self) -> Evidence:
+        """Return what a default check finds within the proof's scope. It adds long walks to the second stage."""
+        is_small = self._surveys[1]
+        return None if is_small or not self._bounds.order else self._explore(walks_far=True)
+
+    def record(self, evidence: Evidence) -> None:
+        """Make what that check has found the result of the search."""
+        vars(self)["thorough"] = evidence
+
+    def _explore(self, walks_far: bool) -> Evidence:
         try:
-            result = self._explore_automatically() if self._bounds.order else self._explore_once()
+            result = self._explore_automatically(walks_far) if self._bounds.order else self._explore_once()
         except ModelFailed as failed:
             return failed
         except ModelError:  # the explicit engines cannot enumerate everything that the solver can encode
@@ -240,14 +252,14 @@ class ViolationSearch:
         query = self._query
         return explore("auto", query.problem_at(self._bounds.given), replace(query.options, limits=limits))
 
-    def _explore_automatically(self) -> Result | None:
-        """Do the required runs of a check with automatic bounds, apart from long walks, within the time limit."""
+    def _explore_automatically(self, walks_far: bool) -> Result | None:
+        """Do the required runs of a check with automatic bounds, within the time limit."""
         options, budget = Options(threads=self.threads), Deadline.after(self.seconds)
         any_messages = set(self._bounds.on_messages) <= set(self.free)
 
         def run(symmetry: bool) -> Result | None:
             query = replace(self._query, symmetry=symmetry, any_messages=any_messages)
-            check = AutomaticCheck(query, self._bounds, self.seed, walks_far=False)
+            check = AutomaticCheck(query, self._bounds, self.seed, walks_far=walks_far)
             with Scheduler(count_workers(options)) as scheduler:
                 log = check.run(scheduler, check.schedule(), budget)
             if log.stop.reason is StopReason.INTERRUPTED:

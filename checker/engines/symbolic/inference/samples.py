@@ -49,6 +49,8 @@ class Sampler:
         self._milestones = Milestones(self.system, logs) if logs else None
         self.random = random
         self.initial = [tried.state for _, tried in self.system.attempts(None) if isinstance(tried, Outcome)]
+        self.parents: dict[State, State] = {}
+        """The state from which a walk first reached each sampled one, apart from the initial states."""
         self._seen: set[State] = set()
         self._processes: dict[Any, Any] = {}
 
@@ -77,10 +79,20 @@ class Sampler:
         while starts and steps > 0:
             walk = self._next_walk(starts)
             new = [state for state in dict.fromkeys(walk) if state not in self._seen]
+            for before, after in itertools.pairwise(walk):
+                if after not in self._seen and after not in self.initial:
+                    self.parents.setdefault(after, before)
             self._seen.update(new)
             states += new
             steps -= len(walk) if new else WALK_STEPS  # end sooner if the state space is small
         return states
+
+    def path_to(self, state: State) -> tuple[State, ...]:
+        """Return a run to a state that was sampled from the initial ones."""
+        path = [state]
+        while path[-1] in self.parents:
+            path.append(self.parents[path[-1]])
+        return tuple(reversed(path))
 
     def _next_walk(self, starts: Sequence[State]) -> list[State]:
         start, length = self.random.choice(starts), WALK_STEPS

@@ -5,13 +5,14 @@ from __future__ import annotations
 import ast
 import sys
 import textwrap
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Annotated, Any
+from typing import Annotated, Any, Literal
 
 from .....models import language
 from .....models.language.fields import StorageClass
+from .....models.language.literals import StringLiteral
 from .....models.language.proofs import proof_classes, source_of_members
 from .... import ir
 from .terms import Clause, Namespace
@@ -46,7 +47,7 @@ def ghosts(program: ir.Program, names: Namespace) -> Iterator[Ghost]:
                     types = (ir.RefT(cluster.process.classes[0]), counter.type, chosen)
                     test = f" if p.{choice.name} is not None" * (chosen is not choice.type)
                     lines = (
-                        f"{name}: frozenset[tuple[{', '.join(_annotation(each, names) for each in types)}]]"
+                        f"{name}: frozenset[tuple[{', '.join(annotation(each, names) for each in types)}]]"
                         f" = {names.name(language.ghost)}(frozenset())\n",
                         f"@{names.name(language.history)}",
                         f"def record_{name}(self, before: {names.name(language.Protocol)}) -> None:",
@@ -68,7 +69,8 @@ def history(program: ir.Program, names: Namespace) -> Iterator[Ghost]:
         yield Ghost(name, f"@{names.name(language.lemma)}\ndef {name}(self) -> bool:\n    return {test}")
 
 
-def _annotation(type_: ir.Type, names: Namespace) -> str:
+def annotation(type_: ir.Type, names: Namespace) -> str:
+    """Return the source of a type. Raises: `ModelError` for a collection."""
     if isinstance(type_, ir.Int):
         hint = Annotated[int, language.Range(type_.lo or 0, type_.hi or 0)]
         alias = next((name for name, value in names.values.items() if type(value) is type(hint) and value == hint), "")
@@ -76,9 +78,20 @@ def _annotation(type_: ir.Type, names: Namespace) -> str:
             alias
             or f"{names.name(Annotated, 'Annotated')}[int, {names.name(language.Range)}({type_.lo!r}, {type_.hi!r})]"
         )
-    assert isinstance(type_, ir.RefT | ir.SymbolT)
-    name = names.name(type_.cls)
-    return f"{names.name(language.Ref)}[{name}]" if isinstance(type_, ir.RefT) else name
+    match type_:
+        case ir.Bool():
+            return "bool"
+        case ir.RefT(cls=cls):
+            return f"{names.name(language.Ref)}[{names.name(cls)}]"
+        case ir.EnumT(cls=cls) if issubclass(cls, StringLiteral):
+            return f"{names.name(Literal, 'Literal')}[{', '.join(repr(member.value) for member in cls)}]"
+        case ir.SymbolT() | ir.EnumT() | ir.RecordT():
+            return names.name(type_.cls)
+        case ir.TupleT(items=items):
+            return f"tuple[{', '.join(annotation(item, names) for item in items)}]"
+        case ir.OptionalT(item=item):
+            return f"{annotation(item, names)} | None"
+    raise language.ModelError("no-symbolic-meaning", f"inference cannot declare a ghost field of type {type_}")
 
 
 def unused_name(wanted: str, cls: type, taken: Sequence[str]) -> str:
@@ -103,35 +116,43 @@ def write(
         titles[goal] = unused_name(lemma_name(clauses[goal]), cls, list(titles.values())) if goal in clauses else goal
     members = []
     for goal in (each for each in needs if each in clauses):
-        hint = _hint([titles[each] for each in needs[goal] if each != goal], names)
-        members.append(f"@{names.name(language.lemma)}\n{hint}{_method(titles[goal], clauses[goal])}")
+        hint = hint_line(language.uses, [titles[each] for each in needs[goal] if each != goal], names)
+        method = write_method(titles[goal], describe(clauses[goal]), clauses[goal].text)
+        members.append(f"@{names.name(language.lemma)}\n{hint}{method}")
     text = "\n\n".join(members)
     text = "\n\n".join([*(ghost.source for ghost in known if f"self.{ghost.name}" in text), *members])
-    return f"{_import_comments(globals_used(text, names), cls)}\n\n{text}\n" if text else "", list(titles.values())
+    return with_imports(text, names, cls) if text else "", list(titles.values())
 
 
-def _hint(lemmas: Sequence[str], names: Namespace) -> str:
-    """Return a line with the decorator that names the lemmas under which steps preserve another, if there are any."""
-    start, quoted = f"@{names.name(language.uses)}(", [f'"{name}"' for name in lemmas]
+def with_imports(members: str, names: Namespace, cls: type) -> str:
+    """Return the members of a class, after a comment with the imports that they need."""
+    return f"{_import_comments(globals_used(members, names), cls)}\n\n{members}\n"
+
+
+def hint_line(decorator: Callable[..., Any], lemmas: Sequence[str], names: Namespace) -> str:
+    """Return a line with `@uses` or `@follows_from` for these lemmas, if there are any."""
+    start, quoted = f"@{names.name(decorator)}(", [f'"{name}"' for name in lemmas]
     line = f"{start}{', '.join(quoted)})"
     lines = [line] if len(line) <= WIDTH else [start, *(f"    {name}," for name in quoted), ")"]
     return "".join(f"{each}\n" for each in lines if lemmas)
 
 
-def _method(name: str, clause: Clause) -> str:
+def write_method(name: str, docstring: str, text: str) -> str:
     """Return a lemma method."""
-    summary = textwrap.wrap(f'"""{describe(clause)}"""', WIDTH - 4, break_long_words=False, break_on_hyphens=False)
-    first, *rest = break_lines(clause.text, WIDTH - len("    return "))
+    summary = textwrap.wrap(f'"""{docstring}"""', WIDTH - 4, break_long_words=False, break_on_hyphens=False)
+    first, *rest = break_lines(text, WIDTH - len("    return "))
     body = [f"return {first}", *rest]
-    if rest and not clause.loops:
+    if rest and not isinstance(ast.parse(text, mode="eval").body, ast.Call):
         body = ["return (", *(f"    {line}" for line in (first, *rest)), ")"]
     return "\n    ".join([f"def {name}(self) -> bool:", *summary, *body])
 
 
 def globals_used(source: str, names: Namespace) -> dict[str, Any]:
     """Return the global names that some source reads."""
-    nodes = [node for node in ast.walk(ast.parse(source)) if isinstance(node, ast.Name)]
+    tree = ast.parse(source)
+    nodes = [node for node in ast.walk(tree) if isinstance(node, ast.Name)]
     local = {node.id for node in nodes if isinstance(node.ctx, ast.Store)} | {"self", "__builtins__"}
+    local |= {node.arg for node in ast.walk(tree) if isinstance(node, ast.arg)}
     return {name: names.values[name] for name in sorted({node.id for node in nodes} - local) if name in names.values}
 
 
@@ -143,7 +164,7 @@ def _import_comments(used: Mapping[str, Any], cls: type) -> str:
         own = name.rstrip("_")
         homes = [*near, getattr(value, "__module__", "")]
         homes = [package for home in homes for package in (home.rpartition(".")[0], home)]
-        homes.sort(key=lambda home: (home != "typing" or value is not Annotated, "._" in home))
+        homes.sort(key=lambda home: (home != "typing" or value not in (Annotated, Literal), "._" in home))
         home = next((each for each in homes if getattr(sys.modules.get(each), own, None) is value), None)
         if home is not None:
             if "." not in home and (file := getattr(sys.modules[home], "__file__", None)):

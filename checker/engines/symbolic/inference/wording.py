@@ -24,7 +24,12 @@ def lemma_name(clause: Clause) -> str:
         words += [each[-1] for each in conditions if each and each[-1] not in last]
         words += ["constrains" if words else "relates", *last[-2:]]
         words = list(dict.fromkeys(words))
-    return re.sub(r"(?<=[a-z])(?=[A-Z])|\W+|^(?=\d)", "_", " ".join(words)).lower()
+    return snake_case(" ".join(words))
+
+
+def snake_case(words: str) -> str:
+    """Return some words, which may be in CamelCase, as the name of a method."""
+    return re.sub(r"(?<=[a-z])(?=[A-Z])|\W+|^(?=\d)", "_", words).lower()
 
 
 def _subjects(atom: Term) -> list[str]:

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import replace
 
 from .... import ir
-from ....core.results.proof import IS_FALSE, Answer, Proof
+from ....core.results.proof import IS_FALSE, Answer, ObligationResult, Proof
 from ..prove import Prover
 from .obligations import POSTPONED
 
@@ -28,13 +28,20 @@ def prove_with_candidates(
         prover.find_lemmas(candidates),
     )
     dropped = dict.fromkeys(refuted, IS_FALSE)
+    proved: list[ObligationResult] = []
     while True:
         kept = [p for p in tried if p.name not in dropped]
-        proof = prover.prove(wanted, _distinct([*fixed, *kept]))
+        proof = prover.prove(wanted, _distinct([*fixed, *kept]), proved)
         bad = {name: why for name, why in drop_reasons(proof).items() if any(p.name == name for p in kept)}
         if not bad or proof.interrupted:
             return replace(proof, dropped=dropped)
         dropped |= bad
+        proved = [outcome for outcome in proof.outcomes if _stands_without(outcome, dropped)]
+
+
+def _stands_without(outcome: ObligationResult, dropped: Collection[str]) -> bool:
+    """Return whether an obligation was proved from hypotheses that all remain."""
+    return outcome.answer is Answer.PROVED and outcome.needs is not None and outcome.needs.isdisjoint(dropped)
 
 
 def _drop_reason(proof: Proof, name: str) -> str:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cached_property
@@ -42,6 +42,11 @@ class SolverQuery:
     def formulas(self) -> list[Formula]:
         """All assertions of the query."""
         return self.only(self.hypotheses)
+
+    @property
+    def first_assumed(self) -> frozenset[str]:
+        """The hypotheses to try first."""
+        return frozenset(self.hypotheses) if self.hinted is None else self.hinted
 
     def only(self, names: Iterable[str]) -> list[Formula]:
         """Return the assertions, keeping only the named hypotheses."""
@@ -141,10 +146,10 @@ class Induction:
         return replace(query, hinted=frozenset(property_.premises or related).intersection(self._hypotheses) or None)
 
     def split(self, query: SolverQuery) -> list[SolverQuery]:
-        """Return one query for each conjunct of the goal that is not literally among the hypotheses."""
+        """Return one query for each conjunct of the goal that is not literally among the first hypotheses to try."""
         if isinstance(query.negated_goal, bool):
             return [query]
-        assumed = {number for name in query.hypotheses for number in self._conjuncts.get(name, ())}
+        assumed = {number for name in query.first_assumed for number in self._conjuncts.get(name, ())}
         goals = (part for part in conjuncts(as_term(neg(query.negated_goal))) if part.get_id() not in assumed)
         return [replace(query, negated_goal=neg(goal)) for goal in goals]
 
@@ -175,6 +180,17 @@ class Induction:
         """Ask whether a step can fail in a state that satisfies the hypothesis and the constraints."""
         states, facts = self._path
         return SolverQuery(self._hypotheses, [*facts, *self._constraints, *taken.facts], taken.failed, states)
+
+    def history_failures(self, number: int, titles: Collection[str]) -> Iterator[SolverQuery]:
+        """Ask for each move with one of these titles whether it first fails in the history method at this position."""
+        histories, state = self.context.program.histories, self._path[0][-1]
+        without, including = (TransitionRelation(self.context, histories[:end]) for end in (number, number + 1))
+        for short, whole in zip(without.all(representative=True), including.all(representative=True), strict=True):
+            # With the same prefix, both encodings have the same variables for the arguments.
+            if whole.title in titles and (taken := whole.take(state, "last ")):
+                earlier = short.take(state, "last ")
+                query = self.failure(taken)
+                yield replace(query, facts=[*query.facts, *earlier.facts, neg(earlier.failed)]) if earlier else query
 
     def initial_failure(self) -> SolverQuery:
         """Ask whether choosing an initial state can fail."""

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import itertools
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Collection, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cached_property
 
-from .....models.language import Place, Protocol
+from .....models.language import ModelError, Place, Protocol
 from .....models.semantics import State
 from .... import ir
 from ....core import SelfCheckFailed
@@ -46,6 +46,8 @@ class SolverDecision:
     reason: str = ""
     states: tuple[State, ...] = ()
     protocol: Protocol | None = None
+    needs: frozenset[str] | None = None
+    """The hypotheses that suffice for a proved obligation, if they are known."""
 
 
 @dataclass(frozen=True)
@@ -112,15 +114,18 @@ class ObligationSolver:
         return tuple(dict.fromkeys(place for taken in transitions for place in taken.weakened))
 
     def is_easily_refuted(self, query: SolverQuery, budget: SolverBudget) -> bool:
-        """Return whether the shortcut refutes a query. It applies only to those that assume the whole hypothesis."""
-        is_whole = query.hypotheses is self.induction.hypothesis().hypotheses
-        if not is_whole or not budget.flatten:
+        """Return whether a shortcut refutes a query from its hinted hypotheses, or from all without a hint."""
+        hypotheses = self.induction.hypothesis()
+        if query.hypotheses is not hypotheses.hypotheses or not budget.flatten:
             return False
-        return self._shortcut.refutes([*query.facts, query.negated_goal], budget.deadline)
+        names = query.first_assumed
+        if names not in self._shortcuts:
+            self._shortcuts[names] = Shortcut(hypotheses.only(names), self.seed)
+        return self._shortcuts[names].refutes([*query.facts, query.negated_goal], budget.deadline)
 
     @cached_property
-    def _shortcut(self) -> Shortcut:
-        return Shortcut(self.induction.hypothesis().formulas, self.seed)
+    def _shortcuts(self) -> dict[frozenset[str], Shortcut]:
+        return {}
 
     def is_impossible(self, move: Move, taken: Transition, budget: SolverBudget) -> bool:
         """Return whether the hypothesis plainly rules out a move, such as a message from a process to itself."""
@@ -137,6 +142,17 @@ class ObligationSolver:
         """Try briefly to show that a property follows from its premises."""
         return self._timed(lambda budget: _Queries(self, budget, quick=True).derivation(property_))
 
+    def history_may_fail(self, number: int, titles: Collection[str]) -> bool:
+        """Try briefly to show that the history method at a position fails in none of these steps."""
+
+        def parts(budget: SolverBudget) -> Iterator[SolverDecision]:
+            return map(_Queries(self, budget, quick=True).refutation, self.induction.history_failures(number, titles))
+
+        try:
+            return self._timed(parts).answer is not Answer.PROVED
+        except ModelError:
+            return True
+
     def decide(
         self, obligation: Obligation, property_: ir.Property | None = None, on_step: bool = False, quick: bool = False
     ) -> SolverDecision:
@@ -149,6 +165,7 @@ class ObligationSolver:
         """Return the worst of an obligation's decisions, within the time limit."""
         started = time.monotonic()
         worst, attempts = SolverDecision(Answer.PROVED), 0
+        needs: frozenset[str] | None = frozenset()
         # Abstract quorums rely on model-based instantiation, which merged quantifiers slow down.
         flatten = not self.induction.context.sizes
         budget = SolverBudget(None if self.seconds is None else started + self.seconds, self.seed, flatten=flatten)
@@ -156,12 +173,13 @@ class ObligationSolver:
             with encoding_limit(self.seconds):
                 for decision in parts(budget):
                     attempts += decision.attempts
+                    needs = None if needs is None or decision.needs is None else needs | decision.needs
                     worst = max(worst, decision, key=_rank)
                     if worst.answer is Answer.NOT_INDUCTIVE or worst.reason == POSTPONED:
                         break
         except EncodingTimeout:
             worst = SolverDecision(Answer.UNKNOWN, reason="timeout")
-        return replace(worst, seconds=time.monotonic() - started, attempts=attempts)
+        return replace(worst, seconds=time.monotonic() - started, attempts=attempts, needs=needs)
 
 
 @dataclass(frozen=True)
@@ -179,7 +197,11 @@ class _Queries:
     def derivation(self, property_: ir.Property) -> Iterator[SolverDecision]:
         """Decide whether a property follows from its premises, without looking for a counterexample."""
         query = self._induction.deriving(property_)
-        yield SolverDecision(Answer.UNKNOWN) if query is None else self._solve_quickly(query)[0]
+        yield SolverDecision(Answer.UNKNOWN) if query is None else self.refutation(query)
+
+    def refutation(self, query: SolverQuery) -> SolverDecision:
+        """Try the quick rounds on a query, without looking for a counterexample."""
+        return self._solve_quickly(query)[0]
 
     def failures(self, title: str) -> Iterator[SolverDecision]:
         """Decide whether each move with this title can fail; an empty title means the choice of an initial state."""
@@ -210,18 +232,21 @@ class _Queries:
 
     def _solve_quickly(self, query: SolverQuery) -> tuple[SolverDecision, list[SolverQuery]]:
         """Run the quick rounds on each conjunct of the goal. Return the decision and the conjuncts left open."""
-        parts, attempts = self._induction.split(query), 0
+        parts, attempts, needs = self._induction.split(query), 0, query.first_assumed
+        is_hinted = query.hinted is not None or query.hypotheses is not self._induction.hypothesis().hypotheses
         whole = replace(query, negated_goal=any_of(part.negated_goal for part in parts))
         if len(parts) > 1 and self.tasks.is_easily_refuted(whole, self.budget):
             parts = []
         for number, part in enumerate(parts):
             if self.tasks.is_easily_refuted(part, self.budget):
                 continue
-            reply = solve(self._variants(part), replace(self.budget, last=QUICK_ROUNDS))
+            reply = solve(self._variants(part), replace(self.budget, last=QUICK_ROUNDS, is_hinted=is_hinted))
             attempts += reply.attempts
             if reply.sat is not Sat.UNSAT:
                 return _to_decision(reply), parts[number:]
-        return SolverDecision(Answer.PROVED, attempts=attempts), []
+            if reply.variant > 0:
+                needs = frozenset(query.hypotheses)
+        return SolverDecision(Answer.PROVED, attempts=attempts, needs=needs), []
 
     def _solve_with_instances(
         self, parts: list[SolverQuery], small: Iterator[tuple[SmallInstance, SolverQuery]]
@@ -306,7 +331,9 @@ class _PropertyQueries(_Queries):
         if self._induction.context.free and self.tasks.is_impossible(move, taken, self.budget):
             return SolverDecision(Answer.PROVED)
         query = self._induction.consecution(taken, self.claim, self.on_step)
-        return SolverDecision(Answer.PROVED) if query is None else self._solve(query, self._instance_queries(move))
+        if query is None:
+            return SolverDecision(Answer.PROVED, needs=frozenset({self.claim.name}))
+        return self._solve(query, self._instance_queries(move))
 
     def _instance_queries(self, move: Move) -> Iterator[tuple[SmallInstance, SolverQuery]]:
         for instance, taken in self._instance_steps(move):

@@ -33,6 +33,12 @@ CONFIGURATIONS: tuple[Mapping[str, Any], ...] = (_FLATTENED, {}, {"smt.mbqi.forc
 _NESTED_TRIGGERS = {"smt.mbqi": False}
 """Instantiates by triggers only, without merging quantifiers. Merged triggers fail on lemmas about two messages."""
 
+_ALL_TERMS = {"smt.mbqi": False, "smt.relevancy": 0, "auto_config": False}
+"""Matches triggers against every term. Z3 otherwise ignores one under a guard that is not yet known to hold."""
+
+ALL_TERMS_ROUND = 1
+"""The round that tries all terms on the hypotheses of a hint. The first round decides most queries at less cost."""
+
 NESTED_ROUND, NESTED_RLIMIT = 2, 150_000
 """The round that first tries nested triggers, and their resource limit. An earlier round slows the proof of Raft."""
 
@@ -56,6 +62,8 @@ class SolverResult:
     attempts: int
     reason: str = ""
     model: z3.ModelRef | None = None
+    variant: int = 0
+    """The position of the variant that was decided."""
 
 
 @dataclass(frozen=True)
@@ -67,6 +75,8 @@ class SolverBudget:
     first: int = 0
     last: int | None = None
     flatten: bool = True
+    is_hinted: bool = False
+    """Whether the first variant has only the few hypotheses that a hint names."""
 
 
 class Shortcut:
@@ -102,7 +112,7 @@ def solve(variants: Sequence[Sequence[Formula]], budget: SolverBudget) -> Solver
         attempts += 1
         reply = _attempt(variants[number], configuration, seed, units, budget.deadline)
         if reply.sat is Sat.UNSAT or (reply.sat is Sat.SAT and number == len(variants) - 1):
-            return SolverResult(reply.sat, attempts, "", reply.model)
+            return SolverResult(reply.sat, attempts, "", reply.model, number)
         if reply.sat is Sat.SAT:
             hopeless.add(number)
         reason = reply.reason or reason
@@ -119,6 +129,9 @@ def solve_once(formulas: Sequence[Formula], units: int, seconds: float | None) -
 def _schedule(variants: int, budget: SolverBudget) -> Iterator[tuple[int, Mapping[str, Any], int, int]]:
     """Yield the variant, configuration, seed and resource limit of each attempt."""
     for turn in itertools.count(budget.first) if budget.last is None else range(budget.first, budget.last):
+        if turn == ALL_TERMS_ROUND and budget.flatten and budget.is_hinted:
+            yield 0, _ALL_TERMS, budget.seed, 2 * BASE_RLIMIT
+            yield 0, _FLATTENED | _ALL_TERMS, budget.seed, QUICK_RLIMITS[turn]
         if turn == NESTED_ROUND and budget.flatten:
             yield from ((number, _NESTED_TRIGGERS, budget.seed, NESTED_RLIMIT) for number in range(variants))
         restart = turn - len(QUICK_RLIMITS)

@@ -1,0 +1,1 @@
+"""Protocols whose guarantee is that a committed entry is never lost."""

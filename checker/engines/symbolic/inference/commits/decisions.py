@@ -1,0 +1,215 @@
+"""The lemmas by which each acknowledgement was held, and each commit was chosen."""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import replace
+
+from ..... import ir
+from .....ir.timers import declared
+from .argument import Argument
+from .carriers import Carrier, Part, is_like
+from .copies import Copy, find_contents
+from .messages import Message
+from .roles import Party, item_parts
+
+_INHERITANCE = "inherit decided cover keep closed binds held"
+"""The groups by which a replica keeps its commits when it adopts a whole log."""
+
+
+def _offer_held(argument: Argument, carrier: Carrier, title: str, holder: str, round_: str, *lengths: str) -> bool:
+    """Add that a replica has held the first of these lengths that the samples allow."""
+    ghosts = argument.ghosts
+    meaning = f"{title}{carrier.case} is a length that the replica has held"
+    for length in lengths:
+        was_held = f"{length} <= {ghosts.held}[{holder}][{round_}]"
+        is_found = argument.offer(f"{title} was held", meaning, "acks", carrier.always(was_held))
+        if argument.roles.stamp is not None:
+            # Samples may lack an acknowledgement of inherited items, so this is needed even if the other holds.
+            text = carrier.always(f"{length} <= {ghosts.base}[{round_}] or {was_held}")
+            is_found |= argument.offer(f"{title} was confirmed", f"{meaning}, or an inherited one", "acks", text)
+        if is_found:
+            return True
+    return False
+
+
+def add_acknowledgement(argument: Argument, reply: Message) -> bool:
+    """Add what a replica's reply without items says of its log. Return whether it says anything."""
+    ghosts, carrier, round_ = argument.ghosts, reply.carrier, reply.round
+    counts = carrier.like(ghosts.count_type)
+    if not counts and argument.roles.stamp is None:
+        text = carrier.always(f"{ghosts.is_led(round_)} and {ghosts.base}[{round_}] <= {ghosts.held}[m.sender][{round_}]")
+        meaning = f"the sender of {reply.title} has held what its leader started with"
+        return argument.offer(f"{reply.title} confirms the base", meaning, "acks", text)
+    is_found = False
+    for count in counts:
+        is_found |= _offer_held(argument, carrier, count.title, "m.sender", round_, f"{count.text} + 1", count.text)
+    return is_found
+
+
+def add_progress(argument: Argument) -> None:
+    """Add what a leader's maps and sets say of the logs of its followers."""
+    ghosts, roles, p = argument.ghosts, argument.roles, argument.ghosts.p
+    for name, type_ in roles.leaders.fields.items():
+        if not isinstance(type_, ir.MapT | ir.SetT):
+            continue
+        for inner in argument.carriers.of_field("", Part(f"p.{name}", type_, name)):
+            holders, counts = inner.like(ir.RefT(roles.replicas.cls)), inner.like(ghosts.count_type)
+            if not holders or inner.like(ghosts.log_type):
+                continue
+            carrier = replace(inner, loops=f"{p.loop} if {p.leads} {inner.loops}")
+            if not counts:
+                lengths = [f"len({p.log})"]
+                if roles.stamp is None:
+                    lengths.append(f"{ghosts.base}[{p.round}]")
+                _offer_held(argument, carrier, name, holders[0].text, p.round, *lengths)
+                continue
+            count = counts[0].text
+            _offer_held(argument, carrier, name, holders[0].text, p.round, f"{count} + 1", count)
+            # The leader may use it as an index, which must not fail.
+            bounds = (carrier.always(f"{count} <= len({p.log}){more}") for more in ("", " + 1"))
+            argument.offer(f"{name} is in the log", f"a leader's {name} is within its log", "acks", *bounds)
+            if isinstance(counts[0].type, ir.Int):
+                _add_reset(argument, inner, f"{count} == {counts[0].type.lo}")
+
+
+def _add_reset(argument: Argument, carrier: Carrier, is_blank: str) -> None:
+    """Add that a process has no progress to carry into its next round as a leader."""
+    p = argument.ghosts.p
+    conditions = [f"not ({p.leads})"]
+    if argument.roles.is_voted:
+        conditions.append(p.pending)
+    variants = (f"all({is_blank} {p.loop} if {condition} {carrier.loops})" for condition in conditions)
+    argument.offer(f"{carrier.title} is reset", f"{carrier.title} is blank before a process leads", "acks", *variants)
+
+
+def _is_chosen(argument: Argument, length: str, rounds: str, further: str = "") -> str:
+    """Return that some round `t`, which passes the test `rounds`, has chosen this length."""
+    tests = " and ".join(filter(None, (rounds, f"{length} <= n", further)))
+    return f"({length} == 0 or any({tests} for t, n in {argument.ghosts.chosen}.items()))"
+
+
+def add_announcements(argument: Argument, message: Message, copy: Copy, is_vote: bool) -> list[Part]:
+    """Add the counts of a message that are commit indices. Return the counts that have no meaning."""
+    carrier, round_ = message.carrier, message.round
+    comparisons = ["<", "<="] if is_vote else ["<="]
+    unexplained = []
+    for count in carrier.like(argument.ghosts.count_type):
+        lengths = [f"{count.text} + 1", count.text]
+        if count in copy.explained:
+            lengths = [copy.end] if copy.end else []
+        pairs = itertools.product(lengths, comparisons)
+        variants = [carrier.always(_is_chosen(argument, length, f"t {test} {round_}")) for length, test in pairs]
+        meaning = f"{count.title}{carrier.case} is a length that a write quorum has held"
+        is_chosen = argument.offer(f"{count.title} was chosen", meaning, "announced", *variants)
+        if count in copy.explained:
+            continue
+        if not is_chosen:
+            unexplained.append(count)
+        elif copy.end and (argument.roles.stamp is None or not copy.start):
+            variants = [carrier.always(f"{count.text} <= {end}") for end in (copy.start, copy.end) if end]
+            meaning = f"{count.title}{carrier.case} is within the part of the log that the message reaches"
+            argument.offer(f"{count.title} is covered", meaning, "announced", *variants)
+    return unexplained
+
+
+def add_commit_indices(argument: Argument, party: Party, read: Collection[str]) -> None:
+    """Add the counts of a process that are commit indices. Those that the goals `read` must be."""
+    ghosts, roles = argument.ghosts, argument.roles
+    is_replica = party.cluster == roles.replicas.cluster
+    process = ghosts.q if is_replica else ghosts.p
+    bound = process.synced if is_replica and roles.stamp is None else process.round
+    for name, type_ in party.fields.items():
+        count = f"{process.name}.{name}"
+        if not is_like(type_, ghosts.count_type) or argument.holds(f"all({count} == len({process.log}) {process.loop})"):
+            continue
+        variants = []
+        for length in (f"{count} + 1", count):
+            is_prefix = f"{ghosts.agree}({process.log}, {ghosts.written}[t], {length})"
+            variants.append(f"all({_is_chosen(argument, length, f't <= {bound}', is_prefix)} {process.loop})")
+        title, uses = f"{party.cls.__name__}.{name}", _INHERITANCE if roles.stamp is None or not is_replica else ""
+        meaning = f"{title} counts items of the log that a write quorum has held in one round"
+        if name in read and is_replica:
+            argument.require(f"{title} was chosen", meaning, "commit", *variants, uses=uses)
+        elif not argument.offer(f"{title} was chosen", meaning, "commit", *variants, uses=uses) and roles.is_voted:
+            _add_reported_commit(argument, party, name)
+
+
+def _add_reported_commit(argument: Argument, party: Party, name: str) -> None:
+    """Add a commit index that a candidate has learned from its voters, and that may be ahead of its own log."""
+    p = argument.ghosts.p
+    if party.cluster == argument.roles.leaders.cluster:
+        text = f"all({_is_chosen(argument, f'p.{name}', f't < {p.round}')} {p.loop} if {p.pending})"
+        argument.offer(f"{name} was reported", f"a candidate's {name} was chosen earlier", "announced", text)
+
+
+def add_records(argument: Argument, messages: Sequence[Message], read: Collection[str]) -> None:
+    """Add that the items in replies to clients, in clients and in the fields that the goals `read` were chosen."""
+    roles = argument.roles
+    parties = {roles.leaders.cluster.name, roles.replicas.cluster.name}
+    for message in messages:
+        if message.senders <= parties and not message.receivers <= parties:
+            _add_record(argument, message.carrier)
+    for carrier in _stored_carriers(argument, parties, read):
+        _add_record(argument, carrier)
+
+
+def _stored_carriers(argument: Argument, parties: Collection[str], read: Collection[str]) -> Iterator[Carrier]:
+    program, roles = argument.grammar.program, argument.roles
+    for field in declared(program.shared):
+        if field.name in read:
+            yield from argument.carriers.of_field("", Part(f"self.{field.name}", field.type, field.name))
+    for cluster in program.clusters:
+        process = next(cls for cls in program.processes if cls.type == cluster.process)
+        loop, owner = f"for owner in self.{cluster.name}", cluster.process.classes[0].__name__
+        fields = declared(process.fields)
+        if cluster.name in parties:
+            logs = (roles.leaders.log, roles.replicas.log)
+            fields = [field for field in fields if field.name in read and field.name not in logs]
+        parts = tuple(Part(f"owner.{field.name}", field.type, f"{owner}.{field.name}") for field in fields)
+        for part in parts:
+            if ir.parts(part.type):
+                yield from argument.carriers.of_field(loop, part)
+        if cluster.name not in parties:
+            yield Carrier(owner, loop, tuple(part for part in parts if not ir.parts(part.type)))
+
+
+def _add_record(argument: Argument, carrier: Carrier) -> None:
+    ghosts = argument.ghosts
+    bounds = [f"t <= {part.text}" for part in carrier.like(ghosts.round_type)] + [""]
+    variants = (carrier.always(claim) for bound in bounds for claim in _record_claims(argument, carrier, bound))
+    meaning = f"{carrier.title}{carrier.case} names only what a write quorum has held"
+    argument.offer(f"{carrier.title} was chosen", meaning, "commit", *variants)
+    for round_, leader in itertools.product(
+        carrier.like(ghosts.round_type), carrier.like(ir.RefT(argument.roles.leaders.cls))
+    ):
+        text = carrier.always(ghosts.is_author(leader.text, round_.text))
+        argument.offer(f"{carrier.title} names authors", f"{carrier.title} names the leader of a round", "leader", text)
+
+
+def _record_claims(argument: Argument, carrier: Carrier, bound: str) -> Iterator[str]:
+    """Yield the claims that the items in a carrier were chosen, the most precise first."""
+    ghosts = argument.ghosts
+    written, rounds = f"{ghosts.written}[t]", f"for t, n in {ghosts.chosen}.items()"
+    counts, contents = carrier.like(ghosts.count_type), list(find_contents(argument, carrier))
+    if bound:
+        rounds += f" if {bound}"
+    for log in carrier.like(ghosts.log_type):
+        length = f"len({log.text})"
+        yield _is_chosen(argument, length, bound, f"{ghosts.agree}(tuple({log.text}), {written}, {length})")
+    for selector, type_ in item_parts(ghosts.log_type.item):
+        for values in carrier.like(ir.SeqT(type_)):
+            is_prefix = f"all({written}[i]{selector} == value for i, value in enumerate({values.text}))"
+            yield _is_chosen(argument, f"len({values.text})", bound, f"n <= len({written}) and {is_prefix}")
+    for content, count, shift in itertools.product(contents, counts, ("", " - 1")):
+        position = count.text + shift
+        has_item = content.form.format(f"{written}[{position}]")
+        is_chosen = f"any(0 <= {position} < n and n <= len({written}) and {has_item} {rounds})"
+        yield is_chosen
+        yield f"({count.text} == 0 or {is_chosen})"  # the default of a client's field
+    for content in contents:
+        yield f"any(i < n and {content.form.format('item')} {rounds} for i, item in enumerate({written}))"
+    for count in counts:
+        yield _is_chosen(argument, f"{count.text} + 1", bound)
+        yield _is_chosen(argument, count.text, bound)
