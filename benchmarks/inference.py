@@ -29,7 +29,20 @@ from .unproved import (
     textbook,
     vote_once,
 )
-from .unproved.set_aside import chain, fetching, whole_logs
+from .unproved.commits import (
+    adopted_logs,
+    batches,
+    client,
+    flags,
+    granted,
+    isr,
+    keepers,
+    reports,
+    rotating,
+    textbook_commit,
+    views,
+)
+from .unproved.set_aside import chain, failover, fetching, pulling, synchronising, whole_logs
 
 
 class Case(NamedTuple):
@@ -57,12 +70,27 @@ CASES = {
     "two_phase_commit": Case(TwoPhaseCommit(), ("consistent",)),
     "raft": Case(Raft(), ("single_leader_per_epoch",)),
     "paxos": Case(Paxos(), ("agreement",)),
+    "granted": Case(granted.Granted()),
+    "views": Case(views.Views()),
+    "textbook_commit": Case(textbook_commit.TextbookCommit()),
+    "flags": Case(flags.Flags()),
+    "batches": Case(batches.Batches()),
+    "reports": Case(reports.Reports()),
+    "rotating": Case(rotating.Rotating()),
+    "client": Case(client.WithClient()),
+    "keepers": Case(keepers.Keepers()),
+    "adopted_logs": Case(adopted_logs.AdoptedLogs()),
+    "isr": Case(isr.Isr()),
+    "raft_commits": Case(Raft()),
 }
 
 SET_ASIDE = {
     "chain": Case(chain.Chain()),
     "fetching": Case(fetching.Fetching()),
     "whole_logs": Case(whole_logs.WholeLogs()),
+    "synchronising": Case(synchronising.Synchronising()),
+    "pulling": Case(pulling.Pulling()),
+    "failover": Case(failover.Failover()),
 }
 """The cases that run only if they are named, so that no tuning sees them."""
 
@@ -79,7 +107,8 @@ def measure(name: str, seed: int, seconds: float | None) -> str:
     times = f"{time.monotonic() - wall:.0f} | {cpu_seconds() - cpu:.0f}"
     declared = [each for each in proof.lemmas if f"def {each}(" not in proof.inferred]
     lemmas = f"{len(proof.lemmas) - len(declared)} | {', '.join(f'`{each}`' for each in declared) or 'none'}"
-    return f"| `{name}` | {seed} | {proof.outcome} | {', '.join(proof.unbounded)} | {lemmas} | {times} |"
+    outcome = f"{proof.outcome}: {proof.argument.broken}" if proof.argument else proof.outcome
+    return f"| `{name}` | {seed} | {outcome} | {', '.join(proof.unbounded)} | {lemmas} | {times} |"
 
 
 def main() -> None:

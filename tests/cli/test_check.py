@@ -104,7 +104,7 @@ def mask_usage(text: str) -> str:
 @pytest.mark.parametrize("command", ["check", "simulate", "bmc", "prove"])
 def test_help_lists_every_option_once_in_small_sections(quorate, command):
     sections = [
-        re.findall(r"(?m)^  (?:-\w, )?(--[\w-]+)", block)
+        ", ".join(re.findall(r"(?m)^  (?:-\w, )?(--[\w-]+(?:, --[\w-]+)*)", block)).replace(",", "").split()
         for block in quorate(command, "--help").stdout.split("\n\n")
         if not block.startswith(" ")
     ]

@@ -196,6 +196,7 @@ FIELDS: dict[str, Any] = {
     "established": NAMES,
     "proved": NAMES,
     "inexpressible": NAMES,
+    "argument": {"type": ["object", "null"], "required": ["roles", "broken", "doubts", "run"]},
     "meanings": {"type": "object", "additionalProperties": {"type": "string"}},
     "verdict": ANSWER,
     "reason": {"type": "string", "minLength": 1},

@@ -16,13 +16,20 @@ RELEASED = {
     "flag = (flag if small > 0 else None) or flag": "42aa9dd6c7566c68e41d8e60db23e86e",
     "out = int((Phase(small) if flag else None) or Phase(0))": "5b4dbc9ba3a803b1b7c07867ecd838f4",
     "flag = any([None, flag])": "21bca3fdc6d8e19ea2288b64f2b93a1a",
-    "flag = any(log[len(self.peers - {peer})] > 0 for peer in self.peers)": "7f00f31f27c4ab39e1e5cc5e6d20a17d",
 }
 
 
 @pytest.mark.parametrize(("step", "digest"), RELEASED.items())
 def test_digest_is_that_of_the_third_release(step, digest, tmp_path):
     assert semantic_digest(compile_model(load(tmp_path, source_of(f"{step}\n")).Model()), ()) == digest
+
+
+def test_a_lookup_that_some_order_skips_has_a_new_meaning_and_so_a_new_digest(tmp_path):
+    """The third release evaluated only some items, so its checkpoint may lack a failure."""
+    step = "flag = any(log[len(self.peers - {peer})] > 0 for peer in self.peers)\n"
+    program = compile_model(load(tmp_path, source_of(step)).Model())
+    assert program.reorderings
+    assert semantic_digest(program, ()) != "7f00f31f27c4ab39e1e5cc5e6d20a17d"
 
 
 BUNDLED = {

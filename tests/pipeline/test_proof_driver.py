@@ -337,3 +337,41 @@ def test_wrong_inferred_lemmas_prove_nothing(monkeypatch: pytest.MonkeyPatch) ->
     found = proof(Fencing(), infer=True)
     assert (found.outcome, found.lemmas, found.inferred) == (ProofOutcome.NOT_PROVED, (), "")
     assert found.failure.obligation.property == "had_a_lease"
+
+
+class Counterfeit(Protocol):
+    leases: int = 2
+    granted: Annotated[int, Range(0, "leases")] = shared(0)
+    seen: Annotated[int, Range(0, "leases")] = shared(0)
+
+    @action
+    def grant(self) -> None:
+        self.granted += 1
+
+    @action
+    def show(self, token: Annotated[int, Range(0, "leases")]) -> None:
+        require(token <= self.granted or token == 70)
+        self.seen = token
+
+    @invariant
+    def seen_is_granted(self) -> bool:
+        return self.seen <= self.granted
+
+
+@proof_of("seen_is_granted")
+class CounterfeitProof(Counterfeit):
+    last: Annotated[int, Range(0, 5)] = ghost(0)
+
+    @history
+    def record_last(self, before: Protocol) -> None:
+        self.last = self.seen
+
+    @lemma
+    def last_is_seen(self) -> bool:
+        return self.last == self.seen
+
+
+def test_a_ghost_field_that_overflows_does_not_narrow_the_scope() -> None:
+    found = prove(Counterfeit(), jobs=1, time_limit=600)
+    assert (found.outcome, found.unbounded) == (ProofOutcome.NOT_PROVED, ("leases",))
+    assert found.warnings[0] == "the update of the proof's ghost field last may fail; widen its type"

@@ -19,6 +19,7 @@ from .claims import generator as claims
 from .comparison import Comparison, Failure, choose_modes, choose_twin_modes, compare
 from .disks import generator as disks
 from .disks.system import SplitCase
+from .logs import generator as logs
 from .models.generator import generate
 from .modes import MODES
 from .oracle.system import ERROR
@@ -34,6 +35,7 @@ FAMILIES = {
     "general": (generate, Case, VARIANTS),
     "claims": (claims.generate, Case, {}),
     "disks": (disks.generate, SplitCase, {}),
+    "logs": (logs.generate, Case, {}),
     "quorums": (quorums.generate, InboxCase, {}),
     "starts": (starts.generate, Case, {}),
     "timers": (timers.generate, TimedCase, {}),

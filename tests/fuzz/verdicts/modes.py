@@ -8,6 +8,7 @@ from collections import defaultdict
 from dataclasses import replace
 from functools import partial
 from itertools import islice
+from random import Random
 from unittest.mock import patch
 
 from quorate.checker import check, check_for, prove, replay
@@ -28,6 +29,8 @@ from quorate.checker.strategies.problem import build_problem
 from quorate.checker.strategies.recovery import machine_code
 from quorate.checker.strategies.traces import shrinking
 from quorate.checker.strategies.unbounded_network import check_unbounded
+from quorate.models import language
+from quorate.models.language.proofs import with_lemmas
 from quorate.models.semantics import Outcome, System
 from quorate.models.semantics.traversal import BreadthFirst
 from quorate.traces import Replay
@@ -273,9 +276,30 @@ def _confirm_complete(case, result):
             raise MismatchError("untrue complete, misses states", f"{result.parameters} has fewer than {bounds}")
 
 
-def proof(case, bounds, *, any_size=False, infer=False):
+def with_conjectures(case):
+    """Return the model with two copies of each invariant as hinted lemmas, and their names.
+
+    If an invariant fails only above the bounds, its copies are dropped late, after other answers have relied on them.
+    """
+    invariants = [method.__name__ for method in marked(case.plain.Model, "invariant")]
+    random, names = Random(case.source), ["stays"]
+    members = ["@lemma\ndef stays(self) -> bool:\n    return True"]
+    copies = [f"copy_{number}" for number in range(2 * len(invariants))]
+    for name, invariant in zip(copies, invariants * 2, strict=True):
+        hint = f"@uses({random.choice(copies)!r})"
+        if random.random() < 0.5:
+            hint = f"@follows_from({random.choice(names)!r})"
+        members.append(f"@lemma\n{hint}\ndef {name}(self) -> bool:\n    return self.{invariant}()")
+        names.append(name)
+    decorators = {name: getattr(language, name) for name in ("lemma", "uses", "follows_from")}
+    return with_lemmas(case.model, "\n\n".join(members), decorators), names
+
+
+def proof(case, bounds, *, any_size=False, infer=False, hinted=False):
+    model, houdini = with_conjectures(case) if hinted else (case.model, ())
     groups = [name for name, size in case.sizes.items() if size > 1] + ["values"] * ("values" in case.numbers)
-    result = prove(case.model(), any=groups if any_size else (), infer=infer, jobs=1, time_limit=PROOF_SECONDS)
+    sizes = groups if any_size else ()
+    result = prove(model(), houdini=houdini, any=sizes, infer=infer, jobs=1, time_limit=PROOF_SECONDS)
     if result.violation:
         case.confirm_violation(result.violation, bounds)
     elif result:
@@ -307,6 +331,10 @@ def _is_provable(case):
     return bool(model.invariants or marked(model, "invariant", "step_invariant")) and _stays_small(case)
 
 
+def _has_invariant_methods(case):
+    return bool(marked(case.plain.Model, "invariant")) and _stays_small(case)
+
+
 def _has_violation(case):
     findings = case.truth({}).findings
     return bool(findings) and ERROR not in findings
@@ -333,6 +361,7 @@ MODES = {
     "prove": (proof, _is_provable),
     "prove-any": (partial(proof, any_size=True), lambda case: _has_groups(case) and _is_provable(case)),
     "prove-inferred": (partial(proof, infer=True), _is_provable),
+    "prove-hinted": (partial(proof, hinted=True), _has_invariant_methods),
     "native": (partial(exactly, engine="native"), _always),
     "native-symmetry": (partial(symmetry, engine="native"), _has_groups),
     "native-unbounded": (partial(unbounded, engine="native"), _has_messages),
@@ -356,6 +385,7 @@ RAISE_BOUNDS = (
     "prove",
     "prove-any",
     "prove-inferred",
+    "prove-hinted",
     "command",
     "command-pass",
 )

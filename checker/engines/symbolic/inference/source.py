@@ -13,7 +13,7 @@ from typing import Annotated, Any, Literal
 from .....models import language
 from .....models.language.fields import StorageClass
 from .....models.language.literals import StringLiteral
-from .....models.language.proofs import proof_classes, source_of_members
+from .....models.language.proofs import has_property, proof_classes, source_of_members
 from .... import ir
 from .terms import Clause, Namespace
 from .wording import break_lines, describe, lemma_name
@@ -94,11 +94,11 @@ def annotation(type_: ir.Type, names: Namespace) -> str:
     raise language.ModelError("no-symbolic-meaning", f"inference cannot declare a ghost field of type {type_}")
 
 
-def unused_name(wanted: str, cls: type, taken: Sequence[str]) -> str:
+def unused_name(wanted: str, cls: type[language.Protocol], taken: Sequence[str]) -> str:
     """Return a name that is not `taken`, and is free in the model and all its proof classes. Number it if necessary."""
     owners = [*map(source_of_members, cls.__mro__), *proof_classes(cls)]
     name, number = wanted, 1
-    while name in taken or any(hasattr(each, name) for each in owners):
+    while name in taken or has_property(cls, name) or any(hasattr(owner, name) for owner in owners):
         name = f"{wanted}_{(number := number + 1)}"
     return name
 
@@ -108,7 +108,7 @@ def write(
     clauses: Mapping[str, Clause],
     known: Sequence[Ghost],
     names: Namespace,
-    cls: type,
+    cls: type[language.Protocol],
 ) -> tuple[str, list[str]]:
     """Return the source of the clauses among some goals, with the ghosts that they read, and the names of all goals."""
     titles: dict[str, str] = {}

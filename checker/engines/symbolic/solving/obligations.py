@@ -259,11 +259,12 @@ class _Queries:
             needed = self._core(first[1]) if parts[0].hinted is None else None
         for number, part in enumerate(parts):
             variants, is_new = self._variants(part, needed), number > 0 or needed is not None
-            reply = solve(variants, replace(self.budget, first=0 if is_new else QUICK_ROUNDS, last=CORE_ROUNDS))
+            budget = replace(self.budget, is_hinted=part.hinted is not None)
+            reply = solve(variants, replace(budget, first=0 if is_new else QUICK_ROUNDS, last=CORE_ROUNDS))
             if reply.sat is not Sat.UNSAT and (failure := self._first_counterexample(small)):
                 return failure
             if reply.sat is Sat.UNKNOWN:
-                reply = solve(variants, replace(self.budget, first=CORE_ROUNDS))
+                reply = solve(variants, replace(budget, first=CORE_ROUNDS))
             if reply.sat is not Sat.UNSAT:
                 return _to_decision(reply)
         return SolverDecision(Answer.PROVED, attempts=len(parts))

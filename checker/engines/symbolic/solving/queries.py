@@ -37,7 +37,7 @@ _ALL_TERMS = {"smt.mbqi": False, "smt.relevancy": 0, "auto_config": False}
 """Matches triggers against every term. Z3 otherwise ignores one under a guard that is not yet known to hold."""
 
 ALL_TERMS_ROUND = 1
-"""The round that tries all terms on the hypotheses of a hint. The first round decides most queries at less cost."""
+"""The round from which all terms are tried on the hypotheses of a hint. The one before is cheaper."""
 
 NESTED_ROUND, NESTED_RLIMIT = 2, 150_000
 """The round that first tries nested triggers, and their resource limit. An earlier round slows the proof of Raft."""
@@ -129,13 +129,13 @@ def solve_once(formulas: Sequence[Formula], units: int, seconds: float | None) -
 def _schedule(variants: int, budget: SolverBudget) -> Iterator[tuple[int, Mapping[str, Any], int, int]]:
     """Yield the variant, configuration, seed and resource limit of each attempt."""
     for turn in itertools.count(budget.first) if budget.last is None else range(budget.first, budget.last):
-        if turn == ALL_TERMS_ROUND and budget.flatten and budget.is_hinted:
-            yield 0, _ALL_TERMS, budget.seed, 2 * BASE_RLIMIT
-            yield 0, _FLATTENED | _ALL_TERMS, budget.seed, QUICK_RLIMITS[turn]
-        if turn == NESTED_ROUND and budget.flatten:
-            yield from ((number, _NESTED_TRIGGERS, budget.seed, NESTED_RLIMIT) for number in range(variants))
         restart = turn - len(QUICK_RLIMITS)
         units = QUICK_RLIMITS[turn] if restart < 0 else BASE_RLIMIT * 2 ** (restart // 2)
+        if turn >= ALL_TERMS_ROUND and budget.flatten and budget.is_hinted:
+            yield 0, _ALL_TERMS, budget.seed + turn, max(units, BASE_RLIMIT)
+            yield 0, _FLATTENED | _ALL_TERMS, budget.seed + turn, units
+        if turn == NESTED_ROUND and budget.flatten:
+            yield from ((number, _NESTED_TRIGGERS, budget.seed, NESTED_RLIMIT) for number in range(variants))
         others = () if restart < 0 else (CONFIGURATIONS[1 + restart % (len(CONFIGURATIONS) - 1)],)
         for configuration in (CONFIGURATIONS[0], *others) if budget.flatten else CONFIGURATIONS[1:]:
             yield from ((number, configuration, budget.seed + turn, units) for number in range(variants))

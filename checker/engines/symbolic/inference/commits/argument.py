@@ -33,9 +33,9 @@ USES = {
     "asks": "asks",
     "authored": "leader",
     "leader": _GROWTH,
-    "order": f"{_GROWTH} follow",
-    "stamps": f"{_GROWTH} follow",
-    "match": f"{_GROWTH} stamps follow",
+    "order": f"{_GROWTH} follow reports",
+    "stamps": f"{_GROWTH} follow reports",
+    "match": f"{_GROWTH} stamps follow reports",
     "copy": f"{_GROWTH} follow",
     "follow": f"{_GROWTH} {_MERGE} prefixes",
     "held": f"{_GROWTH} {_MERGE}",
@@ -43,12 +43,13 @@ USES = {
     "acks": f"{_GROWTH} {_MERGE} held recorded acks",
     "keep": f"{_MERGE} authored held recorded leader",
     "cover": "binds asks tally ranks held cover",
-    "inherit": f"{_GROWTH} closed binds tally held recorded cover keep ranks follow copy order",
+    "inherit": f"{_GROWTH} closed binds held recorded cover reports order",
     "decided": f"{_MERGE} held recorded leader",
     "counted": "counted",
     "exists": f"{_GROWTH} {_MERGE} held recorded",
     "announced": f"{_GROWTH} order follow recorded acks counted commit announced",
-    "commit": f"{_GROWTH} {_MERGE} recorded acks counted exists chosen announced commit",
+    "commit": f"{_GROWTH} copy matching recorded acks counted exists kept",
+    "records": f"{_GROWTH} {_MERGE} recorded acks counted exists chosen announced commit",
 }
 """For each group of lemmas, the groups under which steps preserve it. The solver is far faster with these alone."""
 
@@ -64,7 +65,7 @@ class Lemma:
     uses: str = ""
     """Further groups under which steps preserve it."""
     premises: str = ""
-    """The groups whose earlier lemmas imply it."""
+    """The groups whose earlier lemmas imply it. If it also `uses` any, they are only assumed after each step."""
     is_optional: bool = False
     """Whether only samples suggest it. If it is not inductive, the argument may do without it."""
 
@@ -104,6 +105,14 @@ class Argument:
         """Return whether a condition is true in all samples."""
         return all(map(self._compile(text), self._samples.values()))
 
+    def lacks_attribute(self, text: str) -> bool:
+        """Return whether a condition reads an attribute that the protocol does not have."""
+        try:
+            self.holds(text)
+        except AttributeError:
+            return True
+        return False
+
     def _compile(self, text: str) -> Callable[[Any], bool]:
         function = eval(f"lambda self: {text}", self.grammar.names.values)
 
@@ -119,21 +128,22 @@ class Argument:
         """Add the first variant that holds in the samples, as an optional lemma. Return whether there was one."""
         text = next(filter(self.holds, variants), None)
         if text is not None:
-            self._add(Lemma(name, meaning, text, groups, uses, is_optional=True))
+            self.add(Lemma(name, meaning, text, groups, uses, is_optional=True))
         return text is not None
 
-    def require(self, name: str, meaning: str, groups: str, *variants: str, uses: str = "") -> None:
+    def require(self, name: str, meaning: str, groups: str, *variants: str, uses: str = "", premises: str = "") -> None:
         """Add the first variant that holds in the samples. If none does, add the last, and record the gap."""
         text = next(filter(self.holds, variants), None)
-        name = self._add(Lemma(name, meaning, text or variants[-1], groups, uses))
+        name = self.add(Lemma(name, meaning, text or variants[-1], groups, uses, premises))
         if text is None:
             self.gaps.append(Gap(meaning, name, self.refuting_path(variants[-1])))
 
     def derive(self, name: str, meaning: str, groups: str, text: str, premises: str, is_optional: bool = False) -> str:
         """Add a lemma that follows from earlier ones, and return its name."""
-        return self._add(Lemma(name, meaning, text, groups, premises=premises, is_optional=is_optional))
+        return self.add(Lemma(name, meaning, text, groups, premises=premises, is_optional=is_optional))
 
-    def _add(self, lemma: Lemma) -> str:
+    def add(self, lemma: Lemma) -> str:
+        """Add a lemma under a name that is still free, and return that name."""
         taken = [*re.findall(r"def (\w+)", self.ghosts.source()), *(other.name for other in self.lemmas)]
         name = unused_name(snake_case(lemma.name), self.grammar.program.cls, taken)
         self.lemmas.append(replace(lemma, name=name))
@@ -154,12 +164,11 @@ class Argument:
         lemmas = [lemma for lemma in self.lemmas if lemma.name not in without]
         names, members = self.grammar.names, [self.ghosts.source()]
         for number, lemma in enumerate(lemmas):
-            if lemma.premises:
-                hint = hint_line(language.follows_from, _in_groups(lemmas[:number], lemma.premises), names)
-            else:
+            hint = hint_line(language.follows_from, _in_groups(lemmas[:number], lemma.premises), names)
+            if not lemma.premises or lemma.uses:
                 others = [other for other in lemmas if other != lemma]
                 groups = f"{USES[lemma.groups.split()[0]]} {lemma.uses}"
-                hint = hint_line(language.uses, _in_groups(others, groups), names)
+                hint += hint_line(language.uses, _in_groups(others, groups), names)
             method = write_method(lemma.name, f"{lemma.meaning[0].upper()}{lemma.meaning[1:]}.", lemma.text)
             members.append(f"@{names.name(language.lemma)}\n{hint}{method}")
         return "\n\n".join(members)

@@ -48,7 +48,7 @@ class Carrier:
 
 @dataclass(frozen=True)
 class Carriers:
-    """The carriers of a program. A value of the type `item` is one part, and is never opened."""
+    """The carriers of a program. A value of the type `item` is one part."""
 
     grammar: Grammar
     item: ir.Type
@@ -94,8 +94,6 @@ class Carriers:
             return replace(carrier, loops=f"{carrier.loops} {loop}".strip())
 
         key, value = f"key{depth or ''}", f"value{depth or ''}"
-        if part.type == self.item:
-            return
         match part.type:
             case ir.Bool() | ir.EnumT() | ir.OptionalT() if not carrier.loops:
                 return  # a condition needs a loop

@@ -7,10 +7,14 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import NamedTuple
 
+from ..... import ir
 from .argument import Argument
 from .carriers import Carrier, Part, is_like
 from .messages import Message
 from .roles import item_parts
+
+_REPORT = "copy reports"
+"""The groups of a lemma about the log in a vote."""
 
 
 class Content(NamedTuple):
@@ -49,13 +53,31 @@ def add_round_logs(argument: Argument) -> None:
         text = f"all({ghosts.match}({q.log}, log) {q.loop} for log in {ghosts.written}.values())"
         meaning = "the log of a replica matches that of every round"
         argument.derive("logs_match_round_logs", meaning, "matching", text, "match follow")
-    elif roles.is_symmetric and roles.is_voted:
-        text = f"all({p.synced} < {p.round} {p.loop} if {p.pending})"
-        argument.offer("candidates_are_behind", "a candidate's log is from an earlier round", "follow", text)
+    elif roles.replicas.synced:
+        _add_statuses(argument)
     for name, type_ in roles.replicas.fields.items():
         if is_like(type_, ghosts.count_type):
             text = f"all(q.{name} == len({q.log}) {q.loop})"
             argument.offer(f"{name} is the length", f"{name} is the length of the log", "follow recorded", text)
+
+
+def _add_statuses(argument: Argument) -> None:
+    """Add what each status of a replica says about the round of its log."""
+    roles, q = argument.roles, argument.ghosts.q
+    cases = []
+    if roles.is_symmetric and roles.is_voted:
+        cases.append(Carrier("candidate", f"{q.loop} if {q.pending}", ()))
+    for name, type_ in roles.replicas.fields.items():
+        if isinstance(type_, ir.Bool | ir.EnumT):
+            cases += argument.carriers.of_field(q.loop, Part(f"q.{name}", type_, name))
+    for case in cases:
+        if case.loops in (f"{q.loop} if {q.leads}", f"{q.loop} if {q.pending}") and case.parts:
+            continue
+        who = f"replica{case.case}" if case.parts else case.title
+        for test, words in (("<", "an earlier"), ("==", "its present")):
+            text = case.always(f"{q.synced} {test} {q.round}")
+            if argument.offer(f"{who} has {words} log", f"the log of a {who} is from {words} round", "follow", text):
+                break
 
 
 def _add_stamps(argument: Argument, stamp: str) -> None:
@@ -109,11 +131,11 @@ class MessageCopies:
     def _counts(self) -> list[Part]:
         return self.message.carrier.like(self.argument.ghosts.count_type)
 
-    def _offer(self, part: Part, name: str, meaning: str, *claims: str, uses: str = "") -> bool:
+    def _offer(self, part: Part, name: str, meaning: str, *claims: str, groups: str = "copy", uses: str = "") -> bool:
         carrier = self.message.carrier
         variants = map(carrier.always, claims)
         meaning = f"{part.title}{carrier.case} {meaning}"
-        return self.argument.offer(f"{part.title} {name}", meaning, "copy", *variants, uses=uses)
+        return self.argument.offer(f"{part.title} {name}", meaning, groups, *variants, uses=uses)
 
     def _doubt(self, part: Part, meaning: str) -> None:
         self.argument.doubts.append(f"{part.title}{self.message.carrier.case} is not {meaning}")
@@ -127,7 +149,7 @@ class MessageCopies:
             for last in reported_round(self.argument, log, list(message.other_rounds)):
                 follows = f"{ghosts.follows}(tuple({log.text}), {last})"
                 claims += [f"{last} < {message.round} and {follows}", f"{last} <= {message.round} and {follows}"]
-            if not self._offer(log, "follows", "is a prefix of an earlier leader's log", *claims):
+            if not self._offer(log, "follows", "is a prefix of an earlier leader's log", *claims, groups=_REPORT):
                 self._doubt(log, "a prefix of an earlier leader's log")
             explained += self._add_summaries(log)
         return Copy(tuple(explained))
@@ -137,10 +159,11 @@ class MessageCopies:
         if self.argument.roles.stamp is not None:
             for last in self.message.other_rounds:
                 claim = f"{last.text} == {self.argument.ghosts.last_stamp}(tuple({log.text}))"
-                self._offer(last, "is the last", f"is the round of the last item in {log.title}", claim)
+                self._offer(last, "is the last", f"is the round of the last item in {log.title}", claim, groups=_REPORT)
         lengths = []
         for count in self._counts:
-            if self._offer(count, "is the length", f"is the length of {log.title}", f"{count.text} == len({log.text})"):
+            claim = f"{count.text} == len({log.text})"
+            if self._offer(count, "is the length", f"is the length of {log.title}", claim, groups=_REPORT):
                 lengths.append(count)
         return lengths
 
@@ -163,7 +186,7 @@ class MessageCopies:
         claims = [f"{ghosts.follows}(tuple({log.text}), {round_})"]
         if self.argument.roles.stamp is not None:
             claims.insert(0, f"{claims[0]} and {ghosts.base}[{round_}] < len({log.text})")
-        if not self._offer(log, "follows", "is a prefix of its leader's log", *claims):
+        if not self._offer(log, "follows", "is a prefix of its leader's log", *claims, groups="copy whole"):
             self._doubt(log, "a part of its leader's log")
             return Copy()
         return Copy(tuple(self._add_summaries(log)), end=f"len({log.text})")

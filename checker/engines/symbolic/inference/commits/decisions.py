@@ -3,25 +3,23 @@
 from __future__ import annotations
 
 import itertools
-from collections.abc import Collection, Iterator, Sequence
-from dataclasses import replace
+from collections.abc import Callable, Collection, Iterator, Sequence
+from dataclasses import dataclass, replace
 
 from ..... import ir
 from .....ir.timers import declared
-from .argument import Argument
+from .argument import Argument, Lemma
 from .carriers import Carrier, Part, is_like
 from .copies import Copy, find_contents
+from .ghosts import Variable
 from .messages import Message
 from .roles import Party, item_parts
-
-_INHERITANCE = "inherit decided cover keep closed binds held"
-"""The groups by which a replica keeps its commits when it adopts a whole log."""
 
 
 def _offer_held(argument: Argument, carrier: Carrier, title: str, holder: str, round_: str, *lengths: str) -> bool:
     """Add that a replica has held the first of these lengths that the samples allow."""
     ghosts = argument.ghosts
-    meaning = f"{title}{carrier.case} is a length that the replica has held"
+    meaning = f"{title}{carrier.case} names a length that its replica has held"
     for length in lengths:
         was_held = f"{length} <= {ghosts.held}[{holder}][{round_}]"
         is_found = argument.offer(f"{title} was held", meaning, "acks", carrier.always(was_held))
@@ -39,7 +37,9 @@ def add_acknowledgement(argument: Argument, reply: Message) -> bool:
     ghosts, carrier, round_ = argument.ghosts, reply.carrier, reply.round
     counts = carrier.like(ghosts.count_type)
     if not counts and argument.roles.stamp is None:
-        text = carrier.always(f"{ghosts.is_led(round_)} and {ghosts.base}[{round_}] <= {ghosts.held}[m.sender][{round_}]")
+        text = carrier.always(
+            f"{ghosts.is_led(round_)} and {ghosts.base}[{round_}] <= {ghosts.held}[m.sender][{round_}]"
+        )
         meaning = f"the sender of {reply.title} has held what its leader started with"
         return argument.offer(f"{reply.title} confirms the base", meaning, "acks", text)
     is_found = False
@@ -59,6 +59,8 @@ def add_progress(argument: Argument) -> None:
             if not holders or inner.like(ghosts.log_type):
                 continue
             carrier = replace(inner, loops=f"{p.loop} if {p.leads} {inner.loops}")
+            if argument.holds(carrier.always("False")):
+                continue  # only candidates use it
             if not counts:
                 lengths = [f"len({p.log})"]
                 if roles.stamp is None:
@@ -93,47 +95,116 @@ def _is_chosen(argument: Argument, length: str, rounds: str, further: str = "") 
 def add_announcements(argument: Argument, message: Message, copy: Copy, is_vote: bool) -> list[Part]:
     """Add the counts of a message that are commit indices. Return the counts that have no meaning."""
     carrier, round_ = message.carrier, message.round
-    comparisons = ["<", "<="] if is_vote else ["<="]
+    rounds = [f"t < {round_}"] if is_vote else []
+    if copy.end and argument.roles.stamp is None:  # the receiver may take the count as it is
+        rounds.append(f"(t < {round_} or (t == {round_} and {{0}} <= {copy.end}))")
+    rounds.append(f"t <= {round_}")
     unexplained = []
     for count in carrier.like(argument.ghosts.count_type):
         lengths = [f"{count.text} + 1", count.text]
         if count in copy.explained:
             lengths = [copy.end] if copy.end else []
-        pairs = itertools.product(lengths, comparisons)
-        variants = [carrier.always(_is_chosen(argument, length, f"t {test} {round_}")) for length, test in pairs]
+        claims = [_is_chosen(argument, n, test.format(n)) for n, test in itertools.product(lengths, rounds)]
         meaning = f"{count.title}{carrier.case} is a length that a write quorum has held"
-        is_chosen = argument.offer(f"{count.title} was chosen", meaning, "announced", *variants)
+        is_chosen = argument.offer(f"{count.title} was chosen", meaning, "announced", *map(carrier.always, claims))
         if count in copy.explained:
             continue
         if not is_chosen:
             unexplained.append(count)
-        elif copy.end and (argument.roles.stamp is None or not copy.start):
-            variants = [carrier.always(f"{count.text} <= {end}") for end in (copy.start, copy.end) if end]
-            meaning = f"{count.title}{carrier.case} is within the part of the log that the message reaches"
-            argument.offer(f"{count.title} is covered", meaning, "announced", *variants)
+        elif argument.roles.stamp is not None and not is_vote:
+            _add_announced_prefix(argument, message, copy, count)
     return unexplained
 
 
-def add_commit_indices(argument: Argument, party: Party, read: Collection[str]) -> None:
-    """Add the counts of a process that are commit indices. Those that the goals `read` must be."""
+def _add_announced_prefix(argument: Argument, message: Message, copy: Copy, count: Part) -> None:
+    """Add that a commit index in a message is one of its leader's log. This saves the solver a search."""
+    ghosts, carrier, round_ = argument.ghosts, message.carrier, message.round
+    is_prefix = f"{ghosts.agree}({ghosts.written}[{round_}], {ghosts.written}[t], {count.text})"
+    text = carrier.always(_is_chosen(argument, count.text, f"t <= {round_}", is_prefix))
+    meaning, premises = f"the leader's first {count.title} items were chosen", "copy exists chosen announced"
+    argument.derive(f"{count.title} is a prefix", meaning, "kept", text, premises, is_optional=True)
+    if copy.end:
+        meaning = f"{count.title}{carrier.case} is within the part of the log that the message reaches"
+        text = carrier.always(f"{count.text} <= {copy.end}")
+        argument.offer(f"{count.title} is covered", meaning, "announced kept", text)
+
+
+def add_commit_indices(argument: Argument, party: Party, read: Collection[str], adopts_logs: bool) -> None:
+    """Add the counts of a process that are commit indices. Those of a replica that the goals `read` must be."""
     ghosts, roles = argument.ghosts, argument.roles
     is_replica = party.cluster == roles.replicas.cluster
     process = ghosts.q if is_replica else ghosts.p
-    bound = process.synced if is_replica and roles.stamp is None else process.round
     for name, type_ in party.fields.items():
         count = f"{process.name}.{name}"
-        if not is_like(type_, ghosts.count_type) or argument.holds(f"all({count} == len({process.log}) {process.loop})"):
+        if not is_like(type_, ghosts.count_type) or argument.holds(
+            f"all({count} == len({process.log}) {process.loop})"
+        ):
             continue
-        variants = []
-        for length in (f"{count} + 1", count):
-            is_prefix = f"{ghosts.agree}({process.log}, {ghosts.written}[t], {length})"
-            variants.append(f"all({_is_chosen(argument, length, f't <= {bound}', is_prefix)} {process.loop})")
-        title, uses = f"{party.cls.__name__}.{name}", _INHERITANCE if roles.stamp is None or not is_replica else ""
-        meaning = f"{title} counts items of the log that a write quorum has held in one round"
-        if name in read and is_replica:
-            argument.require(f"{title} was chosen", meaning, "commit", *variants, uses=uses)
-        elif not argument.offer(f"{title} was chosen", meaning, "commit", *variants, uses=uses) and roles.is_voted:
+        index = _CommitIndex(argument, process, f"{party.cls.__name__}.{name}", count, name in read and is_replica)
+        if is_replica and roles.stamp is not None:
+            index.add_with_stamps(adopts_logs)
+        else:
+            index.add_by_rank(is_replica)
+        if name not in read and roles.is_voted:
             _add_reported_commit(argument, party, name)
+
+
+@dataclass(frozen=True)
+class _CommitIndex:
+    """A count in a process that may be the length, or the last position, of the committed part of its log."""
+
+    argument: Argument
+    process: Variable
+    title: str
+    count: str
+    is_required: bool
+
+    def _add(self, groups: str, claim: Callable[[str], str], uses: str = "", premises: str = "") -> str:
+        """Add a claim about the committed length. Return the source of that length, or "" if there is none."""
+        argument, lengths = self.argument, (f"{self.count} + 1", self.count)
+        length = next((text for text in lengths if argument.holds(f"all({claim(text)} {self.process.loop})")), "")
+        meaning = f"{self.title} counts only items that a write quorum has held in one round"
+        name, text = f"{self.title} was chosen", f"all({claim(length or self.count)} {self.process.loop})"
+        if length:
+            argument.add(Lemma(name, meaning, text, groups, uses, premises, is_optional=not self.is_required))
+        elif self.is_required:
+            argument.require(name, meaning, groups, text)
+        return length
+
+    def _is_chosen_prefix(self, length: str, last_round: str) -> str:
+        ghosts = self.argument.ghosts
+        is_prefix = f"{ghosts.agree}({self.process.log}, {ghosts.written}[t], {length})"
+        return _is_chosen(self.argument, length, f"t <= {last_round}", is_prefix)
+
+    def add_by_rank(self, is_replica: bool) -> None:
+        """Add it for a log whose rank never falls. Steps preserve a claim about numbers, which implies the rest."""
+        process = self.process
+        last_round = process.synced if is_replica else process.round
+        is_current = f"t == {last_round}" if is_replica else f"t == {last_round} and {process.leads}"
+
+        def is_covered(length: str) -> str:
+            rounds = f"(t < {last_round} or ({is_current} and {length} <= len({process.log})))"
+            return _is_chosen(self.argument, length, rounds)
+
+        if length := self._add("announced", is_covered):
+            processes = process.loop if is_replica else f"{process.loop} if {process.leads}"
+            text = f"all({self._is_chosen_prefix(length, last_round)} {processes})"
+            meaning, premises = f"the first {self.title} items were chosen", "leader follow exists chosen announced"
+            self.argument.derive(f"{self.title} is a prefix", meaning, "commit", text, premises, not self.is_required)
+
+    def add_with_stamps(self, adopts_logs: bool) -> None:
+        """Add it for a log whose end a later leader may replace."""
+        ghosts, process = self.argument.ghosts, self.process
+        # A leader that adopts a log keeps its commits only because of lemmas that hold after that step.
+        premises = "leader chosen" if adopts_logs else ""
+        # Whether a whole log from a message is long enough depends on the rounds of the items.
+        has_whole_logs = any("whole" in lemma.groups.split() for lemma in self.argument.lemmas)
+        uses = "follow order chosen" if has_whole_logs or adopts_logs else ""
+        if length := self._add("commit", lambda n: self._is_chosen_prefix(n, process.round), uses, premises):
+            later = f"for t, author in {ghosts.author}.items() if author is not None and t >= {process.round}"
+            text = f"all({ghosts.agree}({process.log}, {ghosts.written}[t], {length}) {process.loop} {later})"
+            meaning = f"each later leader has the first {self.title} items"
+            self.argument.derive(f"{self.title} is kept", meaning, "kept", text, "chosen commit", is_optional=True)
 
 
 def _add_reported_commit(argument: Argument, party: Party, name: str) -> None:
@@ -180,7 +251,7 @@ def _add_record(argument: Argument, carrier: Carrier) -> None:
     bounds = [f"t <= {part.text}" for part in carrier.like(ghosts.round_type)] + [""]
     variants = (carrier.always(claim) for bound in bounds for claim in _record_claims(argument, carrier, bound))
     meaning = f"{carrier.title}{carrier.case} names only what a write quorum has held"
-    argument.offer(f"{carrier.title} was chosen", meaning, "commit", *variants)
+    argument.offer(f"{carrier.title} was chosen", meaning, "records commit", *variants)
     for round_, leader in itertools.product(
         carrier.like(ghosts.round_type), carrier.like(ir.RefT(argument.roles.leaders.cls))
     ):

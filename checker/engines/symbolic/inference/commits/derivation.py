@@ -13,7 +13,7 @@ from ..grammar import Grammar
 from ..source import history
 from . import decisions
 from .argument import Argument, Gap
-from .copies import Copy, MessageCopies, add_round_logs, find_contents
+from .copies import Copy, MessageCopies, add_round_logs
 from .elections import Election, add_election
 from .ghosts import Ghosts
 from .messages import Message, find_messages, is_answered_by
@@ -57,18 +57,20 @@ def _members_field(grammar: Grammar, roles: Roles) -> str:
 
 def _add_lemmas(argument: Argument, goals: Sequence[str]) -> None:
     program, roles = argument.grammar.program, argument.roles
-    read = fields_read(program, *(program.functions[goal.function] for goal in program.properties if goal.name in goals))
+    read = fields_read(
+        program, *(program.functions[goal.function] for goal in program.properties if goal.name in goals)
+    )
     messages = list(find_messages(argument))
     election = add_election(argument, messages)
     add_round_logs(argument)
+    add_safety(argument, messages, election)
     _add_messages(argument, messages, election)
     decisions.add_progress(argument)
-    add_safety(argument, messages, election)
-    decisions.add_commit_indices(argument, roles.replicas, read)
+    decisions.add_commit_indices(argument, roles.replicas, read, election.adopts_logs)
     if not roles.is_symmetric:
-        decisions.add_commit_indices(argument, roles.leaders, read)
+        decisions.add_commit_indices(argument, roles.leaders, read, election.adopts_logs)
     decisions.add_records(argument, messages, read)
-    if not any(lemma.groups == "commit" for lemma in argument.lemmas):
+    if not any("commit" in lemma.groups.split() for lemma in argument.lemmas):
         argument.gaps.append(Gap("a field or a reply names only items that a write quorum has held"))
     for goal in program.invariants:
         if goal.name in goals:
@@ -88,7 +90,7 @@ def _add_messages(argument: Argument, messages: Sequence[Message], election: Ele
                 decisions.add_announcements(argument, message, copy, is_vote=True)
         elif vote is not None and is_answered_by(argument.grammar.program, message, vote):
             continue  # `add_safety` relates it to the candidate
-        elif is_request and (_add_origin(argument, message) or _has_items(argument, message)):
+        elif is_request and (_add_origin(argument, message) or message.carrier.like(argument.ghosts.log_type)):
             copy = MessageCopies(argument, message).add_copy()
             for count in decisions.add_announcements(argument, message, copy, is_vote=False):
                 argument.doubts.append(f"{count.title} is not a length that a write quorum has held")
@@ -100,10 +102,6 @@ def _add_messages(argument: Argument, messages: Sequence[Message], election: Ele
     for record, texts in doubts.items():
         if record not in explained:  # a refusal may carry any hint
             argument.doubts += texts
-
-
-def _has_items(argument: Argument, message: Message) -> bool:
-    return bool(message.carrier.like(argument.ghosts.log_type) or any(find_contents(argument, message.carrier)))
 
 
 def _add_origin(argument: Argument, message: Message) -> bool:
@@ -131,6 +129,8 @@ def _add_goal(argument: Argument, name: str) -> None:
         if not listed or getattr(sys.modules.get(listed[0].__module__), name, None) is not listed[0]:
             return  # saved lemmas could not import it
         text = f"{argument.grammar.names.name(listed[0])}(self)"
+        if argument.lacks_attribute(text):
+            return  # it takes the protocol through an interface that only the list of invariants provides
     lemma = argument.derive(f"{name} follows", f"the lemmas above imply {name}", "goal", text, GOAL_PREMISES, True)
     argument.goals[lemma] = name
     if path := argument.refuting_path(text):

@@ -25,6 +25,8 @@ class Election(NamedTuple):
 
     vote: Message | None = None
     tallies: tuple[Tally, ...] = ()
+    adopts_logs: bool = False
+    """Whether votes carry logs, of which the new leader takes one."""
 
 
 def add_election(argument: Argument, messages: Sequence[Message]) -> Election:
@@ -74,14 +76,17 @@ def _add_owners(argument: Argument, messages: Sequence[Message]) -> None:
         return
     owns = roles.owner.format("p.id", "t")
     text = f"all({owns} for t, author in {ghosts.author}.items() {ghosts.p.loop} if author == p.id)"
-    argument.require("authors_own_their_rounds", "only its owner leads a round", "election once", text)
+    argument.require("authors_own_their_rounds", "only its owner leads a round", "election", text)
     for message in messages:
-        ends = (("m.to", message.receivers, "goes to"), ("m.sender", message.senders, "comes from"))
-        for end, clusters, verb in ends:
+        ends = [
+            ("m.to", message.receivers, "goes to", "election once"),
+            ("m.sender", message.senders, "comes from", "election"),
+        ]
+        for end, clusters, verb, groups in ends:
             if message.round and clusters == {roles.leaders.cluster.name}:
                 text = message.carrier.always(roles.owner.format(end, message.round))
                 meaning = f"{message.title} {verb} the owner of its round"
-                argument.offer(f"{message.title} {verb} owner", meaning, "election once", text)
+                argument.offer(f"{message.title} {verb} owner", meaning, groups, text)
 
 
 @dataclass(frozen=True)
@@ -116,12 +121,15 @@ class _Votes:
         self._add_requests(messages)
         self._add_bindings()
         tallies = tuple(self._add_tallies())
-        self._add_won_once(tallies)
+        if argument.roles.owner:
+            self._add_owners_win_once()
+        else:
+            self._add_won_once(tallies)
         has_reached = f"{ghosts.is_write_quorum}(t, frozenset(q.id {ghosts.q.loop} if {ghosts.q.round} >= t))"
         text = f"all({has_reached} for t, author in {ghosts.author}.items() if author is not None)"
         meaning = "a quorum has reached each round that has had a leader"
         argument.derive("elections_close_rounds", meaning, "closed", text, "election")
-        return Election(vote, tallies)
+        return Election(vote, tallies, bool(vote.carrier.like(ghosts.log_type)))
 
     def _add_requests(self, messages: Sequence[Message]) -> None:
         argument, vote, leaders = self.argument, self.vote, self.argument.roles.leaders
@@ -130,11 +138,12 @@ class _Votes:
             return f"{round_} <= self.{leaders.cluster.name}[{end}].{leaders.round}"
 
         for request in messages:
-            if request.goes(leaders, argument.roles.replicas) and request.record != vote.record:
-                if is_answered_by(argument.grammar.program, request, vote):
-                    text = request.carrier.always(has_reached("m.sender", request.round))
-                    meaning = f"the sender of {request.title} has reached its round"
-                    argument.offer(f"{request.title} round was reached", meaning, "election", text)
+            if not request.goes(leaders, argument.roles.replicas) or request.record == vote.record:
+                continue
+            if is_answered_by(argument.grammar.program, request, vote):
+                text = request.carrier.always(has_reached("m.sender", request.round))
+                meaning = f"the sender of {request.title} has reached its round"
+                argument.offer(f"{request.title} round was reached", meaning, "election", text)
         text = vote.carrier.always(has_reached("m.to", vote.round))
         meaning = f"the receiver of {vote.title} has reached its round"
         argument.offer("votes_were_requested", meaning, "election binds", text)
@@ -170,6 +179,13 @@ class _Votes:
                     meaning = f"a candidate's {name}{carrier.case} holds only replicas that have voted for it"
                     if argument.offer(f"{name} were sent", meaning, "election tally", text):
                         yield Tally(carrier, voter.text)
+
+    def _add_owners_win_once(self) -> None:
+        argument, p = self.argument, self.argument.ghosts.p
+        is_over = f"{p.round} > t or ({p.round} == t and not ({p.pending}))"
+        rounds = f"for t, author in {argument.ghosts.author}.items() if author is not None"
+        text = f"all({is_over} {rounds} {p.loop} if {argument.roles.owner.format('p.id', 't')})"
+        argument.derive("rounds_are_won_once", "the owner of a round comes to lead it once", "once", text, "election")
 
     def _add_won_once(self, tallies: Sequence[Tally]) -> None:
         argument, p, q = self.argument, self.argument.ghosts.p, self.argument.ghosts.q

@@ -220,31 +220,42 @@ class _ClusterSamples:
             members = list(filter(condition.test, self.processes))
             count = sum(not leads.test(process) for process in members)
             form = condition.form if count == len(members) else f"{condition.form} and not ({leads.form})"
-            candidates.append((count, len(form), form))
+            # A status says more than a set that happens to be empty in the same samples.
+            candidates.append((count, "{0}.id in" in condition.form, len(form), form))
         return min(candidates)[-1] if candidates else NEVER
 
-    def owner_of(self, party: Party, leads: _Condition) -> str:
-        """Return the rule that names the only possible leader of each round, or "" if there is none."""
-        leaders = list(filter(leads.test, self.processes))
-        for owner in self._owner_rules():
-            if all(map(self._condition(owner.format("{0}.id", f"{{0}}.{party.round}")).test, leaders)):
-                return owner
+    def owner_rule(self, party: Party) -> str:
+        """Return the rule that names the only process that writes in each round, or "" if there is none."""
+        if not any(isinstance(node, ir.Rank) for node in ir.walk(*self.grammar.program.functions.values())):
+            return ""
+        writers = list(self._first_writers(party))
+        size, rank_name = len(next(iter(self._members.values()))), self.grammar.names.name(rank)
+        for shifted in ("{1}", *(f"({{1}} + {shift})" for shift in range(1, size))):
+            rule = f"{shifted} % {size} == {rank_name}({{0}})"
+            if writers and all(map(self._condition(_owns_its_round(rule, party)).test, writers)):
+                return rule
         return ""
 
-    def _owner_rules(self) -> Iterator[str]:
-        if not any(isinstance(node, ir.Rank) for node in ir.walk(*self.grammar.program.functions.values())):
-            return
-        size, rank_name = len(next(iter(self._members.values()))), self.grammar.names.name(rank)
-        yield f"{{1}} % {size} == {rank_name}({{0}})"
-        for shift in range(1, size):
-            yield f"({{1}} + {shift}) % {size} == {rank_name}({{0}})"
+    def _first_writers(self, party: Party) -> Iterator[Any]:
+        """Yield the processes that a step has given a longer log than any other has had in their round."""
+
+        def position(process: Any) -> tuple[int, int]:
+            return getattr(process, party.round), len(getattr(process, party.log))
+
+        for state, parent in self.sampler.parents.items():
+            for before, after in zip(self._members[parent], self._members[state], strict=True):
+                round_, length = position(after)
+                if position(before) == (round_, length - 1):
+                    earlier = (position(old) for past in self.sampler.path_to(parent) for old in self._members[past])
+                    if not any(old_round == round_ and old_length >= length for old_round, old_length in earlier):
+                        yield after
 
     def _flag_conditions(self, party: Party) -> Iterator[_Condition]:
-        """Yield each test of one field, alone and together with each rule for the owner of a round."""
+        """Yield each test of one field, alone and together with the rule for the owner of a round."""
         forms = [form for name, type_ in self.fields.items() for form in self._tests(f"{{0}}.{name}", type_)]
         yield from map(self._condition, forms)
-        for owner, form in itertools.product(self._owner_rules(), forms):
-            yield self._condition(f"{form} and {owner.format('{0}.id', f'{{0}}.{party.round}')}")
+        if rule := self.owner_rule(party):
+            yield from (self._condition(f"{form} and {_owns_its_round(rule, party)}") for form in forms)
 
     def _tests(self, field: str, type_: ir.Type) -> Iterator[str]:
         identity = ir.RefT(self.cluster.process.classes[0])
@@ -261,6 +272,10 @@ class _ClusterSamples:
 
     def _condition(self, form: str) -> _Condition:
         return _Condition(form, eval(f"lambda p: {form.format('p')}", self.grammar.names.values))
+
+
+def _owns_its_round(rule: str, party: Party) -> str:
+    return rule.format("{0}.id", f"{{0}}.{party.round}")
 
 
 def _is_same_round(party: Party, before: Any, after: Any) -> bool:
@@ -288,7 +303,7 @@ def _complete_roles(
         replicas,
         leads.form,
         samples.pending_condition(leaders, leads),
-        samples.owner_of(leaders, leads),
+        samples.owner_rule(leaders),
         None if replicas.synced else _find_stamp(samples, leaders, leads),
         min(getattr(process, leaders.round) for process in samples.initial),
         any(map(leads.test, samples.initial)),

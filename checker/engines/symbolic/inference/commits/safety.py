@@ -15,10 +15,10 @@ from .messages import Message, is_answered_by
 def add_safety(argument: Argument, messages: Sequence[Message], election: Election) -> None:
     """Add the lemmas."""
     _add_held(argument)
-    _add_keeping(argument)
+    _add_inheritance(argument, election)
+    _add_keeping(argument, election.adopts_logs)
     if election.vote is not None:
         _add_votes(argument, messages, election.vote, election.tallies)
-    _add_inheritance(argument)
     _add_chosen(argument)
 
 
@@ -36,7 +36,7 @@ def _add_held(argument: Argument) -> None:
     argument.require("held_is_recorded", "a replica keeps what it holds until the round ends", "recorded", text)
 
 
-def _add_keeping(argument: Argument) -> None:
+def _add_keeping(argument: Argument, adopts_logs: bool) -> None:
     ghosts, q, stamp = argument.ghosts, argument.ghosts.q, argument.roles.stamp
     ranks = f"all({ghosts.covers}({q.synced}, len({q.log}), q.id, {q.round} + 1) {q.loop})"
     ranks_meaning = "the log of a replica ranks no lower than what it has held"
@@ -47,7 +47,9 @@ def _add_keeping(argument: Argument) -> None:
     is_kept = f"item{stamp} == t and i < {ghosts.held}[q.id][t] and {ghosts.is_choosable}(t, i)"
     text = f"all(i < len({q.log}) and {q.log}[i]{stamp} == t {q.loop} {items} if {is_kept})"
     meaning = "a replica keeps each item that it has held and that may be committed"
-    argument.require("logs_keep_choosable_items", meaning, "keep", text, uses="inherit")
+    # A leader that adopts a log keeps them only because of lemmas that hold after that step.
+    premises = "leader inherit" if adopts_logs else ""
+    argument.require("logs_keep_choosable_items", meaning, "keep", text, uses="inherit", premises=premises)
     argument.derive("logs_keep_their_rank", ranks_meaning, "ranks", ranks, "order follow keep")
 
 
@@ -135,11 +137,11 @@ def _offer_adoption(argument: Argument, tally: Tally, log: Part, last: str) -> b
     meaning = f"a candidate's {log.title} ranks no lower than what its voters have held"
     argument.require("tallies_cover", meaning, "cover", all_cover, uses="keep")
     meaning = f"a candidate's {log.title} is a prefix of an earlier leader's log"
-    argument.require("reported_logs_follow", meaning, "follow", all_follow)
+    argument.require("reported_logs_follow", meaning, "follow reports", all_follow)
     return True
 
 
-def _add_inheritance(argument: Argument) -> None:
+def _add_inheritance(argument: Argument, election: Election) -> None:
     ghosts, stamp = argument.ghosts, argument.roles.stamp
     later_rounds = f"for later, author in {ghosts.author}.items() if author is not None"
     items = f"for t, log in {ghosts.written}.items() if t < later for i, item in enumerate(log)"
@@ -150,7 +152,10 @@ def _add_inheritance(argument: Argument) -> None:
         is_choosable = f"item{stamp} == t and {ghosts.is_choosable}(t, i)"
     text = f"all(i < {ghosts.base}[later] and {has_item} {later_rounds} {items} if {is_choosable})"
     meaning = "a new leader has each item that an earlier round may still commit"
-    argument.require("leaders_inherit", meaning, "inherit", text)
+    is_reported = not argument.roles.is_symmetric or any(_counts_itself(argument, tally) for tally in election.tallies)
+    # The owner of a round may enter it and win in one step, before its tally has its own log.
+    own_log = "" if election.adopts_logs and is_reported and not argument.roles.owner else "tally keep ranks follow"
+    argument.require("leaders_inherit", meaning, "inherit", text, uses=own_log)
 
 
 def _add_chosen(argument: Argument) -> None:
