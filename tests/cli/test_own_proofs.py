@@ -8,6 +8,7 @@ import pytest
 
 from quorate.checker.pipeline.proving import driver
 
+from ..fuzz.verdicts.logs.generator import write_model
 from .conftest import mentions
 
 MODELS = Path(__file__).parents[2] / "benchmarks" / "unproved"
@@ -274,3 +275,17 @@ def test_a_saved_lemma_that_raises_is_dropped(divisor, saved, run):
 def test_dropping_a_saved_lemma_hides_no_bug(saved, run):
     saved(RELAY, ("shipped = self.made", "shipped = self.made + (1 if self.made > 3 else 0)"))
     assert run("prove", *UNHURRIED)["outcome"] == "violated"
+
+
+def test_a_saved_argument_for_commit_safety_is_replaced_after_a_rename(quorate, tmp_path):
+    path = tmp_path / "replicated.py"
+    path.write_text(write_model(seed=0))
+    options = ["-q", "--jobs", "1", "--time-limit", "600"]
+    assert quorate("prove", str(path), "--save-lemmas", *options).stdout.startswith("PROVED")
+    model, decorator, saved = path.read_text().partition("@proof_of")
+    path.write_text(model.replace("leads", "is_leader") + decorator + saved)
+    assert quorate("prove", str(path), "--save-lemmas", *options).stdout.startswith("PROVED")
+    assert "\n    round_author:" not in path.read_text()
+    again = quorate("prove", str(path), "--no-infer", "--strict", *options)
+    assert again.stdout.startswith("PROVED")
+    assert "warning" not in again.stderr

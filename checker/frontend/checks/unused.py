@@ -16,6 +16,7 @@ from ....models.language.arithmetic import names_in
 from ....models.language.decorators import CostRole, find_cost_method
 from ....models.language.fields import FieldDeclaration, ParameterDescriptor
 from ....models.language.memo import once_per_check, unchanging_models
+from ....models.language.proofs import is_saved, source_of_members
 from ....models.language.protocol import cluster_classes, source_class
 from ....models.language.recovery import recovery_functions
 from ....models.semantics.properties import interface
@@ -134,7 +135,8 @@ class _UnusedFinder:
         names = dict.fromkeys(name for base in cls.__mro__ for name in vars(base) if not name.startswith("__"))
         for name in names:
             definer = next(base for base in cls.__mro__ if name in vars(base))
-            if definer.__module__ in self._modules:
+            # Saved lemmas are a cache. The helpers of those that a change has made stale are no slip of the user's.
+            if definer.__module__ in self._modules and not is_saved(source_of_members(definer)):
                 yield definer, name
 
     def _is_used(self, cls: type, name: str) -> bool:

@@ -33,7 +33,7 @@ INFERENCE_SECONDS = 300.0
 """The time for each pass of lemma inference unless the user sets a limit."""
 
 LAST_RESORT_SECONDS = 25.0
-"""That time after the argument for commit safety has failed on a protocol with votes. The search has no quorum lemmas."""
+"""That time if the argument for commit safety fits a protocol with votes. The search has no lemmas for those."""
 
 ARGUMENT_SECONDS = 20.0
 """The time for each obligation of that argument unless the user sets a limit. Those that hold take a few seconds."""
@@ -208,7 +208,9 @@ class ProofDriver:
             seeds = ()  # the search is too slow on the ghost fields of a saved argument
             if commits.argument.roles.is_voted:
                 seconds = self._request.time_limit or LAST_RESORT_SECONDS
-        searches = [side_jobs.add(partial(self._search_lemmas, failed, seeds, view, seconds)) for view in _views(failed, seeds)]
+        searches = [
+            side_jobs.add(partial(self._search_lemmas, failed, seeds, view, seconds)) for view in _views(failed, seeds)
+        ]
         remainders: list[Inferred] = []
         if commits is not None:
             failed = self._prove_commits(failed, commits, side_jobs, remainders)
@@ -274,7 +276,8 @@ class ProofDriver:
         proof = result.proof
         if proof or proof.violation:
             source = commits.inferred(without=proof.dropped).source
-            dropped = {**dict.fromkeys(failed.proof.lemmas, "inference did not keep"), **failed.proof.dropped}
+            unused = dict.fromkeys((*failed.proof.lemmas, *self._goal.saved), "inference did not keep")
+            dropped = {**unused, **failed.proof.dropped}
             return result._replace(proof=replace(proof, inferred=source, dropped=dropped))
         remainders += commits.remainders(proof)
         return failed._replace(proof=replace(failed.proof, argument=commits.describe_failure(proof)))
@@ -407,7 +410,7 @@ class ProofDriver:
         derived = [name for name in proof.parameters if name in free and name not in (*result.scope, *proof.any)]
         if proof and (names := ", ".join(self._unproved(proof))):
             self._warnings.append(f"only searched for a violation, because the default proof does not name it: {names}")
-        dropped = {**dict.fromkeys(self._goal.stale, DOES_NOT_COMPILE), **proof.dropped}
+        dropped = {**proof.dropped, **dict.fromkeys(self._goal.stale, DOES_NOT_COMPILE)}
         self._warnings += _describe_stale({name: why for name, why in dropped.items() if name in self._goal.saved})
         return replace(
             proof,

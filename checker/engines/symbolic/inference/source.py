@@ -69,13 +69,16 @@ def history(program: ir.Program, names: Namespace) -> Iterator[Ghost]:
         yield Ghost(name, f"@{names.name(language.lemma)}\ndef {name}(self) -> bool:\n    return {test}")
 
 
+def alias_of(hint: object, names: Namespace) -> str:
+    """Return the model's name for a type, or "" if it has none."""
+    return next((name for name, value in names.values.items() if type(value) is type(hint) and value == hint), "")
+
+
 def annotation(type_: ir.Type, names: Namespace) -> str:
     """Return the source of a type. Raises: `ModelError` for a collection."""
     if isinstance(type_, ir.Int):
-        hint = Annotated[int, language.Range(type_.lo or 0, type_.hi or 0)]
-        alias = next((name for name, value in names.values.items() if type(value) is type(hint) and value == hint), "")
         return (
-            alias
+            alias_of(Annotated[int, language.Range(type_.lo or 0, type_.hi or 0)], names)
             or f"{names.name(Annotated, 'Annotated')}[int, {names.name(language.Range)}({type_.lo!r}, {type_.hi!r})]"
         )
     match type_:

@@ -84,6 +84,7 @@ class Argument:
     def __init__(self, protocol: Protocol, grammar: Grammar, ghosts: Ghosts, seed: int) -> None:
         self.grammar, self.ghosts, self.roles = grammar, ghosts, ghosts.roles
         self.carriers = Carriers(grammar, ghosts.log_type.item)
+        self._helpers = re.findall(r"def (\w+)", ghosts.source())
         self.lemmas: list[Lemma] = []
         self.goals: dict[str, str] = {}
         """The invariant that each of the last lemmas repeats."""
@@ -144,7 +145,7 @@ class Argument:
 
     def add(self, lemma: Lemma) -> str:
         """Add a lemma under a name that is still free, and return that name."""
-        taken = [*re.findall(r"def (\w+)", self.ghosts.source()), *(other.name for other in self.lemmas)]
+        taken = [*self._helpers, *(other.name for other in self.lemmas)]
         name = unused_name(snake_case(lemma.name), self.grammar.program.cls, taken)
         self.lemmas.append(replace(lemma, name=name))
         return name
@@ -169,7 +170,7 @@ class Argument:
                 others = [other for other in lemmas if other != lemma]
                 groups = f"{USES[lemma.groups.split()[0]]} {lemma.uses}"
                 hint += hint_line(language.uses, _in_groups(others, groups), names)
-            method = write_method(lemma.name, f"{lemma.meaning[0].upper()}{lemma.meaning[1:]}.", lemma.text)
+            method = write_method(lemma.name, f"Claim that {lemma.meaning}.".replace('"', "'"), lemma.text)
             members.append(f"@{names.name(language.lemma)}\n{hint}{method}")
         return "\n\n".join(members)
 

@@ -43,14 +43,20 @@ def add_acknowledgement(argument: Argument, reply: Message) -> bool:
         meaning = f"the sender of {reply.title} has held what its leader started with"
         return argument.offer(f"{reply.title} confirms the base", meaning, "acks", text)
     is_found = False
+    cases = [carrier]
+    for last in reply.other_rounds:  # a request for more entries confirms a log only if that is of its round
+        loops, case = f"{carrier.loops} if {last.text} == {round_}", f"{carrier.case} with a current {last.title}"
+        cases.append(replace(carrier, loops=loops, case=case))
     for count in counts:
-        is_found |= _offer_held(argument, carrier, count.title, "m.sender", round_, f"{count.text} + 1", count.text)
+        lengths = f"{count.text} + 1", count.text
+        is_found |= any(_offer_held(argument, case, count.title, "m.sender", round_, *lengths) for case in cases)
     return is_found
 
 
 def add_progress(argument: Argument) -> None:
     """Add what a leader's maps and sets say of the logs of its followers."""
     ghosts, roles, p = argument.ghosts, argument.roles, argument.ghosts.p
+    _add_first_phase(argument)
     for name, type_ in roles.leaders.fields.items():
         if not isinstance(type_, ir.MapT | ir.SetT):
             continue
@@ -74,6 +80,18 @@ def add_progress(argument: Argument) -> None:
             argument.offer(f"{name} is in the log", f"a leader's {name} is within its log", "acks", *bounds)
             if isinstance(counts[0].type, ir.Int):
                 _add_reset(argument, inner, f"{count} == {counts[0].type.lo}")
+
+
+def _add_first_phase(argument: Argument) -> None:
+    """Add each status in which a leader has not written yet, because it still brings its followers up to date."""
+    ghosts, p = argument.ghosts, argument.ghosts.p
+    for name, type_ in argument.roles.leaders.fields.items():
+        if not isinstance(type_, ir.Bool | ir.EnumT):
+            continue
+        for case in argument.carriers.of_field(f"{p.loop} if {p.leads}", Part(f"p.{name}", type_, name)):
+            if not argument.holds(case.always("False")):
+                text = case.always(f"len({p.log}) == {ghosts.base}[{p.round}]")
+                argument.offer(f"{name} precedes writes", f"a leader{case.case} has not written yet", "acks", text)
 
 
 def _add_reset(argument: Argument, carrier: Carrier, is_blank: str) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import textwrap
 from collections.abc import Iterator
 from typing import Annotated, NamedTuple
@@ -9,7 +10,7 @@ from typing import Annotated, NamedTuple
 from ......models import language
 from ..... import ir
 from ..grammar import Grammar
-from ..source import annotation, unused_name
+from ..source import alias_of, annotation, unused_name
 from .roles import Party, Roles
 
 
@@ -65,7 +66,7 @@ class Ghosts:
 
     def variable(self, name: str, party: Party) -> Variable:
         """Return the roles of a variable that ranges over a party."""
-        log, round_ = f"tuple({name}.{party.log})", f"{name}.{party.round}"
+        log, round_ = f"tuple({name}.{party.log})", f"{name}.{party.round}"  # a field may be a list
         if self.roles.stamp is not None:
             synced = f"{self.last_stamp}({log})"
         else:
@@ -107,8 +108,12 @@ class Ghosts:
 
     @property
     def _log(self) -> str:
-        item, limit = annotation(self.log_type.item, self._names), f"{self._word('AtMost')}({self.log_type.most!r})"
-        return f"{self._names.name(Annotated, 'Annotated')}[tuple[{item}, ...], {limit}]"
+        item, limit = (
+            annotation(self.log_type.item, self._names),
+            f"{self._word('AtMost')}({json.dumps(self.log_type.most)})",
+        )
+        text = f"{self._names.name(Annotated, 'Annotated')}[tuple[{item}, ...], {limit}]"
+        return alias_of(eval(text, self._names.values), self._names) or text
 
     # The members
 
