@@ -9,6 +9,7 @@ import click
 SUBCOMMANDS = {
     "Check and prove": {
         "check": "Check the properties of MODEL.",
+        "watch": "Check MODEL, and again whenever it or a file that it imports is saved.",
         "simulate": "Check the properties of MODEL along random walks.",
         "bmc": "Search for a violation of at most N steps with an SMT solver (bounded model checking).",
         "prove": "Prove invariants of MODEL by induction.",

@@ -78,9 +78,14 @@ class Subcommand(click.Command):
             except BaseException as failure:
                 from .failures import report_failure  # Deferred: it imports most of the package.
 
-                raise click.exceptions.Exit(report_failure(failure, ctx.meta.get(_TRACEBACK, False))) from failure
+                raise click.exceptions.Exit(report_failure(failure, wants_traceback())) from failure
         if has_lost_output(ctx):
             raise click.exceptions.Exit(ExitStatus.ERROR)
+
+
+def wants_traceback() -> bool:
+    """Return whether the current command was given `--traceback`."""
+    return bool(click.get_current_context().meta.get(_TRACEBACK))
 
 
 @contextmanager

@@ -125,11 +125,11 @@ class Argument:
 
         return is_true
 
-    def offer(self, name: str, meaning: str, groups: str, *variants: str, uses: str = "") -> bool:
+    def offer(self, name: str, meaning: str, groups: str, *variants: str, uses: str = "", premises: str = "") -> bool:
         """Add the first variant that holds in the samples, as an optional lemma. Return whether there was one."""
         text = next(filter(self.holds, variants), None)
         if text is not None:
-            self.add(Lemma(name, meaning, text, groups, uses, is_optional=True))
+            self.add(Lemma(name, meaning, text, groups, uses, premises, is_optional=True))
         return text is not None
 
     def require(self, name: str, meaning: str, groups: str, *variants: str, uses: str = "", premises: str = "") -> None:

@@ -240,15 +240,17 @@ def add_records(argument: Argument, messages: Sequence[Message], read: Collectio
     for message in messages:
         if message.senders <= parties and not message.receivers <= parties:
             _add_record(argument, message.carrier)
+    for field in declared(argument.grammar.program.shared):
+        if field.name in read:
+            # A history method copies from the commit indices as they are after a step.
+            for carrier in argument.carriers.of_field("", Part(f"self.{field.name}", field.type, field.name)):
+                _add_record(argument, carrier, premises="commit")
     for carrier in _stored_carriers(argument, parties, read):
         _add_record(argument, carrier)
 
 
 def _stored_carriers(argument: Argument, parties: Collection[str], read: Collection[str]) -> Iterator[Carrier]:
     program, roles = argument.grammar.program, argument.roles
-    for field in declared(program.shared):
-        if field.name in read:
-            yield from argument.carriers.of_field("", Part(f"self.{field.name}", field.type, field.name))
     for cluster in program.clusters:
         process = next(cls for cls in program.processes if cls.type == cluster.process)
         loop, owner = f"for owner in self.{cluster.name}", cluster.process.classes[0].__name__
@@ -264,12 +266,12 @@ def _stored_carriers(argument: Argument, parties: Collection[str], read: Collect
             yield Carrier(owner, loop, tuple(part for part in parts if not ir.parts(part.type)))
 
 
-def _add_record(argument: Argument, carrier: Carrier) -> None:
+def _add_record(argument: Argument, carrier: Carrier, premises: str = "") -> None:
     ghosts = argument.ghosts
     bounds = [f"t <= {part.text}" for part in carrier.like(ghosts.round_type)] + [""]
     variants = (carrier.always(claim) for bound in bounds for claim in _record_claims(argument, carrier, bound))
     meaning = f"{carrier.title}{carrier.case} names only what a write quorum has held"
-    argument.offer(f"{carrier.title} was chosen", meaning, "records commit", *variants)
+    argument.offer(f"{carrier.title} was chosen", meaning, "records commit", *variants, uses=premises, premises=premises)
     for round_, leader in itertools.product(
         carrier.like(ghosts.round_type), carrier.like(ir.RefT(argument.roles.leaders.cls))
     ):

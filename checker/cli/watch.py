@@ -1,0 +1,163 @@
+"""`quorate watch`: check a model again whenever one of its files is saved."""
+
+from __future__ import annotations
+
+import os
+import sys
+import time
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+from importlib import import_module
+from pathlib import Path
+from typing import Any, NamedTuple
+
+import click
+
+from ...models.language import ModelError
+from ...traces import Replay, open_recording, write
+from ..core import Result
+from ..engines.native.tiering import preload
+from ..loading.changes import POLL_SECONDS, Stamps, files_read, have_changed, stamps_of, wait_for_change
+from ..loading.model import ModelSpec
+from ..pipeline.plan import validate
+from ..pipeline.request import CheckRequest
+from ..reporting import trace_files
+from ..reporting.console import is_interactive, print_stderr
+from ..reporting.wrapping import fit_terminal
+from ..runtime.exit_status import ExitStatus
+from ..runtime.supervisor import ForkedWorker, WorkerLost
+from ..workflows.saved_traces import ModelResolver
+from .check import check_model, check_options
+from .command import Subcommand, wants_traceback
+from .failures import report_failure
+
+_DEFERRED_MODULES = (
+    "frontend.compile",
+    "engines.native.lower.code",
+    "engines.native.lower.tabulated",
+    "engines.native.engine.tables.analysis",
+    "engines.native.engine.tables.passes",
+)
+"""The modules that every check imports on its way, and that each fork can inherit instead."""
+
+_RESTORE_TERMINAL = "\r\x1b[2K\x1b[?25h"
+"""Erases the progress line of a cancelled check, and shows the cursor again."""
+
+
+@click.command("watch", cls=Subcommand)
+@check_options
+def command(spec: ModelSpec, request: CheckRequest, curves: Path | None, **report: Any) -> None:
+    """Check MODEL, and again whenever it or a file that it imports is saved.
+
+    A save cancels the running check. After a violation, the next check first replays it, and says at once whether it
+    is still there. The options are those of check. Ctrl-C ends it, with the exit status 130.
+    """
+    validate(request)
+    for name in _DEFERRED_MODULES:
+        import_module(f"..{name}", __package__)
+    preload()
+    _Watcher(spec, request, curves, report).run()
+
+
+class _Verdict(NamedTuple):
+    """The end of a check that has a verdict, with its counterexample as JSON, or "" if it has none."""
+
+    counterexample: str
+
+
+@dataclass
+class _Watcher:
+    """The resident process. It never loads the model, so each of its forks reads the files as a new command would."""
+
+    spec: ModelSpec
+    request: CheckRequest
+    curves: Path | None
+    report: dict[str, Any]
+    stamps: Stamps = field(default_factory=dict)
+    counterexample: str = ""
+
+    def run(self) -> None:
+        """Check until Ctrl-C. Raises: `click.exceptions.Exit` if there is no file to watch."""
+        self._check_until_saved()
+        if not any(map(os.path.isfile, self.stamps)):
+            print_stderr(f"error[nothing-to-watch]: {self.spec} reads no file of yours")
+            print_stderr("   instead name a model's file, or add one with --with")
+            raise click.exceptions.Exit(ExitStatus.ERROR)
+        while True:
+            if not have_changed(self.stamps):
+                print_stderr(click.style("\nwaiting for a save; Ctrl-C ends", dim=True))
+            saved = wait_for_change(self.stamps)
+            print_stderr(click.style(f"\n{time.strftime('%H:%M:%S')}  {os.path.relpath(saved)} changed", bold=True))
+            # A file that the model no longer reads stays, since a failed import may have ended before it.
+            self.stamps = stamps_of(path for path in self.stamps if not os.path.isdir(path))
+            self._check_until_saved()
+
+    def _check_until_saved(self) -> None:
+        try:
+            with ForkedWorker(self._check) as worker:
+                while not have_changed(self.stamps):
+                    if worker.connection.poll(POLL_SECONDS) and not self._receive(worker):
+                        return
+        except WorkerLost as lost:
+            report_failure(lost, show_traceback=False)
+        finally:
+            if is_interactive(sys.stderr, os.environ):
+                sys.stderr.write(_RESTORE_TERMINAL)
+                sys.stderr.flush()
+
+    def _receive(self, worker: ForkedWorker[Stamps | _Verdict]) -> bool:
+        """Record the worker's next item, and return whether there was one."""
+        received = worker.receive()
+        if received is None:
+            return False
+        (item,) = received
+        if isinstance(item, _Verdict):
+            self.counterexample = item.counterexample
+        else:
+            self.stamps = item | self.stamps  # the earlier stamp notices a save in between
+        return True
+
+    def _check(self) -> Iterator[Stamps | _Verdict]:
+        """Load and check the model in a worker. Yield the files that it reads, and then its verdict."""
+        request = replace(self.request, since=time.monotonic())
+        read: Stamps = {}
+        results: list[Result] = []
+        try:
+            try:
+                with files_read(read):
+                    self.spec.protocol()
+            except ModelError:
+                # It may need a file that does not exist yet.
+                yield read | stamps_of({os.path.dirname(path) for path in read})
+                raise
+            yield read
+            self._replay()
+            check_model(self.spec, request, self.curves, self.report, results.append)
+        except click.exceptions.Exit:
+            pass
+        except click.ClickException as error:
+            error.show()
+        except Exception as failure:
+            report_failure(failure, wants_traceback())
+        for result in results:
+            if found := trace_files.traces(result.named(str(self.spec))):
+                yield _Verdict(write(found[0][1]))
+            elif result:
+                yield _Verdict("")
+
+    def _replay(self) -> None:
+        """Say what has become of the last counterexample. A fault of the model is left for the check to report."""
+        if not self.counterexample:
+            return
+        spec, recording = self.spec, open_recording(self.counterexample)
+        with suppress(ModelError):
+            models = ModelResolver(spec.model, spec.candidates, spec.parameters, spec.node)
+            replayed = models.replay(recording, models.model(recording), spec.protocol())
+            news = fit_terminal(f"the last violation is {replayed}", stderr=True)
+            if replayed.outcome is not Replay.REPRODUCED:
+                print_stderr(f"{news}\nno verdict yet: looking for others")
+                return
+            print_stderr(click.style(news, fg="red"))
+            if replayed.trace is not None and (path := self.report["trace"]):
+                trace_files.save_counterexamples([(replayed.violated, replace(replayed.trace, model=str(spec)))], path)

@@ -1,0 +1,47 @@
+"""What a check with automatic bounds shows while it runs."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from ....traces.show import format_bounds, pluralise
+from ...core import Parameters, Statistics
+from ...core.runs import Outcome, Run, Search
+
+IN_OVERTIME = "the declared bounds need more than the usual minute; going on, since a pass needs them"
+
+
+@dataclass
+class Activity:
+    """The totals of the runs that have ended. The check began at the monotonic time `since`, with `given` bounds."""
+
+    given: Parameters
+    since: float
+    states: int = 0
+    steps: int = 0
+    first_result: str = ""
+
+    def record(self, outcome: Outcome) -> None:
+        """Count a run."""
+        result = outcome.result
+        if result is None:
+            return
+        if not isinstance(outcome.run, Search):
+            self.steps += result.generated_states
+            return
+        self.states += result.distinct_states
+        if outcome.run.is_initial and outcome.is_exhaustive and not result.violations:
+            self.first_result = f"searched {pluralise(result.distinct_states, 'state')} at the declared bounds"
+
+    def statistics(self, running: Sequence[Run]) -> Statistics:
+        """Describe the running search, or else the running walks."""
+        searches = [run for run in running if isinstance(run, Search)]
+        shown = next((run.parameters for run in (*searches, *running)), self.given)
+        changed = {name: value for name, value in shown.items() if value != self.given[name]}
+        verb = "walking" if running and not searches else "searching"
+        within = f"{verb} at {format_bounds(changed) or 'the declared bounds'}"
+        if self.states or self.steps:
+            within += f"  {pluralise(self.states, 'state')} and {pluralise(self.steps, 'random step')} so far"
+        doing = IN_OVERTIME if any(search.is_overtime for search in searches) else ""
+        return Statistics(started=self.since, within=within, doing=doing, so_far=self.first_result)
