@@ -5,12 +5,13 @@ from __future__ import annotations
 import os
 import sys
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from importlib import import_module
+from multiprocessing.connection import Pipe
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import Any
 
 import click
 
@@ -60,12 +61,6 @@ def command(spec: ModelSpec, request: CheckRequest, curves: Path | None, **repor
     _Watcher(spec, request, curves, report).run()
 
 
-class _Verdict(NamedTuple):
-    """The end of a check that has a verdict, with its counterexample as JSON, or "" if it has none."""
-
-    counterexample: str
-
-
 @dataclass
 class _Watcher:
     """The resident process. It never loads the model, so each of its forks reads the files as a new command would."""
@@ -94,11 +89,18 @@ class _Watcher:
             self._check_until_saved()
 
     def _check_until_saved(self) -> None:
+        # The files come through a pipe of their own, so that a save also ends an import that hangs.
+        reads, reporter = Pipe(duplex=False)
         try:
-            with ForkedWorker(self._check) as worker:
-                while not have_changed(self.stamps):
-                    if worker.connection.poll(POLL_SECONDS) and not self._receive(worker):
-                        return
+            with reads, reporter, ForkedWorker(lambda: self._check(reporter.send)) as worker:
+                is_running = True
+                while is_running and not have_changed(self.stamps):
+                    if worker.connection.poll(POLL_SECONDS):
+                        verdicts = worker.receive() or ()
+                        self.counterexample = next(iter(verdicts), self.counterexample)
+                        is_running = bool(verdicts)
+                    while reads.poll():
+                        self.stamps = reads.recv() | self.stamps  # the earlier stamp notices a save in between
         except WorkerLost as lost:
             report_failure(lost, show_traceback=False)
         finally:
@@ -106,32 +108,27 @@ class _Watcher:
                 sys.stderr.write(_RESTORE_TERMINAL)
                 sys.stderr.flush()
 
-    def _receive(self, worker: ForkedWorker[Stamps | _Verdict]) -> bool:
-        """Record the worker's next item, and return whether there was one."""
-        received = worker.receive()
-        if received is None:
-            return False
-        (item,) = received
-        if isinstance(item, _Verdict):
-            self.counterexample = item.counterexample
-        else:
-            self.stamps = item | self.stamps  # the earlier stamp notices a save in between
-        return True
+    def _load(self, report: Callable[[Stamps], None]) -> None:
+        """Load the model, and report the files that it reads. Raises: `ModelError`."""
+        folders: set[str] = set()
 
-    def _check(self) -> Iterator[Stamps | _Verdict]:
-        """Load and check the model in a worker. Yield the files that it reads, and then its verdict."""
+        def report_file(stamps: Stamps) -> None:
+            folders.update(map(os.path.dirname, stamps))
+            report(stamps)
+
+        try:
+            with files_read(report_file):
+                self.spec.protocol()
+        except ModelError:
+            report(stamps_of(folders))  # it may need a file that does not exist yet
+            raise
+
+    def _check(self, report: Callable[[Stamps], None]) -> Iterator[str]:
+        """Check the model in a worker. Yield its counterexample as JSON, or "" if it holds."""
         request = replace(self.request, since=time.monotonic())
-        read: Stamps = {}
         results: list[Result] = []
         try:
-            try:
-                with files_read(read):
-                    self.spec.protocol()
-            except ModelError:
-                # It may need a file that does not exist yet.
-                yield read | stamps_of({os.path.dirname(path) for path in read})
-                raise
-            yield read
+            self._load(report)
             self._replay()
             check_model(self.spec, request, self.curves, self.report, results.append)
         except click.exceptions.Exit:
@@ -142,9 +139,9 @@ class _Watcher:
             report_failure(failure, wants_traceback())
         for result in results:
             if found := trace_files.traces(result.named(str(self.spec))):
-                yield _Verdict(write(found[0][1]))
+                yield write(found[0][1])
             elif result:
-                yield _Verdict("")
+                yield ""
 
     def _replay(self) -> None:
         """Say what has become of the last counterexample. A fault of the model is left for the check to report."""

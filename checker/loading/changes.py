@@ -9,7 +9,7 @@ from __future__ import annotations
 import os
 import sys
 import time
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from typing import Any
 
@@ -56,8 +56,8 @@ def wait_for_change(stamps: Stamps) -> str:
 
 
 @contextmanager
-def files_read(stamps: Stamps) -> Iterator[None]:
-    """Add each of the user's files that the block opens for reading, with its stamp from just before.
+def files_read(report: Callable[[Stamps], None]) -> Iterator[None]:
+    """Report each of the user's files that the block opens for reading, with its stamp from just before.
 
     That covers a module with a syntax error, and a data file with constants. Python cannot remove an audit hook, so
     use this only in a worker.
@@ -68,8 +68,8 @@ def files_read(stamps: Stamps) -> Iterator[None]:
         if is_recording and event == "open" and not isinstance(arguments[0], int):
             path, _, flags = arguments
             path = os.path.abspath(os.fsdecode(path))
-            if flags & os.O_ACCMODE == os.O_RDONLY and _is_users(path) and path not in stamps:
-                stamps[path] = _stamp(path)
+            if flags & os.O_ACCMODE == os.O_RDONLY and _is_users(path):
+                report(stamps_of([path]))
 
     sys.addaudithook(record)
     try:

@@ -35,7 +35,7 @@ INFERENCE_SECONDS = 300.0
 LAST_RESORT_SECONDS = 25.0
 """That time if the argument for commit safety fits a protocol with votes. The search has no lemmas for those."""
 
-ARGUMENT_SECONDS = 20.0
+ARGUMENT_SECONDS = 30.0
 """The time for each obligation of that argument unless the user sets a limit. Those that hold take a few seconds."""
 
 REMAINDER_SECONDS = 10.0

@@ -271,7 +271,9 @@ def _add_record(argument: Argument, carrier: Carrier, premises: str = "") -> Non
     bounds = [f"t <= {part.text}" for part in carrier.like(ghosts.round_type)] + [""]
     variants = (carrier.always(claim) for bound in bounds for claim in _record_claims(argument, carrier, bound))
     meaning = f"{carrier.title}{carrier.case} names only what a write quorum has held"
-    argument.offer(f"{carrier.title} was chosen", meaning, "records commit", *variants, uses=premises, premises=premises)
+    argument.offer(
+        f"{carrier.title} was chosen", meaning, "records commit", *variants, uses=premises, premises=premises
+    )
     for round_, leader in itertools.product(
         carrier.like(ghosts.round_type), carrier.like(ir.RefT(argument.roles.leaders.cls))
     ):
