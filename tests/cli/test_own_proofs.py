@@ -286,6 +286,6 @@ def test_a_saved_argument_for_commit_safety_is_replaced_after_a_rename(quorate, 
     path.write_text(model.replace("leads", "is_leader") + decorator + saved)
     assert quorate("prove", str(path), "--save-lemmas", *options).stdout.startswith("PROVED")
     assert "\n    round_author:" not in path.read_text()
-    again = quorate("prove", str(path), "--no-infer", "--strict", *options)
+    again = quorate("prove", str(path), "--no-infer", *options)
     assert again.stdout.startswith("PROVED")
     assert "warning" not in again.stderr

@@ -173,7 +173,7 @@ BRIEF = {
 def test_every_command_takes_the_files_of_init(quorate, spawn):
     expect(quorate("init"), 0)
     with_model = {name for name in main.list_commands(None) if "MODEL" in quorate(name, "--help").output.split("\n")[0]}
-    assert with_model - {*BRIEF} == {"explore"}
+    assert with_model - {*BRIEF} == {"explore", "watch"}
     for name, options in BRIEF.items():
         result = quorate(name, "raft", "--with", "protocol/cautious.py", *options)
         assert result.exit_code in (0, 3), f"{name}: {result.output}"
@@ -181,6 +181,10 @@ def test_every_command_takes_the_files_of_init(quorate, spawn):
     assert "http://" in server.stdout.readline()
     server.kill()
     server.communicate()
+    watch = spawn("watch", "raft", "--with", "protocol/cautious.py", *BRIEF["check"], "-q")
+    assert "INCONCLUSIVE" in watch.stdout.readline()
+    watch.kill()
+    watch.communicate()
 
 
 def test_only_a_strict_check_fails_on_a_warning(quorate, folder):
