@@ -308,6 +308,16 @@ def proof(case, bounds, *, any_size=False, infer=False, hinted=False):
     return "unknown" if result.answer is Answer.UNKNOWN else result.outcome.value
 
 
+def log_proof(case, bounds):
+    """Prove a model of the `logs` family. Its bugs are too deep for the oracle, so it says whether it has one."""
+    result = prove(case.model(), jobs=1, time_limit=PROOF_SECONDS)
+    if result and case.plain.HAS_FAULT:
+        raise MismatchError("false proof, misses a fault", result.inferred)
+    if result.violation and not case.plain.HAS_FAULT:
+        raise MismatchError("false alarm", result.violation.name)
+    return f"{result.outcome.value} {'with' if case.plain.HAS_FAULT else 'without'} a fault"
+
+
 def _always(case):
     return True
 
@@ -362,6 +372,7 @@ MODES = {
     "prove-any": (partial(proof, any_size=True), lambda case: _has_groups(case) and _is_provable(case)),
     "prove-inferred": (partial(proof, infer=True), _is_provable),
     "prove-hinted": (partial(proof, hinted=True), _has_invariant_methods),
+    "prove-logs": (log_proof, lambda case: hasattr(case.plain, "HAS_FAULT")),
     "native": (partial(exactly, engine="native"), _always),
     "native-symmetry": (partial(symmetry, engine="native"), _has_groups),
     "native-unbounded": (partial(unbounded, engine="native"), _has_messages),
@@ -386,6 +397,7 @@ RAISE_BOUNDS = (
     "prove-any",
     "prove-inferred",
     "prove-hinted",
+    "prove-logs",
     "command",
     "command-pass",
 )

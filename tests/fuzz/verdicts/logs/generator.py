@@ -9,6 +9,8 @@ from typing import Annotated
 
 from quorate.models.language import *
 
+HAS_FAULT = {has_fault}
+
 Round = Annotated[int, Range(0, "rounds")]
 Length = Annotated[int, Range(0, "writes")]
 Log = Annotated[tuple[bool, ...], AtMost("writes")]
@@ -135,10 +137,10 @@ def write_model(seed, fault=None, first_round=UNREACHED_ROUND):
     """Return the source of a model in a random style, with one of `FAULTS` from a round on."""
     random = Random(seed)
     faults = {name: f"self.round >= {first_round}" if name == fault else "False" for name in FAULTS}
-    return SOURCE.format(**random.choice(PROGRESS), **random.choice(REPLIES), **faults)
+    return SOURCE.format(**random.choice(PROGRESS), **random.choice(REPLIES), **faults, has_fault=fault is not None)
 
 
 def generate(seed):
     """Return the source of a module that defines the protocol `Model`."""
     random = Random(f"{seed} fault")
-    return write_model(seed, random.choice([None, *FAULTS]), random.choice([0, 1, 2, UNREACHED_ROUND]))
+    return write_model(seed, random.choice([None, *FAULTS]), random.choice([1, 2, 6, UNREACHED_ROUND]))
