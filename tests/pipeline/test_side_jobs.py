@@ -5,7 +5,9 @@ import time
 
 import pytest
 
-from quorate.checker.pipeline.proving.side_jobs import Refuted, SideJobs
+from quorate.benchmarks.unproved.vote_once import VoteOnce
+from quorate.checker import prove
+from quorate.checker.pipeline.proving.side_jobs import Job, Refuted, SideJobs
 from quorate.checker.runtime.pool import run_forked
 
 
@@ -39,3 +41,15 @@ def test_a_later_job_takes_the_spare_core_and_keeps_its_error_until_it_is_needed
         assert later.result(jobs.heartbeat) != os.getpid()
         with pytest.raises(ZeroDivisionError):
             failing.result(jobs.heartbeat)
+
+
+def test_lemmas_that_a_worker_has_inferred_prove_the_model(monkeypatch):
+    def in_a_worker(job, heartbeat):
+        job.start()
+        return wait_for_result(job, heartbeat)
+
+    wait_for_result = Job.result
+    monkeypatch.setattr(Job, "result", in_a_worker)
+    proof = prove(VoteOnce(), jobs=2, time_limit=600)
+    assert proof
+    assert "@lemma" in proof.inferred

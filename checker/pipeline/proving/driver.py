@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -81,7 +82,12 @@ class ProofDriver:
         self._scopes = Scopes(self._goal.plain, request)
         jobs = request.jobs or available_cpus()
         self._options = ProofOptions((), request.any, request.k, request.seconds, request.seed, jobs, progress)
-        searching = partial(stage, "searching for a violation")
+        own_process = os.getpid()
+
+        def searching() -> None:
+            if os.getpid() == own_process:  # a side job must not draw over the progress of the proof
+                stage("searching for a violation")
+
         free = (*self._scopes.widest, *request.any)
         seconds = request.time_limit or SEARCH_SECONDS
         self._search = ViolationSearch(self._goal, free, seconds, request.seed, request.jobs, searching)

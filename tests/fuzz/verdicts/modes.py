@@ -310,12 +310,13 @@ def proof(case, bounds, *, any_size=False, infer=False, hinted=False):
 
 def log_proof(case, bounds):
     """Prove a model of the `logs` family. Its bugs are too deep for the oracle, so it says whether it has one."""
+    has_fault = case.plain.names["HAS_FAULT"]
     result = prove(case.model(), jobs=1, time_limit=PROOF_SECONDS)
-    if result and case.plain.HAS_FAULT:
+    if result and has_fault:
         raise MismatchError("false proof, misses a fault", result.inferred)
-    if result.violation and not case.plain.HAS_FAULT:
+    if result.violation and not has_fault:
         raise MismatchError("false alarm", result.violation.name)
-    return f"{result.outcome.value} {'with' if case.plain.HAS_FAULT else 'without'} a fault"
+    return f"{result.outcome.value} {'with' if has_fault else 'without'} a fault"
 
 
 def _always(case):
@@ -372,7 +373,7 @@ MODES = {
     "prove-any": (partial(proof, any_size=True), lambda case: _has_groups(case) and _is_provable(case)),
     "prove-inferred": (partial(proof, infer=True), _is_provable),
     "prove-hinted": (partial(proof, hinted=True), _has_invariant_methods),
-    "prove-logs": (log_proof, lambda case: hasattr(case.plain, "HAS_FAULT")),
+    "prove-logs": (log_proof, lambda case: "HAS_FAULT" in case.plain.names),
     "native": (partial(exactly, engine="native"), _always),
     "native-symmetry": (partial(symmetry, engine="native"), _has_groups),
     "native-unbounded": (partial(unbounded, engine="native"), _has_messages),
