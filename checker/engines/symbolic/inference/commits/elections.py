@@ -37,11 +37,13 @@ def add_election(argument: Argument, messages: Sequence[Message]) -> Election:
         _Grants(argument).add(messages)
         return Election()
     roles = argument.roles
-    for message in messages:
-        if message.goes(roles.replicas, roles.leaders) and argument.holds(_Votes(argument, message).authors_have_won):
-            return _Votes(argument, message).add(messages)
-    argument.gaps.append(Gap("each leader has had a vote from a quorum in its round"))
-    return Election()
+    replies = (_Votes(argument, message) for message in messages if message.goes(roles.replicas, roles.leaders))
+    won = [votes for votes in replies if argument.holds(votes.authors_have_won)]
+    if not won:
+        argument.gaps.append(Gap("each leader has had a vote from a quorum in its round"))
+        return Election()
+    # A broadcast that announces a view change also reaches each leader from a quorum, but it binds nobody.
+    return next((votes for votes in won if argument.holds(votes.are_sent_once)), won[0]).add(messages)
 
 
 def _for_authors(argument: Argument, claim: str) -> str:
@@ -110,14 +112,20 @@ class _Votes:
             won += " and " + self.vote.carrier.always(f"m.sender != p.id or m.to == p.id or {self.vote.round} != t")
         return _for_authors(self.argument, won)
 
+    @property
+    def are_sent_once(self) -> str:
+        """The claim that a replica votes for one candidate in a round."""
+        vote = self.vote
+        is_same = f"m.sender != o.sender or {vote.round} != {of_twin(vote.round)} or m.to == o.to"
+        return vote.twin.always(vote.carrier.always(is_same))
+
     def add(self, messages: Sequence[Message]) -> Election:
         """Add the lemmas."""
         argument, vote, ghosts = self.argument, self.vote, self.argument.ghosts
         meaning = f"each leader has had {vote.title} from a quorum"
         argument.require("authors_have_won", meaning, "election", self.authors_have_won)
-        is_same = f"m.sender != o.sender or {vote.round} != {of_twin(vote.round)} or m.to == o.to"
         meaning = f"a replica sends {vote.title} to one candidate in a round"
-        argument.require("votes_are_sent_once", meaning, "election", vote.twin.always(vote.carrier.always(is_same)))
+        argument.require("votes_are_sent_once", meaning, "election", self.are_sent_once)
         self._add_requests(messages)
         self._add_bindings()
         tallies = tuple(self._add_tallies())

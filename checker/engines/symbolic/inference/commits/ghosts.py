@@ -140,6 +140,9 @@ class Ghosts:
         leaders, replicas = roles.leaders.cluster.name, roles.replicas.cluster.name
         history, only, model = self._word("history"), self._word("only"), self._names.name(self._model_class)
         old = self.variable("old", roles.leaders)
+        inherited = f"len({p.log})"
+        if roles.writes_on_winning:
+            inherited += f" - (1 if len({p.log}) > 0 and {p.synced} == {p.round} else 0)"
         record_members = ""
         if self.members_field:
             record_members = f"{self.members} |= {{{p.round}: frozenset(p.{self.members_field})}}"
@@ -163,7 +166,7 @@ class Ghosts:
                         {self.written} |= {{{p.round}: {p.log}}}
                         if not ({old.leads}) or {p.round} != {old.round}:
                             {self.author} |= {{{p.round}: p.id}}
-                            {self.base} |= {{{p.round}: len({p.log})}}
+                            {self.base} |= {{{p.round}: {inherited}}}
                             {record_members}
         '''
         old = self.variable("old", roles.replicas)

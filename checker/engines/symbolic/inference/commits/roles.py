@@ -62,6 +62,8 @@ class Roles:
     first_round: int
     starts_led: bool
     """Whether a process leads in an initial state."""
+    writes_on_winning: bool
+    """Whether a new leader appends a stamped item in the step in which it wins, such as Raft's no-op."""
 
     @property
     def is_voted(self) -> bool:
@@ -298,15 +300,18 @@ def _complete_roles(
             return None
         other, party = others[0]
         replicas = _with_synced(other, party, [after for _, after in other.appends(party)])
+    stamp = None if replicas.synced else _find_stamp(samples, leaders, leads)
+    winners = [after for before, after in samples.steps if leads.test(after) and not leads.test(before)]
     return Roles(
         leaders,
         replicas,
         leads.form,
         samples.pending_condition(leaders, leads),
         samples.owner_rule(leaders),
-        None if replicas.synced else _find_stamp(samples, leaders, leads),
+        stamp,
         min(getattr(process, leaders.round) for process in samples.initial),
         any(map(leads.test, samples.initial)),
+        stamp is not None and any(map(_ends_in_its_round(leaders, stamp), winners)),
     )
 
 
@@ -324,12 +329,15 @@ def _find_stamp(samples: _ClusterSamples, leaders: Party, leads: _Condition) -> 
     """Return the selector of the part of a new item that is its writer's round."""
     writers = [after for before, after in samples.appends(leaders) if leads.test(before) and leads.test(after)]
     for selector, type_ in item_parts(leaders.log_type.item):
-        if not is_comparable(type_, leaders.round_type):
-            continue
-        is_stamped = eval(f"lambda p: p.{leaders.log}[-1]{selector} == p.{leaders.round}")
-        if all(map(is_stamped, writers)):
+        if is_comparable(type_, leaders.round_type) and all(map(_ends_in_its_round(leaders, selector), writers)):
             return selector
     return None
+
+
+def _ends_in_its_round(party: Party, stamp: str) -> Callable[[Any], bool]:
+    """Return the test whether the last item of a process's log is from its present round."""
+    test: Callable[[Any], bool] = eval(f"lambda p: bool(p.{party.log}) and p.{party.log}[-1]{stamp} == p.{party.round}")
+    return test
 
 
 def item_parts(type_: ir.Type) -> list[tuple[str, ir.Type]]:
