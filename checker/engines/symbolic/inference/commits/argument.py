@@ -25,7 +25,9 @@ SAMPLE_STEPS = 3000
 SAMPLE_STRIDE = 4
 """Every so many states are kept. A state remembers the messages of its whole walk, so few are lost."""
 
-_GROWTH = "once authored leader"
+_GROWTH = "once authored leader whole"
+"""The groups by which the log of a round only grows, even if its leader receives a whole log."""
+
 _MERGE = "copy follow matching order"
 
 USES = {

@@ -7,6 +7,7 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from ..... import ir
+from .....ir.callgraph import fields_read
 from .....ir.timers import declared
 from .argument import Argument, Lemma
 from .carriers import Carrier, Part, is_like
@@ -158,13 +159,13 @@ def add_commit_indices(argument: Argument, party: Party, read: Collection[str], 
             f"all({count} == len({process.log}) {process.loop})"
         ):
             continue
+        if name not in read and _is_only_tallied(argument, party, name) and _add_reported_commit(argument, name):
+            continue
         index = _CommitIndex(argument, process, f"{party.cls.__name__}.{name}", count, name in read and is_replica)
         if is_replica and roles.stamp is not None:
             index.add_with_stamps(adopts_logs)
         else:
             index.add_by_rank(is_replica)
-        if name not in read and roles.is_voted:
-            _add_reported_commit(argument, party, name)
 
 
 @dataclass(frozen=True)
@@ -225,12 +226,29 @@ class _CommitIndex:
             self.argument.derive(f"{self.title} is kept", meaning, "kept", text, "chosen commit", is_optional=True)
 
 
-def _add_reported_commit(argument: Argument, party: Party, name: str) -> None:
+def _is_only_tallied(argument: Argument, party: Party, name: str) -> bool:
+    """Return whether a count seems to matter only to a candidate: it is never sent, and a leader has a higher one."""
+    roles, p = argument.roles, argument.ghosts.p
+    if not roles.is_voted or party.cluster != roles.leaders.cluster:
+        return False
+    program = argument.grammar.program
+    sends = (node for node in ir.walk(*program.functions.values()) if isinstance(node, ir.Send | ir.Broadcast))
+    if name in fields_read(program, *sends):
+        return False
+    for other, type_ in party.fields.items():
+        if other == name or not is_like(type_, argument.ghosts.count_type):
+            continue
+        is_length = argument.holds(f"all(p.{other} == len({p.log}) {p.loop})")
+        if not is_length and argument.holds(f"all(p.{name} <= p.{other} {p.loop} if {p.leads})"):
+            return True
+    return False
+
+
+def _add_reported_commit(argument: Argument, name: str) -> bool:
     """Add a commit index that a candidate has learned from its voters, and that may be ahead of its own log."""
     p = argument.ghosts.p
-    if party.cluster == argument.roles.leaders.cluster:
-        text = f"all({_is_chosen(argument, f'p.{name}', f't < {p.round}')} {p.loop} if {p.pending})"
-        argument.offer(f"{name} was reported", f"a candidate's {name} was chosen earlier", "announced", text)
+    text = f"all({_is_chosen(argument, f'p.{name}', f't < {p.round}')} {p.loop} if {p.pending})"
+    return argument.offer(f"{name} was reported", f"a candidate's {name} was chosen earlier", "announced", text)
 
 
 def add_records(argument: Argument, messages: Sequence[Message], read: Collection[str]) -> None:
