@@ -6,7 +6,7 @@ from quorate.benchmarks.unproved import textbook
 from quorate.benchmarks.unproved.commits import adopted_logs, flags, isr, keepers, reports, rotating, textbook_commit
 from quorate.checker import prove
 from quorate.checker.core.results.proof import ProofOutcome
-from quorate.checker.pipeline.proving import driver
+from quorate.checker.pipeline.proving import commit_safety, driver
 from quorate.checker.pipeline.proving.commit_safety import CommitArgument
 from quorate.checker.pipeline.proving.goal import ProofModel
 from quorate.checker.pipeline.proving.search import ViolationSearch
@@ -26,6 +26,7 @@ AMPLE = 600
 def argument_alone(monkeypatch):
     """Leave out the searches for lemmas and for violations, so that only the argument decides."""
     monkeypatch.setattr(driver, "infer_lemmas", lambda *arguments, **options: None)
+    monkeypatch.setattr(commit_safety, "SHRINK_SECONDS", AMPLE)
     monkeypatch.setattr(ViolationSearch, "thorough", None)
     monkeypatch.setattr(ViolationSearch, "as_default_check", lambda search: None)
 
@@ -81,7 +82,7 @@ def test_a_proof_takes_no_name_of_the_model_and_its_source_proves_again(argument
     [(0, "commits_alone", "after nodes.advance, Node.commit counts only"), (1, "grants_twice", "after masters.grant")],
 )
 def test_a_bug_beyond_every_sample_is_not_proved(seed, fault, broken, argument_alone, tmp_path):
-    proof = prove(load(tmp_path, write_model(seed, fault)).Model(), jobs=1, time_limit=3)
+    proof = prove(load(tmp_path, write_model(seed, fault)).Model(), jobs=1, time_limit=AMPLE)
     assert proof.outcome is ProofOutcome.NOT_PROVED
     assert proof.argument.roles == "log Node.log; round Node.round; leader if Node.leads"
     assert broken in proof.argument.broken
