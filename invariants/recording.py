@@ -133,6 +133,7 @@ def _optional(hint: Any) -> Any:
     return (Literal["no key"] if hint is None else hint) | None
 
 
+# The classes below get their types at run time. mypy cannot read a variable as an annotation or as a type argument.
 @cache
 def _client_class(value_type: Any, key_type: Any) -> type:
     optional_value, optional_key = _optional(value_type), _optional(key_type)

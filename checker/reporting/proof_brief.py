@@ -23,10 +23,12 @@ def brief_report(account: ProofReport, explain: Callable[[Trace], InductionGap])
     proof = account.proof
     if proof or proof.violation or proof.interrupted:
         return report(account)
-    if run := format_refuting_run(proof):  # a reachable state says more than a counterexample to induction
-        rows = [*limit_rows(proof), ("next", "decide whether the run below is intended; if so, add lemmas of your own")]
-        return f"{headline(proof)}\n\n{format_labelled_rows(rows)}\n\n{run}"
     rows = [("proved", ", ".join(proof.proved))] if proof.proved else []
+    if run := format_refuting_run(proof):  # a reachable state says more than a counterexample to induction
+        rows += limit_rows(proof)
+        rows.append(("next", "decide whether the run below is intended; if so, add lemmas of your own"))
+        rows += _rows("warning", proof.warnings, MAX_WARNINGS)
+        return f"{headline(proof)}\n\n{format_labelled_rows(rows)}\n\n{run}"
     rows += [("reason", reason(proof)), ("next", _next_step(proof))]
     if proof.failure and proof.failure.trace and proof.failure.trace.from_anywhere:
         rows += _gap_rows(proof.failure.trace, explain(proof.failure.trace))

@@ -98,6 +98,7 @@ def test_samples_that_refute_a_lemma_are_shown_as_a_run(argument_alone, tmp_path
     assert steps == ["grant", "on_grant", "write", "advance"]
     report = brief_report(ProofReport(proof), explain=None)
     assert "possible bug: after this run, it is false that Node.commit counts only items" in report
+    assert "warning   lemma inference found no proof" in report
     assert as_data(ProofReport(proof))["argument"]["run"]["schema"].startswith("quorate.trace/")
 
 

@@ -180,7 +180,7 @@ class Proof:
     inexpressible: tuple[str, ...] = ()
     """The features of the failed invariant and step that inferred lemmas cannot express, such as arithmetic."""
     argument: FailedArgument | None = None
-    """Where the argument for commit safety broke, if it was tried and the invariants are not proved."""
+    """The report of a failed commit safety argument, or None if it succeeded or was not tried."""
 
     def __bool__(self) -> bool:
         return self.answer is Answer.PROVED

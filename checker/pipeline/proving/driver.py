@@ -34,7 +34,7 @@ INFERENCE_SECONDS = 300.0
 """The time for each pass of lemma inference unless the user sets a limit."""
 
 LAST_RESORT_SECONDS = 25.0
-"""That time if the argument for commit safety fits a protocol with votes. The search has no lemmas for those."""
+"""The time for each pass if the commit safety argument applies to a protocol with votes."""
 
 ARGUMENT_SECONDS = 30.0
 """The time for each obligation of that argument unless the user sets a limit. Those that hold take a few seconds."""

@@ -16,7 +16,7 @@ T = TypeVar("T")
 Heartbeat = Callable[[], None]
 
 PATIENCE_SECONDS = 20.0
-"""How long inference has the machine to itself. Most proofs are found by then, and pay nothing for the other jobs."""
+"""The delay before side jobs start, so that they do not slow a short inference."""
 
 
 class Refuted(Exception):

@@ -1,4 +1,4 @@
-"""What a check with automatic bounds shows while it runs."""
+"""Progress reporting for a check with automatic bounds."""
 
 from __future__ import annotations
 

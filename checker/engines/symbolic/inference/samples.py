@@ -76,11 +76,12 @@ class Sampler:
     def states(self, steps: int, starts: Sequence[State] = ()) -> list[State]:
         """Walk for about this many steps from `starts`, by default the initial states, and return the new states."""
         starts, states = starts or self.initial, list[State]()
+        initial = set(self.initial)
         while starts and steps > 0:
             walk = self._next_walk(starts)
             new = [state for state in dict.fromkeys(walk) if state not in self._seen]
             for before, after in itertools.pairwise(walk):
-                if after not in self._seen and after not in self.initial:
+                if after not in self._seen and after not in initial:
                     self.parents.setdefault(after, before)
             self._seen.update(new)
             states += new

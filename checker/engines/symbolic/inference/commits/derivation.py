@@ -88,7 +88,7 @@ def _add_messages(argument: Argument, messages: Sequence[Message], election: Ele
             if message == vote:
                 copy = MessageCopies(argument, message).add_report()
                 decisions.add_announcements(argument, message, copy, is_vote=True)
-        elif vote is not None and is_answered_by(argument.grammar.program, message, vote):
+        elif vote is not None and is_answered_by(argument, message, vote):
             continue  # `add_safety` relates it to the candidate
         elif is_request and (_add_origin(argument, message) or message.carrier.like(argument.ghosts.log_type)):
             copy = MessageCopies(argument, message).add_copy()

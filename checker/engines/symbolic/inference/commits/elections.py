@@ -148,7 +148,7 @@ class _Votes:
         for request in messages:
             if not request.goes(leaders, argument.roles.replicas) or request.record == vote.record:
                 continue
-            if is_answered_by(argument.grammar.program, request, vote):
+            if is_answered_by(argument, request, vote):
                 text = request.carrier.always(has_reached("m.sender", request.round))
                 meaning = f"the sender of {request.title} has reached its round"
                 argument.offer(f"{request.title} round was reached", meaning, "election", text)

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from ..... import ir
-from .....ir.callgraph import walk_reachable
+from ..subjects import Subjects
 from .argument import Argument
 from .carriers import Carrier, Part
 from .roles import Party
@@ -58,9 +58,6 @@ def _is_greatest(argument: Argument, carrier: Carrier, part: Part, rounds: list[
     return all(argument.holds(carrier.always(f"{other.text} <= {part.text}")) for other in rounds if other != part)
 
 
-def is_answered_by(program: ir.Program, request: Message, reply: Message) -> bool:
-    """Return whether a handler of one message may send another."""
-    handlers = [handler for process in program.processes for handler in process.handlers]
-    functions = (program.functions[handler.function] for handler in handlers if handler.message == request.record)
-    sends = (node for node in walk_reachable(program, *functions) if isinstance(node, ir.Send | ir.Broadcast))
-    return any(send.message.type == reply.record for send in sends)
+def is_answered_by(argument: Argument, request: Message, reply: Message) -> bool:
+    """Return whether a replica's handler of one message may send another."""
+    return Subjects(argument.grammar, argument.roles.replicas.cluster).answers(request.record, reply.record)

@@ -21,7 +21,7 @@ ROLE_STEPS = 700
 """The number of sampled steps from which roles are read."""
 
 MESSAGE_ROOM = 15
-"""How many more messages a sampled network holds, so that a walk can finish several elections."""
+"""The extra network capacity for sampling, so that a walk can finish several elections."""
 
 NEVER = "False"
 """The condition that no process meets."""

@@ -71,7 +71,7 @@ def _add_votes(argument: Argument, messages: Sequence[Message], vote: Message, t
         _add_adoption(argument, tallies)
         return
     for request in messages:
-        if request.record != vote.record and is_answered_by(argument.grammar.program, request, vote):
+        if request.record != vote.record and is_answered_by(argument, request, vote):
             _add_request(argument, request)
     candidate = f"{p.loop} if p.id == m.to and {p.round} == {vote.round} and {p.pending}"
     text = f"all({ghosts.covers}({p.synced}, len({p.log}), m.sender, {p.round}) {vote.carrier.loops} {candidate})"
