@@ -7,7 +7,7 @@ from types import SimpleNamespace
 import pytest
 
 from quorate.checker.cli import watchdog
-from quorate.checker.pipeline import budget, execute, recovery
+from quorate.checker.pipeline import automatic, budget, recovery
 from quorate.checker.pipeline.diagnosis import explosion
 from quorate.checker.pipeline.recovery import is_checked_by_default
 from quorate.checker.runtime.deadline import Deadline
@@ -46,7 +46,7 @@ def nothing(*_, **__):
 def until_decided(monkeypatch):
     """Give automatic bounds ample time in place of any budget, and leave out recovery, which adds seconds."""
     ample = SimpleNamespace(after=lambda seconds, since=None: Deadline.after(max(seconds, AMPLE), since))
-    monkeypatch.setattr(execute, "Deadline", ample)
+    monkeypatch.setattr(automatic, "Deadline", ample)
     monkeypatch.setattr(recovery, "is_checked_by_default", lambda request: False)
 
 

@@ -7,8 +7,6 @@ from typing import TYPE_CHECKING
 
 from ..models.language import ModelError
 from ..models.language.errors import suggest_names
-from .canvas import embed_image
-from .canvas import to_markup as as_markup
 from .data import TraceData
 from .export import EXPORTERS
 from .export.text import format_trace_title
@@ -40,7 +38,9 @@ class Trace(TraceData):
         return f"<trace of {type(self.system.protocol).__name__}: {shown}, length={self.length}>"
 
     def _repr_html_(self) -> str:
-        return as_markup(embed_image(self.export("svg"), format_trace_title(self)))
+        from .canvas import embed_image, to_markup  # slow to import
+
+        return to_markup(embed_image(self.export("svg"), format_trace_title(self)))
 
     def _repr_mimebundle_(self, **chosen: object) -> dict[str, str]:
         """Return the diagram for notebooks, with a plain-text fallback."""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 from importlib import import_module
 
 import click
@@ -47,7 +48,12 @@ class LazyGroup(click.Group):
         self, ctx: click.Context, args: list[str]
     ) -> tuple[str | None, click.Command | None, list[str]]:
         name, listed, rest = super().resolve_command(ctx, args)
-        return name, listed and import_module(f".{listed.name}", __name__).command, rest
+        if listed is None:
+            return name, None, rest
+        command = import_module(f".{listed.name}", __name__).command
+        if ctx.obj is not None:  # Only `__main__` sets it, so the process is ours.
+            gc.freeze()  # The modules never become garbage, and scanning them once takes 4% of a short check.
+        return name, command, rest
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
         width = max(map(len, self.commands))

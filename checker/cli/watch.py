@@ -16,9 +16,9 @@ from typing import Any
 import click
 
 from ...models.language import ModelError
+from ...models.language.bytecode import reject_stale_modules
 from ...traces import Replay, open_recording, write
 from ..core import Result
-from ..engines.native.tiering import preload
 from ..loading.changes import POLL_SECONDS, Stamps, files_read, have_changed, stamps_of, wait_for_change
 from ..loading.model import ModelSpec
 from ..pipeline.plan import validate
@@ -28,18 +28,13 @@ from ..reporting.console import is_interactive, print_stderr
 from ..reporting.wrapping import fit_terminal
 from ..runtime.exit_status import ExitStatus
 from ..runtime.supervisor import ForkedWorker, WorkerLost
+from ..strategies.auto_bounds.preparation import load_native_engine
 from ..workflows.saved_traces import ModelResolver
 from .check import check_model, check_options
 from .command import Subcommand, wants_traceback
 from .failures import report_failure
 
-_DEFERRED_MODULES = (
-    "frontend.compile",
-    "engines.native.lower.code",
-    "engines.native.lower.tabulated",
-    "engines.native.engine.tables.analysis",
-    "engines.native.engine.tables.passes",
-)
+_DEFERRED_MODULES = ("frontend.compile", "pipeline.automatic", "pipeline.goal_check")
 """The modules that every check imports on its way, and that each fork can inherit instead."""
 
 _RESTORE_TERMINAL = "\r\x1b[2K\x1b[?25h"
@@ -57,7 +52,8 @@ def command(spec: ModelSpec, request: CheckRequest, curves: Path | None, **repor
     validate(request)
     for name in _DEFERRED_MODULES:
         import_module(f"..{name}", __package__)
-    preload()
+    load_native_engine()
+    reject_stale_modules()  # It remembers the modules that it has verified.
     _Watcher(spec, request, curves, report).run()
 
 

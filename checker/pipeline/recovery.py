@@ -6,12 +6,7 @@ from dataclasses import replace
 
 from ...models.language import ModelError, Protocol
 from ...models.language.recovery import RecoveryGoal, goal_functions, recovery_goals
-from ..core import Ceiling
 from ..ir.changes import changed_classes, unchanged_protocols
-from ..runtime.deadline import Deadline
-from ..strategies.bounds.choices import Bounds
-from ..strategies.recovery.schedule import RecoverySchedule
-from .budget import share_seconds
 from .plan import Plan, choose_bounds, plan_searches
 from .request import BoundsMode, CheckRequest
 
@@ -78,13 +73,3 @@ def plan_enumeration(protocol: Protocol, request: CheckRequest, goal: RecoveryGo
         main = replace(main, bounds=BoundsMode.FIXED, limits=limits)
     request = replace(planned.request, symmetry=request.symmetry or is_automatic)
     return replace(planned, properties=(), request=request, main=main, safety=None)
-
-
-def plan_schedule(plan: Plan, ceiling: Ceiling, request: CheckRequest, share: float) -> RecoverySchedule | None:
-    """Return the runs of one goal with automatic bounds, or None if it has only one search."""
-    if choose_bounds(request) is BoundsMode.FIXED or request.begin:
-        return None
-    seconds = share_seconds(request, share)
-    bounds = Bounds.of(ceiling.program, plan.protocol)
-    goals = len(recovery_goals(type(plan.protocol)))  # so that a goal is checked alike with and without the others
-    return RecoverySchedule(bounds, ceiling, goals, request.seed, None if seconds is None else Deadline.after(seconds))

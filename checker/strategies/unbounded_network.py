@@ -37,7 +37,6 @@ from ..core.results.verdict import doubt_unconfirmed, restate
 from ..core.runs import Outcome, Run, Search
 from ..engines.native.contract import FallbackRequired
 from ..engines.native.running import FALLBACK_CODES
-from ..engines.native.tabulation import tabulate
 from ..ir import Program
 from ..ir.features import hearing_functions
 from ..ir.roles import message_only_bounds
@@ -383,6 +382,8 @@ def _tabulate(
     program: Program, problem: Problem, options: Options, moves: int | None, sampling: Sampling | None
 ) -> LocalAnalysis | None:
     """Analyse the processes in machine code, without the properties if those cannot be compiled."""
+    from ..engines.native.tabulation import tabulate  # other searches start sooner without it
+
     for each in (problem, replace(problem, evaluator=PropertyEvaluator(problem.system, ()))):
         try:
             return tabulate(program, each, options, moves, sampling)

@@ -51,16 +51,16 @@ def resolve_derived(model: type[Any], given: Mapping[str, object]) -> dict[str, 
 
     Raises: `ModelError` for a value outside its domain or a rule that cannot be evaluated.
     """
-    hints = _hints(model)
+    hints, clusters = _hints(model), model._clusters
     resolved: dict[str, Any] = {name: value for name, value in given.items() if not isinstance(value, Derived)}
     for name, value in resolved.items():
-        _check(model, name, value, hints)
+        _check(model, name, value, hints, clusters)
     open_ = {name: rule for name, rule in given.items() if isinstance(rule, Derived)}
     while open_:
         name = _next_resolvable(model, open_)
         rule = open_.pop(name).rule
         resolved[name] = evaluate_bound(rule, resolved, f"rule of {model.__name__}.{name},")
-        _check_derived(model, name, rule, resolved[name], hints)
+        _check_derived(model, name, rule, resolved[name], hints, clusters)
     return {name: resolved[name] for name in given}
 
 
@@ -123,8 +123,8 @@ def _hints(model: type[Any]) -> dict[str, Any]:
     return {name: hint for name, hint in hints.items() if name in model._defaults}
 
 
-def _check(model: type[Any], name: str, value: object, hints: Mapping[str, Any]) -> None:
-    hint = hints.get(name) or parameter_type({**model._clusters, **model._defaults}[name])
+def _check(model: type[Any], name: str, value: object, hints: Mapping[str, Any], clusters: Mapping[str, int]) -> None:
+    hint = hints.get(name) or parameter_type({**clusters, **model._defaults}[name])
     base, *extra = typing.get_args(hint) if typing.get_origin(hint) is typing.Annotated else [hint]
     if isinstance(base, type) and issubclass(base, StringLiteral):
         what = f"the parameter {name} of {model.__name__} is a Literal of strings, which is not supported"
@@ -133,7 +133,7 @@ def _check(model: type[Any], name: str, value: object, hints: Mapping[str, Any])
         raise _domain_error(model, name, value, f"a value of type {getattr(base, '__name__', base)}")
     if isinstance(value, bool) or not isinstance(value, int):
         return
-    lowest = 1 if name in model._clusters else 0
+    lowest = 1 if name in clusters else 0
     lo, hi = next(((r.lo, r.hi) for r in extra if isinstance(r, Range)), (lowest, value))
     if not (isinstance(lo, int) and isinstance(hi, int)):
         raise ModelError("parameter-range", f"{model.__name__}.{name}: a parameter's range needs literal bounds")
@@ -144,9 +144,11 @@ def _check(model: type[Any], name: str, value: object, hints: Mapping[str, Any])
         raise ModelError("input-limit", what, instead=f"lower {name}")
 
 
-def _check_derived(model: type[Any], name: str, rule: str, value: int, hints: Mapping[str, Any]) -> None:
+def _check_derived(
+    model: type[Any], name: str, rule: str, value: int, hints: Mapping[str, Any], clusters: Mapping[str, int]
+) -> None:
     try:
-        _check(model, name, value, hints)
+        _check(model, name, value, hints, clusters)
     except ModelError as error:
         because = f"it is derived from other parameters: {name} = {rule}"
         raise ModelError("does-not-fit", error.what, because=because, instead="change those, or set it") from error

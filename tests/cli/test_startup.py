@@ -30,6 +30,13 @@ FORBIDDEN = {
     ),
     # It loads LLVM once, for all the workers that it forks.
     "check die-hard": (*NOT_NATIVE, "quorate.checker.engines.symbolic.solving.obligations", "quorate.models.mutants"),
+    "check two-phase-commit -p managers=2": (
+        *NOT_NATIVE,
+        "quorate.checker.engines.native.engine.tables.model",
+        "quorate.checker.engines.native.lower.symmetry",
+        "quorate.checker.strategies.auto_bounds.driver",
+        "quorate.checker.strategies.recovery.search",
+    ),
     "simulate die-hard": (
         *NOT_NATIVE,
         "quorate.checker.engines.symbolic.solving.obligations",

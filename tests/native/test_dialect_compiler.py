@@ -161,6 +161,19 @@ def test_one_subprocess_serves_a_block_and_ends_with_it(no_enclosing_block):
     assert first.poll() is not None
 
 
+def test_a_subprocess_that_was_started_early_is_used_or_ends_with_the_block(no_enclosing_block):
+    compilers.start_compiler_early()
+    assert compilers._idle == {}
+    for is_used in (True, False):
+        with reusing_compiler():
+            compilers.start_compiler_early()
+            compilers.start_compiler_early()
+            [[early]] = compilers._idle.values()
+            if is_used:
+                assert compile_four() is early._process
+        assert early._process.poll() is not None
+
+
 def test_a_subprocess_is_replaced_after_a_failure_its_death_or_much_work(no_enclosing_block, monkeypatch):
     with reusing_compiler():
         failed = compile_four()

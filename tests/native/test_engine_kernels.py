@@ -9,7 +9,7 @@ import pytest
 from quorate.checker.engines.native.dialect import Words, collect_globals, compile_module, source_of
 from quorate.checker.engines.native.engine.control import FIRST
 from quorate.checker.engines.native.engine.kernels import table as kernels
-from quorate.checker.engines.native.engine.kernels.table import contains, fingerprint, insert, mix, rehash
+from quorate.checker.engines.native.engine.kernels.table import contains, fingerprint, insert, is_near_slot, mix, rehash
 from quorate.checker.engines.native.engine.memory import MemoryLimitExceeded, RegionAllocator, signed
 
 KERNELS = (mix, fingerprint, insert, contains, rehash)
@@ -58,6 +58,17 @@ def test_full_table_retains_all_entries() -> None:
     assert [insert(table, SLOTS - 1, f) for f in prints] == [1] * SLOTS
     assert [insert(table, SLOTS - 1, f) for f in prints] == [0] * SLOTS
     assert all(contains(table, SLOTS - 1, f) for f in prints)
+
+
+@pytest.mark.parametrize("slots", [2, 4, 8, SLOTS])
+def test_a_look_near_the_slot_finds_only_what_the_table_has(slots) -> None:
+    table, numbers = Words([0] * slots), random.Random(slots)
+    for _ in range(slots):
+        new = signed(numbers.getrandbits(64))
+        assert not is_near_slot(table, slots - 1, new)
+        is_at_its_slot = table[new & (slots - 1)] == 0
+        insert(table, slots - 1, new)
+        assert is_near_slot(table, slots - 1, new) or not is_at_its_slot
 
 
 def test_rehash_preserves_entries() -> None:

@@ -10,7 +10,7 @@ from quorate.checker.core import Coverage, Result, StopReason, Verdict, Violatio
 from quorate.checker.core.results.recovery import RecoveryResult
 from quorate.checker.core.results.temporal import TemporalCoverage
 from quorate.checker.frontend.caching import translations
-from quorate.checker.pipeline import execute, plan, temporal
+from quorate.checker.pipeline import automatic, execute, goal_check, plan, temporal
 from quorate.checker.reporting.formats import ReportCase
 from quorate.checker.strategies import problem
 from quorate.checker.strategies.temporal import raising as temporal_bounds
@@ -72,14 +72,16 @@ class Stage:
         monkeypatch.setattr(plan, "declared_retransmissions", lambda model: [])
         monkeypatch.setattr(problem, "model_caveats", lambda program: ())
         monkeypatch.setattr(temporal, "Bounds", SimpleNamespace(of=lambda *_, **__: None))
-        monkeypatch.setattr(execute, "plan_schedule", lambda *_: None)
-        monkeypatch.setattr(execute, "Ceiling", lambda *_: None)
-        monkeypatch.setattr(execute, "recovery_bounds", lambda *_: ())
-        monkeypatch.setattr(execute, "StuckSearch", self._recover)
-        monkeypatch.setattr(execute, "search_with_automatic_bounds", self._search)
+        monkeypatch.setattr(goal_check, "plan_schedule", lambda *_: None)
+        monkeypatch.setattr(goal_check, "Ceiling", lambda *_: None)
+        monkeypatch.setattr(goal_check, "recovery_bounds", lambda *_: ())
+        monkeypatch.setattr(goal_check, "StuckSearch", self._recover)
+        monkeypatch.setattr(automatic, "search_with_automatic_bounds", self._search)
         monkeypatch.setattr(temporal_bounds, "TemporalSearch", lambda *_: SimpleNamespace(run=self._check_temporal))
-        for name in ("shrink_result", "describe_stuck", "require_progress"):
+        for name in ("shrink_result", "require_progress"):
             monkeypatch.setattr(execute, name, lambda result, *_: result)
+        for name in ("shrink_result", "describe_stuck"):
+            monkeypatch.setattr(goal_check, name, lambda result, *_: result)
         monkeypatch.setattr(execute, "diagnose", lambda *_: None)
 
     def check(self, request, outcomes):

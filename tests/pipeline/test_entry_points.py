@@ -17,7 +17,7 @@ from click.testing import CliRunner
 from quorate.checker import Limits, check, check_for, simulate
 from quorate.checker.cli import main
 from quorate.checker.loading.model import load
-from quorate.checker.pipeline import execute
+from quorate.checker.pipeline import execute, single_search
 from quorate.checker.strategies.auto_bounds import driver
 from quorate.testing import assert_holds
 
@@ -166,7 +166,7 @@ def test_each_limit_has_its_stop_reason(engine, limits, reason):
 def test_likely_fingerprint_collision_warns(monkeypatch, probability, warnings):
     real = check(Election(crashes=0))
     monkeypatch.setattr(
-        execute, "_explore", lambda *_: replace(real, usage=replace(real.usage, collisions=probability))
+        execute, "explore_fixed_bounds", lambda *_: replace(real, usage=replace(real.usage, collisions=probability))
     )
     assert ["--hash-seed 1" in text for text in check(Election(crashes=0)).warnings] == [True] * warnings
 
@@ -185,10 +185,10 @@ def test_assertions_and_deadlocks_can_be_expected(change, keys, status):
 
 
 def test_expected_assertion_does_not_excuse_an_unfinished_deadlock_search(monkeypatch):
-    def explore(engine, compiled, options, real=execute.explore):
+    def explore(engine, compiled, options, real=single_search.explore):
         return real(engine, compiled, replace(options, limits=Limits(depth=1)) if options.deadlock else options)
 
-    monkeypatch.setattr(execute, "explore", explore)
+    monkeypatch.setattr(single_search, "explore", explore)
     configure("ballot.py:Election", "bugs.py:Asserts", {"voters": 1}, 'expect = "violated: assertion"\ndeadlock = true')
     assert quorate("ci").exit_code == 3
 

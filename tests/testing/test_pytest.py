@@ -30,15 +30,15 @@ settings.load_profile("few")
 BUDGET_CONFTEST = """\
 from pathlib import Path
 
-from quorate.checker.pipeline import execute
+from quorate.checker.pipeline import automatic
 
-search = execute.search_with_automatic_bounds
+search = automatic.search_with_automatic_bounds
 
 def record(scheduler, compiled, query, budget, *others, **options):
     Path("budget.txt").write_text(f"{budget.seconds:g}")
     return search(scheduler, compiled, query, budget, *others, **options)
 
-execute.search_with_automatic_bounds = record
+automatic.search_with_automatic_bounds = record
 """
 """A `conftest.py` that records the budget with which the search runs."""
 

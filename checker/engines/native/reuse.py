@@ -14,7 +14,7 @@ from ... import ir
 from ...core import Options
 from ...ir.provenance import model_key
 from ...runtime.cache import sources_are_current
-from .dialect import default_folder, engine_key
+from .dialect import default_folder, engine_key, start_compiler_early
 from .dialect.module import BOUNDS
 from .layout.ceiling import CeilingSystem, raise_to_ceiling
 from .layout.errors import NoLayout
@@ -51,12 +51,15 @@ def lowered(
 
     def shared(target: System, spans: object, make: Callable[[], T | None]) -> T | None:
         if source is None and store is None:
+            start_compiler_early()
             return make()
         instance = sorted(target.protocol.parameters.items()), spans, sorted(options.room.items())
         key = engine_key(source or "", repr((variant, instance))) + "-source"
         with cache.exclusive(key, options):
             if (known := cache.get(key)) is not None:
                 return cast("T | None", pickle.loads(known))  # The cache is as trusted as the machine code in it.
+            if store is None:  # the workers that share one mostly run LLVM themselves
+                start_compiler_early()
             code = make()
             if sources_are_current():
                 cache.put(key, pickle.dumps(code))

@@ -26,7 +26,6 @@ from .lower.errors import NotNative
 from .lower.kernel.sites import SITE
 from .lower.packed_code import Code
 from .reuse import shared_code
-from .tabulation import compile_tables
 from .tiering import BackgroundOptimiser, load_code
 
 MAX_WALK_SLOTS = 64
@@ -49,6 +48,8 @@ def run_natively(
 
     def run(attempt: Attempt) -> tuple[Runner, Stop, tuple[str, ...]]:
         if problem.reduction and problem.reduction.envelopes and not options.sharded and not walks:
+            from .tabulation import compile_tables  # other searches start sooner without it
+
             tables, optimiser = compile_tables(program, problem, attempt.options)
             log = FallbackLog(tables.linked.code.sites, attempt)
             runner = make(replace(tables, on_fallback=log.record), attempt.options)

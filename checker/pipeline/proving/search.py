@@ -28,12 +28,12 @@ from ...engines.reference.coverage import CoverageTarget
 from ...engines.reference.sampling import Survey, survey
 from ...ir.roles import ParameterRole
 from ...runtime.deadline import Deadline
-from ...strategies.auto_bounds.driver import AutomaticCheck, count_workers
+from ...strategies.auto_bounds.driver import AutomaticCheck
 from ...strategies.bounds.choices import Bounds
 from ...strategies.exhaustive import explore
 from ...strategies.problem import CompiledProblem
 from ...strategies.query import SearchQuery
-from ...strategies.scheduler import Scheduler
+from ...strategies.scheduler import Scheduler, count_workers
 from ...strategies.traces.shrinking import shrink_result
 from .goal import ProofGoal
 

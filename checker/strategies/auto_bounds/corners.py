@@ -162,9 +162,8 @@ def with_room(bounds: Bounds, parameters: Parameters, messages: int) -> Paramete
 
 def is_costly(bounds: Bounds, parameters: Parameters) -> bool:
     """Return whether a step has too many choices at these bounds. Listing them could take minutes and gigabytes."""
-    return _count_choices(bounds, parameters) > max(
-        MAX_CHOICES, MAX_CHOICE_RATIO * _count_choices(bounds, bounds.given)
-    )
+    choices = _count_choices(bounds, parameters)
+    return choices > MAX_CHOICES and choices > MAX_CHOICE_RATIO * _count_choices(bounds, bounds.given)
 
 
 def lower_until_cheap(bounds: Bounds, parameters: Parameters) -> Parameters:

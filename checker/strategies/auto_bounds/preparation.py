@@ -19,15 +19,28 @@ from ...reduction.network_reads import find_network_reads
 from ..query import SearchQuery
 from ..unbounded_network import has_messages, on_network
 
-_LAZY_MODULES = "lower.code", "lower.tabulated", "engine.tables.analysis", "engine.tables.passes"
+_LAZY_MODULES = (
+    "lower.code",
+    "lower.symmetry",
+    "lower.tabulated",
+    "tabulation",
+    "engine.tables.analysis",
+    "engine.tables.passes",
+)
 """The parts of the native engine that a single search imports only if it needs them."""
+
+
+def load_native_engine() -> None:
+    """Import the whole native engine and load LLVM, so that forked workers need not."""
+    preload()
+    for name in _LAZY_MODULES:
+        import_module(f"{native.__name__}.{name}")
+    kernel_source(None, frozenset())
 
 
 def prepare_for_runs(query: SearchQuery) -> None:
     """Load the native engine, and run the analyses that are remembered for the check and hold for all bounds."""
-    preload()
-    for name in _LAZY_MODULES:
-        import_module(f"{native.__name__}.{name}")
+    load_native_engine()
     with suppress(ModelError):  # The first run reports it.
         next(find_routes(Instance(query.program, query.protocol.parameters)), None)
         if query.any_messages and has_messages(query.program) and (protocol := abstract_network(query.protocol)):

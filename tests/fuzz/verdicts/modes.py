@@ -19,7 +19,7 @@ from quorate.checker.core.results.proof import Answer
 from quorate.checker.engines.native import running
 from quorate.checker.engines.native.engine import NativeWalker
 from quorate.checker.frontend import compile_model
-from quorate.checker.pipeline import execute
+from quorate.checker.pipeline import execute, goal_check
 from quorate.checker.pipeline.real_time import without_impossible
 from quorate.checker.pipeline.vacuity import warn_about_vacuity
 from quorate.checker.runtime.meter import STEP_SECONDS
@@ -197,7 +197,10 @@ def vacuity(case, bounds):
 
 def shrink(case, bounds):
     """Shrink a counterexample, which other modes do not. It must still be one, also after it is saved and replayed."""
-    with patch.object(execute, "shrink_result", shrinking.shrink_result):
+    with (
+        patch.object(execute, "shrink_result", shrinking.shrink_result),
+        patch.object(goal_check, "shrink_result", shrinking.shrink_result),
+    ):
         result = _check(case, bounds, any_messages=len(case.source) % 2 == 0)
     for violation in result.violations:
         trace = violation.trace

@@ -2,7 +2,7 @@
 
 from .cache import Cache, default_folder, engine_key, key_of
 from .compile import Build, compile_module
-from .compiler import CompilerProcess, borrow_compiler, reusing_compiler
+from .compiler import CompilerProcess, borrow_compiler, reusing_compiler, start_compiler_early
 from .errors import IllegalKernel
 from .interpret import interpret
 from .intrinsics import Word, Words, kernel
@@ -27,4 +27,5 @@ __all__ = [
     "key_of",
     "reusing_compiler",
     "source_of",
+    "start_compiler_early",
 ]

@@ -147,6 +147,14 @@ def reusing_compiler() -> Iterator[None]:
             idle.pop().close()
 
 
+def start_compiler_early() -> None:
+    """Within `reusing_compiler`, let LLVM's subprocess start up while this process generates the code for it."""
+    idle = _idle.get(os.getpid())
+    if idle == []:
+        with suppress(ModelError):  # `borrow_compiler` reports it, if the code is not in the cache after all
+            idle.append(CompilerProcess(0))
+
+
 @contextmanager
 def borrow_compiler(memory: int, poll: Callable[[], None]) -> Iterator[CompilerProcess]:
     """Provide the idle compiler, or else a new one. After an exception it is killed, since it may be busy."""

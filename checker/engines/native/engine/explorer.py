@@ -6,6 +6,7 @@ from collections import Counter
 from collections.abc import Iterator
 from contextlib import contextmanager, nullcontext, suppress
 from dataclasses import replace
+from typing import TYPE_CHECKING
 
 from ....core import Finding, Findings, Options, SelfCheckFailed, Statistics, StopSearch, Usage, run_until_stopped
 from ....runtime.stop import Stop, StopReason
@@ -14,8 +15,10 @@ from .interned.choice import EncodingChoice
 from .memory import SIZES, AllocationSizes, RegionAllocator
 from .model import NativeModel
 from .search import Restart
-from .tables.model import TableModel
 from .watch import run_cancellable
+
+if TYPE_CHECKING:
+    from .tables.model import TableModel
 
 
 class NativeExplorer:
@@ -33,7 +36,7 @@ class NativeExplorer:
         self._seen = Findings(go_on=False, known_assertion=options.known_assertion)
         self._found = Findings(go_on=options.go_on, known_assertion=options.known_assertion)
         self._memory: Counter[str] = Counter()
-        self._encoding = None if isinstance(model, TableModel) else EncodingChoice(model, options)
+        self._encoding = EncodingChoice(model, options) if isinstance(model, NativeModel) else None
         self.statistics = Statistics()
 
     @property
@@ -45,7 +48,9 @@ class NativeExplorer:
     @property
     def usage(self) -> Usage:
         """Threads, memory and fingerprint collision probability."""
-        collisions = 0.0 if isinstance(self._model, TableModel) else collision_probability(self._model, self.statistics)
+        collisions = (
+            collision_probability(self._model, self.statistics) if isinstance(self._model, NativeModel) else 0.0
+        )
         return Usage(self._options.workers, dict(self._memory), collisions)
 
     def run(self) -> Stop:
@@ -59,7 +64,7 @@ class NativeExplorer:
     def _run_passes(self) -> Stop:
         limits, is_target = self._options.limits, self._options.is_target
         # The first pass over tables is not breadth-first.
-        needs_levels = isinstance(self._model, TableModel) and (limits.depth is not None or is_target is not None)
+        needs_levels = not isinstance(self._model, NativeModel) and (limits.depth is not None or is_target is not None)
         if limits.states is None and not needs_levels:
             ended = run_until_stopped(lambda: self._search(self._seen, logged=False))
             if not self._seen.found or ended.reason is StopReason.INTERRUPTED:
@@ -76,7 +81,7 @@ class NativeExplorer:
 
     def _search(self, findings: Findings, *, logged: bool) -> None:
         with suppress(StopSearch):
-            if isinstance(self._model, TableModel):
+            if not isinstance(self._model, NativeModel):
                 from .tables.passes import search_tables  # Other searches need not import its kernels.
 
                 search_tables(self._model, self._options, self._allocator, self.statistics, findings, ordered=logged)

@@ -7,7 +7,7 @@ from .memory import Region, RegionAllocator
 from .pool import ThreadPool
 from .program import NativeProgram
 
-_QUICK_SLOTS = 2**20
+_QUICK_SLOTS = 2**22
 """Size up to which the table grows fourfold."""
 _SEGMENT = 2**17
 _LOAD = 3, 4

@@ -57,6 +57,7 @@ from ..control import (
     KNOWN,
     KNOWN_STEPS,
     LIMIT,
+    LINE_SLOTS,
     MASK,
     OCCUPIED,
     PARENT,
@@ -76,7 +77,7 @@ from ..control import (
     VERDICT,
     WORDS,
 )
-from .table import contains, fingerprint, insert, reserve
+from .table import contains, fingerprint, insert, is_near_slot, reserve
 
 
 @kernel
@@ -189,6 +190,7 @@ def process_batch(shared: Words, worker: Words, block: Words, table: Words) -> W
 def process_plain(worker: Words, block: Words, table: Words, mask: Word) -> Word:
     """Process a batch whose only possible events are in new states."""
     worker[IS_PLAIN] = 0
+    drop_known(worker, table, mask)
     code = DONE
     i = 0
     j = worker[HASHED]
@@ -206,6 +208,27 @@ def process_plain(worker: Words, block: Words, table: Words, mask: Word) -> Word
     else:
         find_parent(worker)
     return code
+
+
+@kernel
+def drop_known(worker: Words, table: Words, mask: Word) -> Word:
+    """Take the entries that are at or near their slot off the list.
+
+    Most entries are such repetitions. `insert` would mispredict a branch for many of them, and this loop has none.
+    """
+    kept = 0
+    i = 0
+    j = worker[HASHED]
+    while j >= 0:
+        f = worker[FINGERPRINTS + j]
+        is_open = is_near_slot(table, mask, f) ^ 1
+        prefetch(table, (f + is_open * (LINE_SLOTS - 1)) & mask)  # its probes may reach the next cache line
+        worker[HASHED + kept] = j
+        kept += is_open
+        i += 1
+        j = worker[HASHED + i]
+    worker[HASHED + kept] = -1
+    return 0
 
 
 @kernel
@@ -339,7 +362,8 @@ def insert_initial(shared: Words, worker: Words, table: Words) -> Word:
 
 
 KERNELS = (
-    *(expand, generate, admit, hash_entries, process_batch, process_plain, find_parent, process_parent, process_entry),
+    *(expand, generate, admit, hash_entries, process_batch, process_plain, drop_known, find_parent),
+    *(process_parent, process_entry),
     *(add_state, append, record_witnesses, probe, probe_batch, insert_initial),
 )
 """The kernels of the search, apart from those of `table`."""

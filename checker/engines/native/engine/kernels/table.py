@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from ...contract import HASH_ONE, HASH_START, HASH_TWO
 from ...dialect.intrinsics import Word, Words, cas, fetch_add, kernel, load, lshr, mul
-from ..control import LOAD, OCCUPIED, ONE, TWO, WORDS
+from ..control import LINE_SLOTS, LOAD, OCCUPIED, ONE, TWO, WORDS
 
 
 @kernel
@@ -53,6 +53,19 @@ def contains(table: Words, mask: Word, f: Word) -> Word:
     while table[i] != 0 and table[i] != f:
         i = (i + 1) & mask
     return 1 if table[i] == f else 0
+
+
+@kernel
+def is_near_slot(table: Words, mask: Word, f: Word) -> Word:
+    """Return 1 if a fingerprint is in one of its first three slots, wrapping within their cache line.
+
+    0 does not mean that it is new.
+    """
+    i = f & mask
+    line = i & -LINE_SLOTS
+    second = line | (i + 1) & (LINE_SLOTS - 1)
+    third = line | (i + 2) & (LINE_SLOTS - 1)
+    return (load(table, i) == f) | (load(table, second & mask) == f) | (load(table, third & mask) == f)
 
 
 @kernel

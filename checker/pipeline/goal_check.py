@@ -1,0 +1,147 @@
+"""The phase of a check that searches for a state from which a recovery goal is unreachable."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Sequence
+from dataclasses import replace
+from functools import cache, cached_property, partial
+
+from ...models.language import Protocol
+from ...models.language.recovery import RecoveryGoal, recovery_goals
+from ...models.semantics.recovery import RecoveryScope
+from ..core import Ceiling, Limits, Progress, Result, Statistics, TracePrefix
+from ..frontend import compile_model
+from ..frontend.checks.caveats import model_caveats
+from ..runtime.deadline import Deadline
+from ..runtime.resources import memory_used
+from ..strategies.bounds.choices import Bounds
+from ..strategies.problem import CompiledProblem, build_problem
+from ..strategies.query import SearchQuery
+from ..strategies.recovery.bounds import recovery_bounds
+from ..strategies.recovery.runs import GoalRunner
+from ..strategies.recovery.schedule import RecoverySchedule
+from ..strategies.recovery.search import StuckSearch, describe_stuck, is_answer
+from ..strategies.scheduler import Schedule, Scheduler, Work
+from ..strategies.traces.shrinking import shrink_result
+from ..strategies.vacuity.confirmation import confirm_precondition
+from .budget import explicit_seconds, share_seconds
+from .caveats import list_literals
+from .commands import follow_up_arguments
+from .phases import Phase
+from .plan import Plan, choose_bounds
+from .recovery import plan_enumeration
+from .request import BoundsMode, CheckRequest
+from .single_search import explore_fixed_bounds, search_options
+
+REUSABLE_BYTES = 2**29
+"""The memory that a worker of the recovery check may still hold to do another run."""
+
+
+def start_goal_checks(
+    protocol: Protocol, phases: Sequence[Phase], progress: Progress, scheduler: Scheduler
+) -> dict[str, GoalCheck]:
+    """Return the check of each goal by its name. Those without a time budget are scheduled at once."""
+    ceiling = cache(lambda: Ceiling(compile_model(protocol), ()))  # the goals share their machine code
+    checks = {
+        phase.goal.name: GoalCheck(protocol, phase, phase.goal, progress, scheduler, ceiling)
+        for phase in phases
+        if phase.goal
+    }
+    for check in checks.values():
+        if check.work.budget is None:
+            scheduler.add(check.work)
+    return checks
+
+
+class GoalCheck:
+    """The search for a state from which a goal is unreachable. In a default check, it starts on idle workers."""
+
+    def __init__(
+        self,
+        protocol: Protocol,
+        phase: Phase,
+        goal: RecoveryGoal,
+        progress: Progress,
+        scheduler: Scheduler,
+        ceiling: Callable[[], Ceiling],
+    ) -> None:
+        self._ceiling = ceiling
+        self._protocol, self._phase, self._goal, self._progress = protocol, phase, goal, progress
+        request = phase.request
+        # With fixed bounds there is one search, which has the user's limits and reports its own progress.
+        self._is_sampled = choose_bounds(request) is BoundsMode.AUTOMATIC and not request.begin
+        self._scheduler = scheduler if self._is_sampled else Scheduler(0)
+        self.work = Work(self._schedule(), lambda run, end: self._search.perform(run, end), is_answer)
+        self.work.is_reusable = lambda: memory_used() < REUSABLE_BYTES
+        if not self._is_sampled or explicit_seconds(request) is not None:
+            self.work.budget = Deadline.after(math.inf)
+
+    @cached_property
+    def untimed(self) -> GoalCheck:
+        """The same check with the effort of a default check."""
+        if self.work.budget is None:
+            return self
+        request = replace(self._phase.request, bounds=BoundsMode.AUTOMATIC, seconds=None, time_limit=None)
+        phase = replace(self._phase, request=request)
+        return GoalCheck(self._protocol, phase, self._goal, self._progress, self._scheduler, self._ceiling)
+
+    def _schedule(self) -> Schedule:
+        yield from self._search.schedule()
+
+    @cached_property
+    def _planned(self) -> Plan:
+        return plan_enumeration(self._protocol, self._phase.request, self._goal)
+
+    @cached_property
+    def _compiled(self) -> CompiledProblem:
+        request, protocol = self._planned.request, self._protocol
+        program, begin = compile_model(protocol), TracePrefix.of(request.begin)
+        # like a temporal property, a goal is checked by the caller, so the problem needs no property of its own
+        return build_problem(
+            program, protocol, (), symmetry=request.symmetry, without=request.without, begin=begin, temporal=True
+        )
+
+    @cached_property
+    def _search(self) -> StuckSearch:
+        planned, (program, problem, _) = self._planned, self._compiled
+        scope = RecoveryScope(problem.system.without, recovery_bounds(program, self._protocol))
+        request, options = planned.request, search_options(planned, planned.main, self._progress)
+        if self._is_sampled:  # its time counts from the start of each run
+            options = replace(options, limits=planned.main.limits, progress=lambda _: None)
+        query = SearchQuery(program, self._protocol, (), request.without, request.symmetry, options)
+        query = replace(query, begin=TracePrefix.of(request.begin), needs_no_property=True)
+        query = replace(query, ignored=self._phase.request.expected or "")
+        schedule = plan_schedule(planned, self._ceiling(), self._phase.request, self._phase.share)
+        explore = partial(explore_fixed_bounds, planned.main)
+        return StuckSearch(GoalRunner(query, self._goal, scope, planned.main.engine, explore, schedule))
+
+    def finish(self) -> Result:
+        """Wait for the runs, and return their result."""
+        planned, statistics = self._planned, Statistics(within="recovery")
+        log = self._scheduler.finish(self.work, lambda _: self._progress(statistics) if self._is_sampled else None)
+        options = search_options(planned, planned.main, self._progress)
+        result = replace(self._search.result(log), elapsed_seconds=statistics.elapsed)
+        result = confirm_precondition(result, self._compiled, self._goal, options)
+        if result.violations and result.recovery:
+            unlimited, begin = replace(options, limits=Limits()), TracePrefix.of(planned.request.begin)
+            result = shrink_result(result, self._protocol.parameters, unlimited, begin)
+            if shorter := self._search.find_shorter(result):
+                result = shrink_result(shorter, self._protocol.parameters, unlimited, begin)
+            result = describe_stuck(result)
+        literals = list_literals(self._compiled.program, result)
+        result = replace(result, warnings=(*result.warnings, *model_caveats(self._compiled.program)), literals=literals)
+        if self._compiled.program.timing:
+            caveat = "recovery ignores durations: timers expire in any order, so it can miss a stall that they cause"
+            result = replace(result, warnings=(*result.warnings, caveat))
+        return replace(result, follow_up=follow_up_arguments(planned, result))
+
+
+def plan_schedule(plan: Plan, ceiling: Ceiling, request: CheckRequest, share: float) -> RecoverySchedule | None:
+    """Return the runs of one goal with automatic bounds, or None if it has only one search."""
+    if choose_bounds(request) is BoundsMode.FIXED or request.begin:
+        return None
+    seconds = share_seconds(request, share)
+    bounds = Bounds.of(ceiling.program, plan.protocol)
+    goals = len(recovery_goals(type(plan.protocol)))  # so that a goal is checked alike with and without the others
+    return RecoverySchedule(bounds, ceiling, goals, request.seed, None if seconds is None else Deadline.after(seconds))

@@ -1,0 +1,43 @@
+"""One exhaustive search within fixed bounds."""
+
+from __future__ import annotations
+
+from ..core import Options, Progress, Result
+from ..strategies.exhaustive import explore
+from ..strategies.problem import CompiledProblem
+from ..strategies.unbounded_network import check_unbounded_with_fallback
+from .plan import Plan, SearchSettings
+
+
+def search_options(plan: Plan, search: SearchSettings, progress: Progress) -> Options:
+    """Return the options with which an engine runs a search. Its limits start now."""
+    request = plan.request
+    return Options(
+        limits=search.limits.begun(),
+        deadlock=search.deadlock,
+        go_on=request.keep_going,
+        progress=progress,
+        threads=request.threads,
+        cached=not request.no_cache,
+        hash_seed=request.hash_seed,
+        known_assertion=plan.known_assertion,
+        state_limit=request.state_limit,
+    )
+
+
+def explore_fixed_bounds(search: SearchSettings, compiled: CompiledProblem, options: Options) -> Result:
+    """Explore the state space within fixed bounds."""
+    if search.scale is not None:
+        from ..strategies.checkpoints.sharded import (
+            explore_sharded,  # imports numpy, which takes longer than a small check
+        )
+
+        return explore_sharded(search.scale, search.engine, compiled, options, any_messages=search.unbounded_network)
+    if search.unbounded_network:
+        return check_unbounded_with_fallback(
+            compiled,
+            lambda problem, given, _: explore(search.engine, problem, given),
+            options,
+            native=search.engine != "reference",
+        )
+    return explore(search.engine, compiled, options)
